@@ -1,11 +1,11 @@
 /** Dictionaries, structs and measures on the batches of a Parquet file, against plain arrays. */
 
-import { subscribe } from "node:diagnostics_channel";
 import type { SchemaElement } from "hyparquet";
 import { parquetWriteBuffer } from "hyparquet-writer";
 import { type Dataset, from, parquet } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
+import { onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const ROWS = 40_000;
@@ -39,8 +39,8 @@ const FILE = parquetWriteBuffer({
 });
 
 let compiledRows = 0;
-subscribe("sheaf:compiled", (rows) => {
-  compiledRows += rows as number;
+onFastPath("compiled loop", (rows) => {
+  compiledRows += rows;
 });
 
 function eventsIn(folder: RunFolder) {

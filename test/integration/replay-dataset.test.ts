@@ -47,4 +47,8 @@ test("a skipped group runs again, and with new code its results reach no sink", 
     /\n\njob.ts:6 map gives \{ x: 6 \}\njob.ts:6 map gives \{ x: 1 \}\n$/,
   );
   expect(mended.code).toBe(0);
+  expect(mended.stderr).not.toContain("warning");
+  writeFileSync(folder.at("job.ts"), job.replace("({ n }) => inverse(n)", "({ m }) => m"));
+  const wider = await folder.sheaf(["replay", bad, "--new-code"]);
+  expect(wider.stderr).toContain("warning: This code reads other fields than the run did.");
 });

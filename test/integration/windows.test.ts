@@ -152,6 +152,48 @@ test("the sum of missing values is missing in a window, in a pivot and on reques
   }
 });
 
+test("frames reach across blocks, and groups that spill follow each other", async () => {
+  // Some groups end where a block does.
+  const sizes = fc.array(fc.constantFrom(1, 3, 8191, 8192, 9000), { minLength: 3, maxLength: 3 });
+  await fc.assert(
+    fc.asyncProperty(sizes, fc.constantFrom(1, 8192, 8500), async (some, n) => {
+      const all = [8192, ...some, 40_000, 40_001, 2];
+      const rows = from(all.map((size, k) => ({ size, k }))).flatMap(({ size, k }) =>
+        range(size).map((id) => ({
+          id,
+          k,
+          size,
+          day: new Date(id >> 2),
+          pad: size > 9000 ? "x".repeat(60) : "",
+        })),
+      );
+      const checked = rows
+        .groupBy("k")
+        .sortBy("day")
+        .window((of) => ({
+          ...{ count: of.count(), rank: of.rank(), lag: of.lag("day", n), lead: of.lead("id", n) },
+          least: of.preceding({ rows: n }).min("id"),
+        }))
+        .aggregate((of) => ({
+          rows: of.count(({ pad }) => pad !== undefined),
+          right: of.count(
+            ({ id, size, count, rank, lag, lead, least }) =>
+              count === size &&
+              rank === (id & ~3) + 1 &&
+              least === Math.max(0, id - n) &&
+              lag?.getTime() === (id < n ? undefined : (id - n) >> 2) &&
+              lead === (id + n < size ? id + n : undefined),
+          ),
+        }));
+      const count = all.reduce((a, b) => a + b);
+      expect(await checked.toArray({ partitions: 1, memoryBytes: 16 * 2 ** 20 })).toEqual([
+        { rows: count, right: count },
+      ]);
+    }),
+    { numRuns: 3 },
+  );
+});
+
 test("a group may exceed the memory, and a frame that does is refused", async () => {
   const rows = from(range(3000)).map((id) => ({ id, text: "x".repeat(7000) }));
   const options = { memoryBytes: 16 * 2 ** 20, maxAttempts: 1 };

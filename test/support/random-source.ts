@@ -11,6 +11,7 @@ var bump = () => { moving++; seen.push(1); clock.setTime(1e13); alias.n++; };
 var between = (v, low = 0, high = LIMIT) => v >= low && v <= high;
 var above = (least) => (v) => v > least, isLarge = above(1), isLate = above(new Date(1e12));
 var net = ({ n, m = 1 }) => n * (1 - m), ignore = (v, w) => w, total = (...all) => all.reduce((a, b) => a + b, 0);
+function monday(v) { const d = new Date(v); d.setDate(d.getDate() - (d.getDay() + 6) % 7); d.setHours(0, 0); return d; }
 function must(v) { if (!v) throw new Error("missing"); return v; }
 function touch(o) { o.n = "touched"; return 1; }
 function tier(v) { for (const { from, name } of TIERS) if (v >= from) return name; }
@@ -29,6 +30,7 @@ const BRANCHES: Record<string, string> = {
   N: `<N> + <N> § <N> - <N> § <N> * <N> § <N> / <N> § <N> % <N> § - <N> § + <S> § <N> | 0 § <N> ** 2 § <D> - <D> §
     <N> ?? <N> § <N> || <N> § <B> ? <N> : <N> § Math.max(<N>, <N>) § Math.round(<N>) § Number(<S>) § parseFloat(<S>) §
     <S>.length § <S>?.length § <S>.indexOf(<S>) § <D>.getTime() § <D>.getUTCFullYear() § <D>?.getUTCMonth() § <D>.getDay() §
+    <D>.getHours() § <D>.getMinutes() § <D>.getSeconds() § <D>.getDate() - r.d.getUTCDate() §
     <D>.getUTCHours() § <D>.getUTCSeconds() § RATES[<S>] § tools.twice(<N>) § total(<N>, <N>) § ignore(<A>, <N>) §
     x = <N> § x ||= <N> § must(<N>) § ({ a: <A>, b: <N> }).b § [1, 2][<N>] § TIERS.findIndex((t) => t.from < r.m)`,
   S: `<S> + <A> § \`\${<A>}-\${<N>}\` § <S>.slice(0, 2) § <S>?.slice(1, 3) § <S>.toUpperCase() § <S> || <S> § <S> ?? <S> §
@@ -36,7 +38,7 @@ const BRANCHES: Record<string, string> = {
     <D>.toJSON() § typeof <A> § String(<A>) § <N>.toFixed(1) § NAMES.get(<A>) § tier(<N>) § <S>.replace(ALL, "b") §
     <S>.split("a")[1] § <S>.split("é😀")[0] § (([a, , b]) => b ?? a)(<S>.split(".")) §
     <S>[0] § <S>.match(/(a)|(b)/)?.[2] § ({ a: "x" })[<S>] § TIERS.find((t) => r.n >= t.from)?.name`,
-  D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D>",
+  D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D> § new Date(<A>) § new Date(<D>) § new Date(<D> - <N> * 4e7) § monday(<D>)",
   B: `<N> < <N> § <N> >= <N> § <N> === <N> § <S> === <S> § <S> != <S> § <S> < <S> § <D> <= <D> § <D> === <D> § <A> == <A> §
     r.s <= r.c § r.o?.c > r.s § <A> !== undefined § <A> === null § <A> != null § ! <B> § <B> && <B> § <B> && <B> && <B> § <B> || <B> § <S>.includes(<S>) §
     <S>?.startsWith(<S>) § <S>.endsWith(<S>) § WORDS.includes(<S>) § [0, 2.5].includes(<N>) § SET.has(<A>) § WORD.test(<S>) § /aé|b$|fine/.test(<S>) § <S>.includes("é😀") §
@@ -49,6 +51,7 @@ const BRANCHES: Record<string, string> = {
     { a: { b: r.s, d: <D> } } § <A> && <A> § <A> ?? <A> § y ??= <A> § (({ n, ...rest }) => rest)(r) § r.big * 2n`,
   T: `{ const o = { ...r.o, s: <S> }; if (<B>) o.n = <N>; o.s += <S>; y = o.n; if (<B>) return o; } §
     { const o = {}; y = [<B> ? o : 1].includes(o); } § x = <N>; § y = <A>; § if (<B>) <T> § if (<B>) { <T> <T> } else <T> § if (<B>) return <A>; § if (<B>) return false; §
+    { const d = new Date(<D>); x = d.getDay(); if (<B>) x = d.setUTCMonth(<N>, d.setUTCHours(<A>) % 9); y = <B> ? d : d.getTime(); } §
     { const unused = <A>; } § { const [a, b = <S>] = r.pair; y = b; } § { const { n: x } = r.o ?? {}; y = x; } §
     switch (<S>) { case "a": <T> default: <T> break; case <S>: <T> } § for (let i = 0; i < 2; i++) { if (<B>) continue; <T> } §
     for (const w of WORDS) { if (w === r.s) break; x += w.length; } § { const o = [<N>]; y = (<B> ? o : []) === o; }`,
@@ -61,6 +64,7 @@ const TRAPS: Record<string, string> = {
   B: '<D> instanceof Date § "s" in r § r.hasOwnProperty("m") § ((o) => [o, r.n].filter((it) => it === o).length > 0)({}) § r.pair.some((it) => it === r.n)',
   A: "r[<S>] § { [<S>]: <A> } § Object.keys(r) § JSON.stringify(r.o)",
   T: `{ const o = { a: {} }; if (<B>) o.b = { n: 1 }; o.c = 2; touch(o.b ?? o.a); return o; } §
+    { const d = new Date(<D>); y = d; d.setDate(2); } § { const d = new Date(0); for (const n of [3, 4]) { d.setDate(n); y ??= d; } } §
     r.n = <S>; § delete r.m; § { const o = { n: r.n }; touch(o); y = o.n; } § { const all = [1]; all.pop(); y = all[0]; } §
     try { <T> } catch { <T> } § for (const it of r.pair) <T> § r.pair.forEach(() => x++); § { const o = { r }; touch(o.r); }`,
 };

@@ -75,20 +75,24 @@ export class LeafCursor {
   }
 
   /**
-   * Moves past up to `rowsMax` rows, but not past the last that begins in the current page. For each,
-   * and for the next, `starts` gets the index of its first entry and of its first value.
+   * Finds up to `rowsMax` rows before the last that begins in the current page. For each, and for the
+   * next, `starts` gets the index of its first entry and of its first value.
    */
-  takeRows(rowsMax: number, starts: Int32Array): { readonly rows: number } & LoadedPage {
+  findRows(rowsMax: number, starts: Int32Array): number {
     const loaded = this.#loaded[0];
     if (loaded === undefined) throw columnEndsEarly();
     starts[0] = this.#entry;
     starts[1] = this.#value;
-    const rows = findRows(loaded.page, this.#valueLevel, rowsMax, starts);
+    return findRows(loaded.page, this.#valueLevel, rowsMax, starts);
+  }
+
+  /** Moves past so many of these rows. */
+  takeRows(rows: number, starts: Int32Array): LoadedPage {
     this.passed += starts[2 * rows]! - this.#entry;
     this.#entry = starts[2 * rows]!;
     this.#value = starts[2 * rows + 1]!;
     this.#readLevels();
-    return { rows, ...loaded };
+    return this.#loaded[0]!;
   }
 
   async #goTo(row: number): Promise<void> {

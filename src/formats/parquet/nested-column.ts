@@ -38,7 +38,7 @@ export class NestedColumn implements GroupColumn {
     this.#cursors = leaves.map((pages) => new LeafCursor(pages, isVerbatim));
     this.#byLeaf = new Map(leaves.map(({ leaf }, at) => [leaf, this.#cursors[at]!]));
     this.#read = this.#field(node);
-    this.#lists = PlainLists.of(node, this.#cursors[0]!);
+    this.#lists = PlainLists.of(node, this.#cursors);
   }
 
   load(row: number, rowsEnd: number): number | Promise<number> {

@@ -7,6 +7,7 @@
  *     lists    three lists of u32, each `LIST_BYTES` after the one before
  */
 
+import { commonBytes } from "./parts/key-prefix";
 import { SMALL_NUMBERS, UINT16 } from "./parts/values";
 
 const PLACE_BYTES: usize = 20;
@@ -18,16 +19,6 @@ const TASKS: usize = 2 * LIST_BYTES;
 
 /** The size of all values that were listed. */
 export let valueBytes: u32 = 0;
-
-/** How many bytes are equal from the start. It stops soon after `length`. */
-function commonBytes(one: usize, other: usize, length: usize): usize {
-  let at: usize = 0;
-  for (; at < length; at += 16) {
-    const differs = i8x16.bitmask(i8x16.ne(v128.load(one + at), v128.load(other + at)));
-    if (differs !== 0) return at + ctz(differs);
-  }
-  return at;
-}
 
 /**
  * Lists the records of the places [first, end), group by group, and returns the number of whole

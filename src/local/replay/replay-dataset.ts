@@ -14,7 +14,8 @@ import type { FlowWatcher } from "../../engine/query/operators/flow-task.ts";
 import { movedWork } from "../../engine/query/operators/moved-work.ts";
 import { adoptArrays } from "../../engine/query/operators/planned-arrays.ts";
 import { GROUP } from "../../engine/query/operators/shuffle/results-reader.ts";
-import { parseWork } from "../../engine/query/operators/work.ts";
+import { exchangedBy, parseWork } from "../../engine/query/operators/work.ts";
+import { projectionsHash } from "../../engine/query/physical/projections.ts";
 import { maySkipRecords } from "../../engine/task/map/record-guard.ts";
 import { OpenResources } from "../../engine/task/open-resources.ts";
 import { ProgressCells } from "../../engine/task/progress.ts";
@@ -31,6 +32,7 @@ export interface DatasetReplay {
   /** The record that runs alone; undefined for the whole task. */
   readonly ordinal: number | undefined;
   readonly directory: string;
+  readonly warn: (message: string) => void;
 }
 
 /**
@@ -56,6 +58,14 @@ export async function datasetReplay(
         "its other functions can be tried this way. Run the job again.",
     );
   }
+  const isPruned =
+    work.projections !== undefined &&
+    (spec.kind !== "map" || work.sides.length > 0 || work.inputs.some((it) => it.isStored));
+  if (isPruned && projectionsHash(graph, exchangedBy(work)) !== work.projections)
+    replay.warn(
+      "This code reads other fields than the run did. Earlier steps kept only the fields that " +
+        "the run read, so any other one is missing here. To see it, run the job again.",
+    );
   const code = flowCode(graph, work, placeOf, tracer);
   return () => runTask(code, { ...spec, work: JSON.stringify(work), directory }, ordinal, tracer);
 }

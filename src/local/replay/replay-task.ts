@@ -110,7 +110,7 @@ async function runAgain(
     replay,
     loaded,
     directory,
-    print,
+    { print, warn },
   );
   const leftRunning = new LeftRunning();
   let failure: Failure | undefined;
@@ -130,10 +130,10 @@ type Prepare = (
   replay: Replay,
   loaded: LoadedJob,
   directory: string,
-  print: ReplayDisplay["print"],
+  display: Pick<ReplayDisplay, "print" | "warn">,
 ) => Promise<{ readonly watcher: ReplayWatcher; readonly call: () => Promise<void> }>;
 
-const jobCall: Prepare = async ({ run, task, record }, loaded, directory, print) => {
+const jobCall: Prepare = async ({ run, task, record }, loaded, directory, { print }) => {
   const step = loaded.steps[task.label.step];
   if (step === undefined) {
     const why =
@@ -151,7 +151,7 @@ const jobCall: Prepare = async ({ run, task, record }, loaded, directory, print)
   return { watcher, call: () => callJob(task, record, environment, watcher) };
 };
 
-const datasetCall: Prepare = async ({ run, task, record }, loaded, directory, print) => {
+const datasetCall: Prepare = async ({ run, task, record }, loaded, directory, { print, warn }) => {
   const { datasetReplay } = await import("./replay-dataset.ts");
   const { content, sides, isOneRecord } = task;
   const kept = content === undefined ? task.spec : placeRegions({ ...task, content }, directory);
@@ -160,7 +160,7 @@ const datasetCall: Prepare = async ({ run, task, record }, loaded, directory, pr
   const ordinal = isOneRecord ? regionsOf(spec)[0]!.records - 1 : record?.ordinal;
   const watcher = new ReplayWatcher(task, record, print);
   const call = await datasetReplay(
-    { loaded, params: run.params, spec, ordinal, directory },
+    { loaded, params: run.params, spec, ordinal, directory, warn },
     watcher,
   );
   return { watcher, call };

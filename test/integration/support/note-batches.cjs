@@ -3,5 +3,7 @@ const { appendFileSync } = require("node:fs");
 const { channel } = require("node:diagnostics_channel");
 
 // The export keeps the channel from being collected.
-module.exports = channel("sheaf:batch");
-module.exports.subscribe((rows) => appendFileSync(process.env.BATCH_LOG, `${rows}\n`));
+module.exports = channel("sheaf:fast-path");
+module.exports.subscribe(({ path, rows }) => {
+  if (path === "batch") appendFileSync(process.env.BATCH_LOG, `${rows}\n`);
+});

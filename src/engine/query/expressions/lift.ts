@@ -12,6 +12,7 @@ import type { Program } from "./front-end/machine.ts";
 import type { ParsedFunction } from "./front-end/parsed.ts";
 import { loadedModules } from "./loaded-modules.ts";
 import type { FunctionParser } from "./syntax/parse-functions.ts";
+import { bothUses, type FieldUse, NO_USES, useAt } from "./uses.ts";
 import { nodesOf } from "./walk.ts";
 
 /** May give what `compute` has given for the same text before, which spares a thread the parser. */
@@ -160,6 +161,24 @@ async function parse(
     },
   );
   for (const [at, text] of texts.entries()) known.parsed.set(text, all[at]!);
+}
+
+/** What the function of a group uses of each record. */
+export async function groupUseOf(f: object, context: LiftContext): Promise<FieldUse> {
+  const [known, text] = [await knownOf(context), Function.prototype.toString.call(f)];
+  if (!known.parsed.has(text)) await parse([text], known, context);
+  const parsed = known.parsed.get(text);
+  if (!parsed) return "kept";
+  const { touched, kept, callsArrayFrom } = parsed.groupUses;
+  const closures = new Closures(loadedModules.get(context.bundle)?.read);
+  try {
+    const frame = { f, parsed, locals: new Map(), outer: undefined, isExact: true };
+    if (callsArrayFrom && closures.lookUp(frame, "Array") !== "global") return "kept";
+  } finally {
+    closures.close();
+  }
+  const uses = [...touched.map((it) => useAt(it, NO_USES)), ...kept.map((it) => useAt(it, "kept"))];
+  return uses.reduce<FieldUse | undefined>(bothUses, NO_USES)!;
 }
 
 /** For a constant, or for the whole expression of a function. */

@@ -98,10 +98,19 @@ define(undefined, "[].findIndex", NUMBER, isList);
 define(undefined, "[].find", item, isList);
 define(undefined, "[].filter", (it) => (isList([it]) ? arrayOf(elementOf(it)) : DATA), isList);
 
+export const DATE_SETTERS =
+  /^set(Time|(UTC)?(FullYear|Month|Date|Hours|Minutes|Seconds|Milliseconds))$/;
+
+/** What a setter would return, without changing the date. */
+function timeAfter(date: Date, setter: "setTime", ...args: [number]): number {
+  return new Date(date.getTime())[setter](...args);
+}
+define(undefined, "timeAfter", NUMBER);
+
 /** Those, and the exports of Sheaf that functions call for each record. */
 export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map<string, unknown>([
   ...searches,
-  ...Object.entries({ dayIn, weekIn, monthIn }),
+  ...Object.entries({ timeAfter, dayIn, weekIn, monthIn }),
 ]);
 define(undefined, "dayIn weekIn monthIn", STRING, ([, at, more], [zone]) => {
   const isDate = at?.kind === "date" && !at.isNullable && !at.mayBeInvalid;

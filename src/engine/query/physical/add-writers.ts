@@ -18,7 +18,7 @@ import {
   useAt,
 } from "../expressions/uses.ts";
 import { GraphBuilder, PASSES, READS_ALL } from "./graph-builder.ts";
-import { type Graph, isFilter, type Operator, type Source } from "./operators.ts";
+import { type Graph, isFilter, type Operator, type Source, wholeUseOf } from "./operators.ts";
 
 /** An input, and the fields of it that are used; undefined for all. */
 export interface ReadSource extends Source {
@@ -92,9 +92,10 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
  */
 export function usedFields(
   operators: readonly Operator[],
-  { uses, expressions }: Graph,
+  graph: Graph,
   needed: ReadonlyMap<Operator, readonly string[]>,
 ): FieldUse[] {
+  const { uses, expressions } = graph;
   const used: FieldUse[] = operators.map(() => NO_USES);
   for (const [{ id }, names] of needed) used[id] = new Map(names.map((name) => [name, "kept"]));
   for (const operator of [...operators].reverse()) {
@@ -111,7 +112,7 @@ export function usedFields(
       used[id] = [
         ...fields.map((name) => useAt([name], "kept")),
         ...(mapped ? [inputUse(mapped, wanted)] : functions.map((f) => uses.get(f) ?? "kept")),
-        others === "none" ? undefined : others === "passed" ? passed : "kept",
+        others === "none" ? undefined : others === "passed" ? passed : wholeUseOf(graph, operator),
       ].reduce<FieldUse | undefined>(bothUses, used[id])!;
     }
   }

@@ -4,8 +4,8 @@ import { effectsOf } from "../expressions/effects.ts";
 import type { Expression } from "../expressions/expression.ts";
 import { fieldUsesOf, returnedBy } from "../expressions/field-uses.ts";
 import { foldVarying } from "../expressions/fold-varying.ts";
-import { type BundleText, liftAll, type Remember } from "../expressions/lift.ts";
-import type { Effects, FieldUses, Returned } from "../expressions/uses.ts";
+import { type BundleText, groupUseOf, liftAll, type Remember } from "../expressions/lift.ts";
+import type { Effects, FieldUse, FieldUses, Returned } from "../expressions/uses.ts";
 import { functionsAt, type Operator } from "./operators.ts";
 
 export type { BundleText, Remember };
@@ -16,6 +16,7 @@ export interface Facts {
   readonly uses: Map<object, FieldUses>;
   readonly returns: Map<object, Returned>;
   readonly effects: Map<object, Effects>;
+  readonly groupUses: Map<object, FieldUse>;
 }
 
 export async function factsOf(
@@ -28,9 +29,12 @@ export async function factsOf(
     uses: new Map(),
     returns: new Map(),
     effects: new Map(),
+    groupUses: new Map(),
   };
   const resources = new Map<object, string[]>();
   for (const operator of operators) {
+    if (operator.kind === "groups" && typeof operator.each === "function")
+      facts.groupUses.set(operator.each, await groupUseOf(operator.each, { remember, bundle }));
     const sides = "sides" in operator ? operator.sides : [];
     const names = sides.filter(({ node }) => node.kind === "resource").map(({ name }) => name);
     for (const f of functionsAt(operator))

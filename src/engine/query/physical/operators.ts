@@ -21,6 +21,7 @@ import type { DataType, ScalarType } from "../../../types/data-type.ts";
 import type { SumTyping } from "../aggregates/aggregate.ts";
 import type { Expression } from "../expressions/expression.ts";
 import type { Effects, FieldUses, Returned } from "../expressions/uses.ts";
+import { bothUses, type FieldUse, useAt } from "../expressions/uses.ts";
 
 /** A call of a dataset's method. */
 export interface Call {
@@ -241,6 +242,8 @@ export interface Graph {
   readonly returns: ReadonlyMap<object, Returned>;
   /** What they may do outside themselves. */
   readonly effects: ReadonlyMap<object, Effects>;
+  /** For the functions of groups: what they use of each record. */
+  readonly groupUses: ReadonlyMap<object, FieldUse>;
 }
 
 /** A map task keeps up to so many records of each group. With more, sending all costs less. */
@@ -263,6 +266,13 @@ export function isWide({ kind }: Operator): boolean {
 export function functionsAt(operator: Operator): readonly object[] {
   if (operator.kind === "filter") return [operator.f];
   return operator.reads.flatMap(({ functions }) => functions ?? []);
+}
+
+/** What an operator that gets whole records really uses. A group takes its key from the first. */
+export function wholeUseOf({ groupUses }: Graph, operator: Operator): FieldUse {
+  if (operator.kind !== "groups" || typeof operator.each !== "function") return "kept";
+  const keys = (operator.grouping.names ?? []).map((name) => useAt([name], "kept"));
+  return keys.reduce<FieldUse | undefined>(bothUses, groupUses.get(operator.each) ?? "kept")!;
 }
 
 /** Whether a join gives left records, and no pairs. */

@@ -6,7 +6,7 @@
 import { hashBytes } from "../../../base/bytes/hash.ts";
 import { AS_LIST, bothUses, type FieldUse, NO_USES, useAt } from "../expressions/uses.ts";
 import type { WholeGraph } from "./add-writers.ts";
-import { isFilter, type Operator, type OperatorOf } from "./operators.ts";
+import { isFilter, type Operator, type OperatorOf, wholeUseOf } from "./operators.ts";
 
 /** The whole value, or these fields of it, sorted by name. It is plain data, for a cache's keys. */
 export type Projection = "all" | readonly (readonly [name: string, inner: Projection])[];
@@ -21,7 +21,8 @@ function projectionOf(use: FieldUse): Projection {
 
 /** Of what these operators store or shuffle. The threads that exchange it must agree. */
 export function projectionsHash(graph: WholeGraph, ids: readonly number[]): number {
-  const bytes = Buffer.from(JSON.stringify(ids.map((id) => projectionOf(graph.used[id]!))));
+  const uses = ids.flatMap((id) => [graph.used[id]!, wholeUseOf(graph, graph.operators[id]!)]);
+  const bytes = Buffer.from(JSON.stringify(uses.map(projectionOf)));
   return hashBytes(bytes, 0, bytes.length);
 }
 
@@ -59,14 +60,14 @@ export function joinProjection(
 }
 
 /**
- * What a sort, a window, a `distinct` or the `take` of groups needs of the rows that it shuffles,
+ * What a sort, a window, a `distinct` or a `groupBy` needs of the rows that it shuffles,
  * apart from the picked values before `first`.
  */
-export function shuffleProjection({ used }: WholeGraph, operator: Operator, first = 0): Projection {
+export function shuffleProjection(graph: WholeGraph, operator: Operator, first = 0): Projection {
   if (!("picked" in operator) || operator.kind === "join") return "all";
-  if (operator.reads[0]!.others !== "passed") return "all";
   const { fields, recordIndex } = operator.picked;
-  const result = used[operator.id]!;
+  const isPassed = operator.reads[0]!.others === "passed";
+  const result = isPassed ? graph.used[operator.id]! : wholeUseOf(graph, operator);
   const record =
     operator.kind === "window" && typeof result === "object"
       ? (result.get("0") ?? NO_USES)

@@ -64,6 +64,11 @@ export class GroupedSource {
     return true;
   }
 
+  /** Called after the source was moved, from within a group, to a record of any later one. */
+  enterCurrentGroup(): void {
+    this.#copyKey();
+  }
+
   /** Skips the rest of the group. True if the source is then on the first record of another. */
   endGroup(): boolean {
     while (this.next()) {

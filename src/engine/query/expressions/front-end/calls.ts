@@ -4,6 +4,7 @@ import type { Node } from "@babel/types";
 import { functionOf } from "../compile.ts";
 import { call, callOf, constant, type Expression, operator, UNDEFINED } from "../expression.ts";
 import {
+  DATE_SETTERS,
   globalNamed,
   ITERATES,
   isMethod,
@@ -17,6 +18,7 @@ import { ANY_EFFECTS, NO_EFFECTS, READS_ACTIVE } from "../uses.ts";
 import { has, isVarying, nodesOf, sourcesOf } from "../walk.ts";
 import { propertyOf } from "./captured.ts";
 import type { Frame, Machine, Value } from "./machine.ts";
+import type { Name } from "./parsed.ts";
 
 /** They change nothing, but give an iterator, or have no entry in the allow-list. */
 const ONLY_READS = /^(keys|values|entries|matchAll|hasOwnProperty)$/;
@@ -81,6 +83,8 @@ export function callMethod(
     );
   if (/^(pop|shift)$/.test(name) && values.length === 0 && isOnSplit(maker, of))
     return callMethod(machine, of, "at", [constant(name === "pop" ? -1 : 0)], maker, frame);
+  const time = DATE_SETTERS.test(name) && setInPlace(machine, name, values, maker, frame);
+  if (time) return time;
   const items = ITERATES.test(name) ? machine.itemsOf(of) : undefined;
   const result = items && unrolled(machine, name, { of, items, values, maker, frame });
   if (result) return result;
@@ -122,6 +126,32 @@ export function callMethod(
   const made = build.make(call(name, ...args), maker);
   if (name === "split" && made.kind === "call" && !has(made, "scope")) splits.set(made, maker);
   return made;
+}
+
+/** Gives the variable of a date a changed copy, which nothing can tell from the changed date. */
+function setInPlace(
+  machine: Machine,
+  name: string,
+  values: readonly Value[],
+  maker: Node,
+  frame: Frame,
+): Expression | undefined {
+  const { build } = machine;
+  const { local } = (
+    "callee" in maker && "object" in maker.callee ? maker.callee.object : maker
+  ) as Name;
+  if (!local?.isSetInPlace || !frame.isExact) return undefined;
+  const date = frame.locals.get(local.id);
+  if (date === undefined || !isNewDate(date)) return undefined;
+  const args = values.map((it) => machine.settle(it));
+  const time = build.step(build.make(call("timeAfter", date, constant(name), ...args)));
+  frame.locals.set(local.id, build.step(build.make(call("new Date", time), maker)));
+  return time;
+}
+
+function isNewDate(e: Value): e is Expression {
+  if (e.kind === "operator") return e.name === "?:" && e.args.slice(1).every(isNewDate);
+  return e.kind === "call" && e.name === "new Date";
 }
 
 /** The calls of `split`, by their results. */

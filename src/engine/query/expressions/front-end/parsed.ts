@@ -11,6 +11,16 @@ export interface ParsedFunction {
   readonly varying: readonly string[];
   /** Its free names that no inner scope of the module declares, if they were asked for. */
   readonly outermost: readonly string[];
+  /** For the function of a group. */
+  readonly groupUses: GroupUses;
+}
+
+/** The values of a group's records that a function reaches, and those that it needs whole. */
+export interface GroupUses {
+  readonly touched: readonly Path[];
+  readonly kept: readonly Path[];
+  /** If so, all this holds only if `Array` is the global. */
+  readonly callsArrayFrom: boolean;
 }
 
 /** An identifier in `root`. */
@@ -24,5 +34,7 @@ export interface Name extends Identifier {
     readonly isShared: boolean;
     /** Set if it holds an object literal that nothing else refers to until it is returned. */
     readonly isDraft: boolean;
+    /** Set if it holds a new instance that nothing else refers to until its last setter has run. */
+    readonly isSetInPlace: boolean;
   };
 }

@@ -2,10 +2,11 @@
 
 import type { Identifier, Node } from "@babel/types";
 import type { Name, ParsedFunction } from "../front-end/parsed.ts";
-import { STANDARD_GLOBALS } from "../standard.ts";
+import { DATE_SETTERS, STANDARD_GLOBALS } from "../standard.ts";
 import type { Path } from "../uses.ts";
 import { Escapes } from "./escapes.ts";
-import { functionTree, memberName, ownCodeOf } from "./function-code.ts";
+import { functionTree, isCall, memberName, ownCodeOf } from "./function-code.ts";
+import { groupUsesOf } from "./group-uses.ts";
 import { type Variable, Variables } from "./variables.ts";
 import { mayVary } from "./varying.ts";
 
@@ -44,6 +45,7 @@ export class FunctionParser {
           isAssigned,
           isShared,
           isDraft: isDraft(variable, variables),
+          isSetInPlace: isSetInPlace(variable, variables),
         };
       } else if (this.#isByName) {
         this.#module ??= new Module(this.#code);
@@ -56,6 +58,7 @@ export class FunctionParser {
     }
     const parsed = {
       root: tree.root,
+      groupUses: groupUsesOf(tree.root, variables),
       fixed: Object.fromEntries(fixed),
       varying: [...fixed.keys()].filter((name) => fixed.get(name) && this.#module!.mayVary(name)),
       outermost: this.#isByName ? [...fixed.keys()] : [],
@@ -84,6 +87,26 @@ function isDraft({ id, scope, mentions }: Variable, variables: Variables): boole
     );
   };
   return variables.fixedValueOf(id)?.type === "ObjectExpression" && mentions.every(staysHere);
+}
+
+function isSetInPlace({ id, scope, mentions }: Variable, variables: Variables): boolean {
+  const { parents } = variables;
+  if (variables.fixedValueOf(id)?.type !== "NewExpression") return false;
+  const runsInOrder = (node: Node): boolean =>
+    node === scope ||
+    (!/For|While|Pattern$|Switch/.test(node.type) && runsInOrder(parents.get(node)!));
+  let [lastSet, firstOther] = [0, Number.POSITIVE_INFINITY];
+  for (const mention of mentions) {
+    if (variables.ownerOf(mention) !== variables.ownerOf(scope) || !runsInOrder(mention))
+      return false;
+    const member = parents.get(mention)!;
+    const call = parents.get(member)!;
+    const name = isCall(call) && call.callee === member ? (memberName(member, mention) ?? "") : "";
+    if (DATE_SETTERS.test(name)) lastSet = Math.max(lastSet, call.end!);
+    else if (!/^(get|to)[A-Z]/.test(name) || !isCall(call) || call.arguments.length > 0)
+      firstOther = Math.min(firstOther, mention.start!);
+  }
+  return lastSet <= firstOther;
 }
 
 class Module {

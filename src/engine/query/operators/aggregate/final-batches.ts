@@ -3,10 +3,10 @@
  * each measure becomes a column. `final-rows.ts` defines the result.
  */
 
-import { type Channel, channel } from "node:diagnostics_channel";
 import { type Column, rowRange } from "../../../../api/batch.ts";
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { LIST_BYTES_MAX } from "../../../../base/limits.ts";
 import { code } from "../../../../kernels/generated/merged-states.ts";
 import { SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
@@ -111,9 +111,6 @@ const [REFUSED, DATES] = [0, 2];
 /** Three lists, in a room that is free between two batches. */
 const [CURSORS, TOTALS, COUNTS] = [SLOTS, SLOTS + SLOTS_BYTES / 4, SLOTS + SLOTS_BYTES / 2];
 
-/** Gets the number of groups whenever the kernel has merged some. Nothing else shows that. */
-const mergedChannel: Channel = channel("sheaf:merged-states");
-
 /** As `mergeAll`, into `values`. Undefined if a state is unusual; the cursors then stay. */
 function mergedByKernel(
   { kind }: MeasureNode,
@@ -133,7 +130,7 @@ function mergedByKernel(
   if (found === REFUSED || !accumulator.finishAll(totals, counts)) return undefined;
   cursors.set(moved);
   values.set(totals);
-  mergedChannel.publish(count);
+  noteFastPath("merged states", count);
   const mayLack = kernel !== "count" && values.subarray(0, count).includes(Number.NaN);
   return { kind: found === DATES ? "date" : "number", values, mayLack };
 }

@@ -5,12 +5,12 @@
  */
 
 import { type Batch, withRows } from "../../../../api/batch.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
 import { isCausedByRecord } from "../../../task/record-failure.ts";
 import type { FieldUses } from "../../expressions/uses.ts";
 import type { Operator } from "../../physical/operators.ts";
 import type { Push, TakeBatch } from "../flow-task.ts";
-import { batchChannel } from "./batch-channel.ts";
 import { recordsLoop } from "./batch-loops.ts";
 
 /** False if it has taken no record of the batch. Row 0 has the ordinal `base`. */
@@ -67,7 +67,7 @@ export class BatchWays {
     const asRecords = this.asRecords(id, push);
     return (batch, base) => {
       if (batch.rows.length === 0) return;
-      if (take !== undefined) batchChannel.publish(batch.rows.length);
+      if (take !== undefined) noteFastPath("batch", batch.rows.length);
       if (take?.(batch, base) !== true) asRecords(batch, base);
     };
   }

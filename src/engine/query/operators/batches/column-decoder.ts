@@ -4,15 +4,15 @@
  * field, and texts stay in their bytes. Values without a common kind are decoded one by one.
  */
 
-import { BATCH_ROWS_MAX, type Column } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, type Column, FLAGS } from "../../../../api/batch.ts";
 import { readWtf8 } from "../../../../api/codec/wtf8.ts";
 import { viewOf } from "../../../../base/bytes/byte-views.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
 import type { RecordDecoder } from "../encoding/record-decoder.ts";
 import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
-import { columnOf, listOf } from "./columns.ts";
+import { columnOf, columnOfFlags, listOf } from "./columns.ts";
 
-/** Each takes 32 KiB. Further values are decoded one by one. */
+/** Further values are decoded one by one. */
 const COLUMNS_MAX = 256;
 /** Such lists are pairs and rows of `Picked`. Longer ones, and those in a field, are data. */
 const LIST_LENGTH_MAX = 16;
@@ -26,13 +26,18 @@ interface Room {
 
 export class ColumnDecoder {
   /** For each index of `rows`, the place of the next value. The caller sets them after `begin`. */
-  cursors: Int32Array = new Int32Array(BATCH_ROWS_MAX);
+  cursors: Int32Array;
   /** Where they will be if a column turns out to have one kind. */
-  #moved: Int32Array = new Int32Array(BATCH_ROWS_MAX);
+  #moved: Int32Array;
   readonly #rooms: Room[] = [];
   #taken = 0;
   readonly #reader = new ByteReader();
   #rows: Int32Array = new Int32Array(0);
+
+  constructor(rowsMax: number = BATCH_ROWS_MAX) {
+    this.cursors = new Int32Array(rowsMax);
+    this.#moved = new Int32Array(rowsMax);
+  }
 
   /** Begins with other records, which fill these rows. Earlier columns are no longer valid. */
   begin(bytes: Buffer, rows: Int32Array): void {
@@ -60,6 +65,7 @@ export class ColumnDecoder {
       if (mayBeList && length > 0 && length <= LIST_LENGTH_MAX && this.#skipSame(tag, second))
         return columnOf(listOf(Array.from({ length }, () => this.read(decoder))));
     } else if (tag === TAG.shortText || tag === TAG.text) column = this.#texts();
+    else if (tag === TAG.false || tag === TAG.true) column = this.#flags();
     else if (tag === TAG.int64) column = this.#bigints();
     else if (isNumber || tag === TAG.date) column = this.#numbers(isNumber ? "number" : "date");
     if (column === undefined) return this.#values(decoder);
@@ -79,7 +85,7 @@ export class ColumnDecoder {
 
   get #room(): Room {
     if (this.#taken === this.#rooms.length) {
-      const room = new ArrayBuffer(8 * BATCH_ROWS_MAX);
+      const room = new ArrayBuffer(8 * this.cursors.length);
       const [numbers, bigints] = [new Float64Array(room), new BigInt64Array(room)];
       this.#rooms.push({ numbers, bigints, places: new Int32Array(room) });
     }
@@ -103,6 +109,18 @@ export class ColumnDecoder {
       moved[i] = at + 9;
     }
     return { kind: "bigint", values: room.bigints };
+  }
+
+  #flags(): Column | undefined {
+    const [{ bytes }, { cursors }, moved, rows] = [this.#reader, this, this.#moved, this.#rows];
+    const flags = this.#room.places;
+    for (let i = 0; i < rows.length; i++) {
+      const tag = bytes[cursors[i]!];
+      if (tag !== TAG.false && tag !== TAG.true && tag !== TAG.undefined) return undefined;
+      flags[rows[i]!] = tag === TAG.undefined ? FLAGS.length - 1 : Number(tag === TAG.true);
+      moved[i] = cursors[i]! + 1;
+    }
+    return columnOfFlags(flags);
   }
 
   #texts(): Column | undefined {

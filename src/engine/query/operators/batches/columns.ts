@@ -7,6 +7,7 @@ import {
   type Batch,
   type Column,
   type Fields,
+  FLAGS,
   type InnerColumns,
   rowRange,
   valueAt,
@@ -40,6 +41,11 @@ export function columnOf(inner: InnerColumns): Column {
     return make(values);
   };
   return { kind: "values", at, inner };
+}
+
+/** Booleans, each as its index in `FLAGS`. */
+export function columnOfFlags(flags: Int32Array): Column {
+  return { kind: "values", at: (row) => FLAGS[flags[row]!], isPrimitive: true, flags };
 }
 
 /** The fields of a column of records or lists, if no row lacks one. */
@@ -161,8 +167,10 @@ function hasAllTexts(places: Int32Array, codes: Int32Array | undefined, rows: In
 export function gathered(column: Column, from: Int32Array): Column {
   const { length } = from;
   if (column.kind === "values") {
-    const { inner, isPrimitive } = column;
-    if (inner === undefined) return { kind: "values", at: (i) => column.at(from[i]!), isPrimitive };
+    const { inner, isPrimitive, isData, flags } = column;
+    if (flags !== undefined) return columnOfFlags(intsAt(flags, from));
+    if (inner === undefined)
+      return { kind: "values", at: (i) => column.at(from[i]!), isPrimitive, isData };
     const columns = inner.columns.map((each) => gathered(each, from));
     const { names, isList, present } = inner;
     return columnOf({ names, columns, isList, present: present && intsAt(present, from) });
@@ -175,8 +183,12 @@ export function gathered(column: Column, from: Int32Array): Column {
     gatherPlaces(places, from, rowRange(0, length), own);
     return { kind: "text", bytes, places: own, codes: undefined, at };
   }
-  if (column.kind === "bigint")
-    return { kind: "bigint", values: BigInt64Array.from(from, (row) => column.values[row]!) };
+  if (column.kind === "bigint") {
+    const { buffer, byteOffset, length: all } = column.values;
+    const words = new Int32Array(2 * length);
+    gatherPlaces(new Int32Array(buffer, byteOffset, 2 * all), from, rowRange(0, length), words);
+    return { kind: "bigint", values: new BigInt64Array(words.buffer) };
+  }
   const values = new Float64Array(length);
   gatherDoubles(column.values, from, rowRange(0, length), values);
   return { kind: column.kind, values, mayLack: column.mayLack };

@@ -9,6 +9,7 @@ import type { Emit } from "../../../../api/functions.ts";
 import type { InputFormat } from "../../../../api/input.ts";
 import type { ErasedDefinition } from "../../../../api/job.ts";
 import { compiled } from "../../../../base/compiled.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { AttemptContext } from "../../../task/attempt-context.ts";
 import type { EmitGate } from "../../../task/emit/emit-gate.ts";
 import { isPromise } from "../../../task/is-promise.ts";
@@ -19,7 +20,6 @@ import { fieldUsesOf } from "../../expressions/field-uses.ts";
 import { liftAlone } from "../../expressions/lift-alone.ts";
 import { type FieldUses, lookedAtOf } from "../../expressions/uses.ts";
 import { field } from "../../expressions/walk.ts";
-import { batchChannel } from "./batch-channel.ts";
 import { hasAll, loopOf } from "./batch-loops.ts";
 import { isWhole } from "./columns.ts";
 import { EMIT, TextViews, withoutEmittedTexts } from "./emitted-texts.ts";
@@ -75,7 +75,7 @@ export function jobBatches(
       const columns = batch.columns.map((column, index) =>
         column.kind === "text" && emitted.has(batch.names[index]!) ? new TextViews(column) : column,
       );
-      batchChannel.publish(batch.rows.length);
+      noteFastPath("batch", batch.rows.length);
       loop({ ...batch, columns }, base);
       return call.waiting;
     }

@@ -5,8 +5,8 @@
  * run of equal keys is.
  */
 
-import { type Channel, channel } from "node:diagnostics_channel";
 import { clearBytes } from "../../../../base/bytes/copy-bytes.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { code } from "../../../../kernels/generated/codes.ts";
 import type { GroupTable } from "../../../../kernels/group-table.ts";
 import { LIST } from "../../../../kernels/row-lists.ts";
@@ -32,9 +32,6 @@ const CODES_PER_ROW_MAX = 32;
 const CLEARED_CODES_MAX = 2 ** 18;
 /** After a batch without codes, so many are not searched for any. */
 const REST_BATCHES = 3;
-
-/** Gets the number of rows whenever some were found by their codes. Nothing else shows that. */
-const codedChannel: Channel = channel("sheaf:coded");
 
 export interface Finder {
   /** The most rows that `find` takes. */
@@ -128,7 +125,7 @@ export class KeyCodes {
       this.#credit -= size;
     }
     this.#clears = table.clears;
-    codedChannel.publish(count);
+    noteFastPath("key codes", count);
     const lists = [count, first, CODES, table.codes, LIST.entries, MISSED_ROWS, MISSED_CODES];
     const misses = functions.findEntries(...lists);
     table.keys += count - misses;

@@ -10,9 +10,9 @@
 import { type Batch, valueAt } from "../../../../api/batch.ts";
 import { FoundWords } from "../../../../api/words/found-words.ts";
 import { ownCopy } from "../../../../base/compiled.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { Returned } from "../../expressions/uses.ts";
 import type { Graph, Operator, OperatorOf, Picked } from "../../physical/operators.ts";
-import { batchChannel } from "../batches/batch-channel.ts";
 import { asColumn } from "../batches/columns.ts";
 import type { Push, Sink } from "../flow-task.ts";
 import { CollectedRows, type Picking } from "./collected-rows.ts";
@@ -121,7 +121,7 @@ export class CollectingSink implements Sink {
     const count = this.rows?.count ?? 0;
     if (count === 0) return;
     const batch = this.rows!.take();
-    batchChannel.publish(batch.rows.length);
+    noteFastPath("batch", batch.rows.length);
     if (this.#sink.takeBatch(batch)) {
       this.#loss = Math.max(0, this.#loss - count);
       return;

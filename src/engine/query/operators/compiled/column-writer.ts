@@ -4,101 +4,95 @@
  * throws too, but any value.
  */
 
-import type { Column, NumberColumn, TextColumn } from "../../../../api/batch.ts";
+import type { TextColumn } from "../../../../api/batch.ts";
 import { isWellFormed } from "../../../../api/codec/wtf8.ts";
-import { dateAt } from "../../../../base/fine-date.ts";
 import { requiredTexts } from "../../../../formats/text/lines/required-texts.ts";
 import { DAY_MS } from "../../../../types/times.ts";
-import { CodeWriter } from "../../expressions/code-writer.ts";
 import {
   constant,
   type Expression,
   type ExpressionOf,
   operator,
 } from "../../expressions/expression.ts";
-import type { Inference } from "../../expressions/typing.ts";
-import { ANY, isPrimitive, type ValueType } from "../../expressions/value-type.ts";
+import { isPrimitive } from "../../expressions/value-type.ts";
 import { childrenOf, isMissing, sharedObjects } from "../../expressions/walk.ts";
-import { innerOf } from "../batches/columns.ts";
-import { isAbsent, type Slot, slotOf } from "./layout.ts";
-import { CLOCK, type Dependency, dependenciesOf, EntryMemo, PERIODS, PeriodMemo } from "./memos.ts";
+import { type Bound, CellWriter } from "./cell-writer.ts";
+import { isAbsent } from "./layout.ts";
+import { type Dependency, dependenciesOf, EntryMemo, PERIODS, PeriodMemo } from "./memos.ts";
 import { splitOf, splitPart } from "./split-part.ts";
-import { compareTexts, decimalAt, MATCHES, SLICE_CHARS_MAX, Slicer } from "./text-functions.ts";
-
-/** An expression that is simplified and typed for a layout. */
-export interface Bound {
-  readonly e: Expression;
-  readonly input: Slot;
-  readonly inference: Inference;
-}
+import {
+  compareTexts,
+  decimalAt,
+  MATCHES,
+  SLICE_CHARS_MAX,
+  Slicer,
+  unitsAt,
+} from "./text-functions.ts";
+import { clockOf, isDateOfValue, zoneOfGetter } from "./time-functions.ts";
 
 /** A list of up to so many constants is searched by comparing with each. */
 const COMPARED_MAX = 8;
 
-export class ColumnWriter extends CodeWriter {
-  /** By their names in the code: what a loop needs of the flattened columns of each batch. */
-  readonly cells: Map<string, (columns: readonly Column[]) => unknown> = new Map();
+export class ColumnWriter extends CellWriter {
   /** For each, `counts` has the number of calls, and the sum. */
   readonly counters: string[] = [];
-  readonly #bound: Bound;
   readonly #sharedObjects: ReadonlySet<Expression>;
   readonly #dependencies: ReadonlyMap<Expression, Dependency>;
 
   constructor(bound: Bound) {
-    super();
-    this.#bound = bound;
+    super(bound);
     this.#sharedObjects = sharedObjects(bound.e);
     this.#dependencies = dependenciesOf(bound.e, bound.input);
   }
 
   /** The code of the entry, or the period, on which alone `e` depends. */
   keyOf(e: Expression): string | undefined {
-    const { key, path } = this.#dependencies.get(e) ?? {};
+    const { key, path, zone } = this.#dependencies.get(e) ?? {};
     if (path === undefined) return undefined;
-    return key === "entry"
-      ? this.#code(path)
-      : this.shared(`Math.floor(${this.#number(path)} / ${key || DAY_MS})`);
+    if (key === "entry") return this.code(path);
+    return this.shared(`Math.floor(${this.wallTime(path, zone)} / ${key || DAY_MS})`);
   }
 
   override step(e: Expression): void {
-    if (this.#slot(e)) this.#isOrphan(e);
+    if (this.slot(e)) this.isOrphan(e);
+    else if (isDateOfValue(e) && !this.#sharedObjects.has(e)) this.time(e);
     else if ((e.kind === "array" || e.kind === "object") && !this.#sharedObjects.has(e))
       for (const each of childrenOf(e)) this.step(each);
     else this.value(e);
   }
 
   override truth(e: Expression): string {
-    const kind = this.#slot(e)?.kind;
-    if (kind === "text") return this.shared(`${this.#length(e)} > 0`);
-    if (kind === "number") return this.#number(e);
+    const kind = this.slot(e)?.kind;
+    if (kind === "text") return this.shared(`${this.length(e)} > 0`);
+    if (kind === "number") return this.number(e);
     return kind === "record" || kind === "date"
-      ? this.shared(`!${this.#isMissing(e)}`)
+      ? this.shared(`!${this.isMissing(e)}`)
       : this.value(e);
   }
 
   /** NaN stands for undefined, which arithmetic turns into NaN anyway. */
   protected override numeric(e: Expression): string {
-    const kind = this.#slot(e)?.kind;
-    if (kind === "date") return this.shared(`Math.floor(${this.#number(e)})`);
-    if (kind === "number") return this.#number(e);
-    return isPrimitive(this.#type(e)) ? this.value(e) : super.numeric(e);
+    if (this.hasTime(e)) return this.time(e);
+    if (this.slot(e)?.kind === "number") return this.number(e);
+    return isPrimitive(this.type(e)) ? this.value(e) : super.numeric(e);
   }
 
   protected override write(e: Expression): string {
-    const slot = this.#slot(e);
-    if (slot) return this.#load(e, slot);
-    if (isAbsent(this.#bound.input, e)) {
-      this.#isOrphan(e);
+    const slot = this.slot(e);
+    if (slot) return this.load(e, slot);
+    if (isAbsent(this.bound.input, e)) {
+      this.isOrphan(e);
       return "undefined";
     }
     const dependency = this.#dependencies.get(e);
-    if (dependency && isPrimitive(this.#type(e)))
+    if (dependency && isPrimitive(this.type(e)))
       return dependency.key === "entry"
         ? this.#byEntry(e, dependency)
         : this.#byPeriod(e, dependency);
-    if (e.kind === "check" && this.#slot(e.args[0]!)) return this.#require(e.args[0]!);
+    if (e.kind === "check" && this.slot(e.args[0]!)) return this.require(e.args[0]!);
     if (e.kind === "count") return this.#count(e);
-    if (e.kind === "field") return this.#splitPart(e.of, e.name) ?? super.write(e);
+    if (e.kind === "field")
+      return this.#fieldOfText(e) ?? this.#splitPart(e.of, e.name) ?? super.write(e);
     if (e.kind === "check" && this.#splitPart(e.args[0]!, "0")) return "undefined";
     return (
       (e.kind === "operator" ? this.#operator(e) : e.kind === "call" ? this.#call(e) : undefined) ??
@@ -106,110 +100,25 @@ export class ColumnWriter extends CodeWriter {
     );
   }
 
-  #slot(e: Expression): Slot | undefined {
-    return slotOf(this.#bound.input, e);
-  }
-
-  #type(e: Expression): ValueType {
-    return this.#bound.inference.types.get(e) ?? ANY;
-  }
-
-  #cell<Of extends Column>(e: Expression, part: string, get: (column: Of) => unknown): string {
-    const { index } = this.#slot(e)!;
-    this.cells.set(`${part}${index}`, (columns) => get(columns[index] as Of));
-    return `${part}${index}`;
-  }
-
-  #column(e: Expression): string {
-    return this.#cell(e, "column", (it) => it);
-  }
-
-  #require(e: Expression): string {
-    const isMissing = this.#isMissing(e);
-    return isMissing === "false" ? "undefined" : this.line(`if (${isMissing}) throw row;`);
-  }
-
-  /** Whether the owner of a field is missing. Its column has no value in such a row. */
-  #isOrphan(e: Expression): string {
-    if (e.kind !== "field") return "false";
-    if (e.isOptional) return this.#isMissing(e.of);
-    this.#require(e.of);
-    return "false";
-  }
-
-  #unlessOrphan(e: Expression, otherwise: string, code: string): string {
-    const isOrphan = this.#isOrphan(e);
-    return this.shared(isOrphan === "false" ? code : `${isOrphan} ? ${otherwise} : ${code}`);
-  }
-
-  #isMissing(e: Expression): string {
-    const { kind, type } = this.#slot(e)!;
-    if (!type.isNullable) return this.#isOrphan(e);
-    if (kind === "record")
-      return this.#unlessOrphan(
-        e,
-        "true",
-        `${this.#cell(e, "present", (it) => innerOf(it)!.present)}[row] < 0`,
-      );
-    if (kind === "text") return this.shared(`${this.#length(e)} < 0`);
-    if (kind !== "number" && kind !== "date") return this.shared(`${this.value(e)} == null`);
-    const number = this.#number(e);
-    return this.shared(`${number} !== ${number}`);
-  }
-
-  #number(e: Expression): string {
-    return this.#unlessOrphan(
-      e,
-      "NaN",
-      `${this.#cell<NumberColumn>(e, "values", (it) => it.values)}[row]`,
-    );
-  }
-
-  #code(e: Expression): string {
-    return this.#slot(e)!.dictionary
-      ? `${this.#cell<TextColumn>(e, "codes", (it) => it.codes)}[row]`
-      : "row";
-  }
-
-  #place(e: Expression, offset: number): string {
-    return `${this.#cell<TextColumn>(e, "places", (it) => it.places)}[2 * ${this.#code(e)} + ${offset}]`;
-  }
-
-  #length(e: Expression): string {
-    return this.#unlessOrphan(e, "-1", this.#place(e, 1));
-  }
-
-  /** The first arguments of the functions in `text-functions.ts`. */
-  #bytes(e: Expression): string {
-    return `${this.#cell<TextColumn>(e, "bytes", (it) => it.bytes)}, ${this.#unlessOrphan(e, "0", this.#place(e, 0))}, ${this.#length(e)}`;
-  }
-
-  #load(e: Expression, { kind }: Slot): string {
-    if (kind !== "number" && kind !== "date" && kind !== "bigint")
-      return this.#unlessOrphan(e, "undefined", `${this.#column(e)}.at(row)`);
-    const [isMissing, number] = [this.#isMissing(e), this.#number(e)];
-    const value = kind === "date" ? `${this.constant(dateAt)}(${number})` : number;
-    return this.shared(isMissing === "false" ? value : `${isMissing} ? undefined : ${value}`);
-  }
-
   #byEntry(e: Expression, dependency: Dependency): string {
-    const [{ path }, type] = [dependency, this.#type(e)];
+    const [{ path }, type] = [dependency, this.type(e)];
     const isBoolean = type.kind === "boolean" && !type.isNullable;
     const memo = new EntryMemo(e, dependency, isBoolean);
     const name = this.constant(memo);
-    const table = this.#cell<TextColumn>(path, `${name}table`, (it) => memo.tableOf(it));
+    const table = this.cell<TextColumn>(path, `${name}table`, (it) => memo.tableOf(it));
     const [known, fill] = [
-      `${table}[${this.#code(path)}]`,
-      `${name}.fill(${table}, ${this.#column(path)}, row)`,
+      `${table}[${this.code(path)}]`,
+      `${name}.fill(${table}, ${this.column(path)}, row)`,
     ];
     const code = isBoolean
       ? `(${known} || ${fill}) === 2`
       : `${known} === ${name} ? ${fill} : ${known}`;
-    return this.#unlessOrphan(path, `${name}.compute()`, code);
+    return this.unlessOrphan(path, `${name}.compute()`, code);
   }
 
   #byPeriod(e: Expression, dependency: Dependency): string {
-    const [memo, time] = [new PeriodMemo(e, dependency), this.#number(dependency.path)];
+    const [memo, { path }] = [new PeriodMemo(e, dependency), dependency];
+    const time = this.slot(path) ? this.number(path) : this.time(path);
     const period = this.keyOf(e)!;
     const [place, key] = [
       this.shared(`${period} & ${PERIODS - 1}`),
@@ -236,12 +145,12 @@ export class ColumnWriter extends CodeWriter {
   }
 
   #operator({ name, args }: ExpressionOf<"operator">): string | undefined {
-    if (name === "+" && args.length === 2 && args.every((it) => this.#type(it).kind === "number"))
+    if (name === "+" && args.length === 2 && args.every((it) => this.type(it).kind === "number"))
       return this.shared(args.map((it) => this.numeric(it)).join(" + "));
-    if (name === "&&" && this.#slot(args[0]!)?.kind === "record")
+    if (name === "&&" && this.slot(args[0]!)?.kind === "record")
       return this.value(operator("?:", args[0]!, args[1]!, constant(undefined)));
-    if (/^[<>]=?$/.test(name) && args.every((it) => this.#slot(it)?.kind === "text")) {
-      const both = args.map((it) => this.#bytes(it));
+    if (/^[<>]=?$/.test(name) && args.every((it) => this.slot(it)?.kind === "text")) {
+      const both = args.map((it) => this.bytes(it));
       return this.shared(`${this.constant(compareTexts)}(${both}) ${name} 0`);
     }
     if (!/^[=!]==?$/.test(name)) return undefined;
@@ -257,29 +166,29 @@ export class ColumnWriter extends CodeWriter {
   }
 
   #equals(e: Expression, other: Expression): string | undefined {
-    const kind = this.#slot(e)?.kind;
+    const kind = this.slot(e)?.kind;
     if (other.kind !== "constant" || !kind || kind === "primitives" || kind === "objects")
       return undefined;
-    if (other.value === undefined) return this.#isMissing(e);
+    if (other.value === undefined) return this.isMissing(e);
     if (kind === "number" && typeof other.value === "number")
-      return this.shared(`${this.#number(e)} === ${this.value(other)}`);
+      return this.shared(`${this.number(e)} === ${this.value(other)}`);
     return kind === "text" ? this.#match("===", e, other.value) : undefined;
   }
 
   #match(name: string, e: Expression, part: unknown): string | undefined {
     if (typeof part !== "string" || !isWellFormed.call(part)) return undefined;
     const match = MATCHES[name]!(new TextEncoder().encode(part));
-    return this.shared(`${this.constant(match)}(${this.#bytes(e)})`);
+    return this.shared(`${this.constant(match)}(${this.bytes(e)})`);
   }
 
   /** Only a text with one of the pattern's literals becomes a string. */
   #test(pattern: RegExp, e: Expression): string | undefined {
-    const texts = this.#slot(e)?.kind === "text" ? requiredTexts(pattern) : undefined;
+    const texts = this.slot(e)?.kind === "text" ? requiredTexts(pattern) : undefined;
     const found = texts?.map((text) => this.#match("includes", e, text));
     if (found === undefined || found.includes(undefined)) return undefined;
     const test = (text: string) => `${this.constant(pattern)}.test(${text})`;
-    const whole = `(${found.join(" || ")}) && ${test(`${this.#column(e)}.at(row)`)}`;
-    return this.shared(`${this.#isMissing(e)} ? ${test("undefined")} : ${whole}`);
+    const whole = `(${found.join(" || ")}) && ${test(`${this.column(e)}.at(row)`)}`;
+    return this.shared(`${this.isMissing(e)} ? ${test("undefined")} : ${whole}`);
   }
 
   #call({ name, args }: ExpressionOf<"call">): string | undefined {
@@ -288,49 +197,64 @@ export class ColumnWriter extends CodeWriter {
       const isTest = name === "test" && e.value instanceof RegExp && !e.value.sticky;
       return isTest ? this.#test(e.value, rest[0]!) : this.#search(name, e.value, rest[0]!);
     }
-    const kind = e && this.#slot(e)?.kind;
+    if (name === "timeAfter" && this.hasTime(e!)) {
+      const [date, [setter, ...given]] = [
+        this.constant(new Date(0)),
+        rest.map((it) => this.value(it)),
+      ];
+      return this.shared(`(${date}.setTime(${this.time(e!)}), ${date}[${setter}](${given}))`);
+    }
+    const kind = e && this.slot(e)?.kind;
     const values = rest.flatMap((it) => (it.kind === "constant" ? [it.value] : []));
     if (!e || values.length < rest.length) return undefined;
     if (kind === "text") return this.#ofText(name, e, values);
-    if (
-      kind !== "date" ||
-      !(name === "getTime" || name === "valueOf" || Object.hasOwn(CLOCK, name))
-    )
-      return undefined;
-    this.#require(e);
-    const time = this.numeric(e);
-    if (!Object.hasOwn(CLOCK, name)) return time;
-    const [unit, range] = CLOCK[name]!;
-    return this.shared(
-      `((${time} - Math.floor(${time} / ${DAY_MS}) * ${DAY_MS}) / ${unit} | 0) % ${range}`,
-    );
+    const clock = clockOf(name);
+    if (!this.hasTime(e) || !(clock || name === "getTime" || name === "valueOf")) return undefined;
+    if (kind) this.require(e);
+    if (clock === undefined) return this.time(e);
+    const [time, [unit, range]] = [this.wallTime(e, zoneOfGetter(name)), clock];
+    const part = `((${time} - Math.floor(${time} / ${DAY_MS}) * ${DAY_MS}) / ${unit} | 0) % ${range}`;
+    return this.shared(kind ? part : `${time} === ${time} ? ${part} : NaN`);
+  }
+
+  /** The length of a column's text, or one of its first characters. */
+  #fieldOfText({ of, name, isOptional }: ExpressionOf<"field">): string | undefined {
+    if (this.slot(of)?.kind !== "text" || !/^(length|\d)$/.test(name)) return undefined;
+    if (!isOptional) this.require(of);
+    const code =
+      name === "length"
+        ? `${this.constant(unitsAt)}(${this.bytes(of)})`
+        : `${this.#slice(of, +name, +name + 1)} || undefined`;
+    return this.shared(`${this.isMissing(of)} ? undefined : ${code}`);
+  }
+
+  #slice(e: Expression, from: number, to: number): string {
+    return `${this.constant(new Slicer(from, to))}.at(${this.bytes(e)}, ${this.column(e)}, row)`;
   }
 
   #ofText(name: string, e: Expression, values: readonly unknown[]): string | undefined {
     if (name === "Number" || name === "parseFloat") {
-      const number = this.shared(`${this.constant(decimalAt)}(${this.#bytes(e)})`);
-      const text = `${this.#isMissing(e)} ? undefined : ${this.#column(e)}.at(row)`;
+      const number = this.shared(`${this.constant(decimalAt)}(${this.bytes(e)})`);
+      const text = `${this.isMissing(e)} ? undefined : ${this.column(e)}.at(row)`;
       return this.shared(`${number} === ${number} ? ${number} : ${name}(${text})`);
     }
     if (Object.hasOwn(MATCHES, name) && values.length === 1) {
-      this.#require(e);
+      this.require(e);
       return this.#match(name, e, values[0]);
     }
     const [from, to] = values as [number, number];
     const isShort =
       [from, to].every(Number.isInteger) && from >= 0 && from < to && to - from <= SLICE_CHARS_MAX;
     if ((name !== "slice" && name !== "substring") || !isShort) return undefined;
-    this.#require(e);
-    return this.variable(
-      `${this.constant(new Slicer(from, to))}.at(${this.#bytes(e)}, ${this.#column(e)}, row)`,
-    );
+    this.require(e);
+    return this.variable(this.#slice(e, from, to));
   }
 
   #search(name: string, list: unknown, e: Expression): string | undefined {
     if (!(name === "includes" && Array.isArray(list)) && !(name === "has" && list instanceof Set))
       return undefined;
     const all = list instanceof Set ? list : new Set(list as unknown[]);
-    if (all.size === 0 || all.size > COMPARED_MAX || all.has(Number.NaN) || !this.#slot(e))
+    if (all.size === 0 || all.size > COMPARED_MAX || all.has(Number.NaN) || !this.slot(e))
       return this.shared(`${this.constant(all)}.has(${this.value(e)})`);
     return this.shared(
       `(${Array.from(all, (it) => this.value(operator("===", e, constant(it)))).join(" | ")}) > 0`,

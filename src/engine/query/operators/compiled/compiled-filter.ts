@@ -9,7 +9,8 @@ import { type Expression, operator } from "../../expressions/expression.ts";
 import { mayFail } from "../../expressions/typing.ts";
 import { childrenOf, has } from "../../expressions/walk.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
-import { type Bound, ColumnWriter } from "./column-writer.ts";
+import type { Bound } from "./cell-writer.ts";
+import { ColumnWriter } from "./column-writer.ts";
 import { Layout, type Plans, type Slot, slotOf } from "./layout.ts";
 import { bind, type LoopHost, RowLoop } from "./row-loop.ts";
 

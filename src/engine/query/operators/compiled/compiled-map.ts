@@ -14,20 +14,31 @@ import { isPrimitive } from "../../expressions/value-type.ts";
 import { field, isSame, nodesOf, sourcesOf } from "../../expressions/walk.ts";
 import { type ChangeBatch, mappedOf } from "../batches/batch-ways.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
-import { addNested, asBatch, columnOf, listOf, NO_COLUMN } from "../batches/columns.ts";
+import {
+  addNested,
+  asBatch,
+  columnOf,
+  columnOfFlags,
+  listOf,
+  NO_COLUMN,
+} from "../batches/columns.ts";
 import { type HeldResults, ResultColumn } from "../batches/result-column.ts";
-import { type Bound, ColumnWriter } from "./column-writer.ts";
+import type { Bound } from "./cell-writer.ts";
+import { ColumnWriter } from "./column-writer.ts";
 import { isAbsent, Layout, type Plans, slotOf } from "./layout.ts";
 import { ResultDictionary } from "./result-dictionary.ts";
 import { bind, type LoopHost, RowLoop } from "./row-loop.ts";
+import { isDateOfValue } from "./time-functions.ts";
 
 /** Makes a column of the result from the flattened columns of the input, and the computed ones. */
 type Assemble = (input: readonly Column[], computed: readonly Column[]) => Column;
-const ENCODINGS = ["flags", "dictionary", "dates", "any"] as const;
+const ENCODINGS = ["flags", "times", "dictionary", "dates", "any"] as const;
 type Encoding = (typeof ENCODINGS)[number];
-type Result = Int32Array | ResultDictionary | ResultColumn;
+type Result = Int32Array | Float64Array | ResultDictionary | ResultColumn;
 
 const plansByExpression = new WeakMap<Expression, Plans<MapPlan | undefined>>();
+/** The computed values that have had too many different texts for a dictionary. */
+const variedByExpression = new WeakMap<Expression, number[]>();
 
 /**
  * `isLast` says that no function gets the results in this task, and could tell objects from copies.
@@ -37,16 +48,15 @@ export function compiledMap(e: Expression, host: LoopHost, isLast: boolean): Cha
   plansByExpression.set(e, plans);
   const held: HeldResults = { bytes: 0, hasChangeable: false };
   const buffers = new Map<number, Result>();
-  /** The computed values that have too many different texts for a dictionary. */
-  const varied: number[] = [];
-  let variant = `${isLast}`;
+  const varied = variedByExpression.get(e) ?? [];
+  variedByExpression.set(e, varied);
   const resultAt = (encoding: Encoding, at: number): Result => {
     const key = ENCODINGS.length * at + ENCODINGS.indexOf(encoding);
     if (!buffers.has(key)) buffers.set(key, resultFor(encoding, held));
     return buffers.get(key)!;
   };
   const change: ChangeBatch = (batch, base) => {
-    const layout = new Layout(batch, variant);
+    const layout = new Layout(batch, 2 * varied.length + Number(isLast));
     const plan = layout.planIn(plans, (input) => {
       const bound = bind(e, input);
       return bound && new MapPlan(bound, isLast, varied);
@@ -59,7 +69,7 @@ export function compiledMap(e: Expression, host: LoopHost, isLast: boolean): Cha
       for (const it of buffers.values()) if (it instanceof ResultColumn) it.clear();
     held.bytes = 0;
     const arrays = results.map((it) =>
-      it instanceof Int32Array ? it : "codes" in it ? it.codes : it.numbers,
+      ArrayBuffer.isView(it) ? it : "codes" in it ? it.codes : it.numbers,
     );
     const count = plan.loop
       ? plan.loop.run(host, columns, batch.rows, base, [held, ...results, ...arrays])
@@ -69,16 +79,13 @@ export function compiledMap(e: Expression, host: LoopHost, isLast: boolean): Cha
       const full = results.findIndex((it) => it instanceof ResultDictionary && it.isFull);
       if (full < 0) return undefined;
       varied.push(full);
-      variant += ` ${full}`;
       return change(batch, base);
     }
     const rows = batch.rows.subarray(0, count);
-    const computed = results.map(
-      (it): Column =>
-        it instanceof Int32Array
-          ? { kind: "values", at: (row) => it[row] === 1, isPrimitive: true, flags: it }
-          : it.take(rows),
-    );
+    const computed = results.map((it): Column => {
+      if (it instanceof Float64Array) return { kind: "date", values: it, mayLack: false };
+      return it instanceof Int32Array ? columnOfFlags(it) : it.take(rows);
+    });
     return mappedOf(asBatch(plan.assemble(columns, computed), rows), batch.rows);
   };
   return change;
@@ -86,6 +93,7 @@ export function compiledMap(e: Expression, host: LoopHost, isLast: boolean): Cha
 
 function resultFor(encoding: Encoding, held: HeldResults): Result {
   if (encoding === "flags") return new Int32Array(BATCH_ROWS_MAX);
+  if (encoding === "times") return new Float64Array(BATCH_ROWS_MAX);
   return encoding === "dictionary"
     ? new ResultDictionary()
     : new ResultColumn(encoding === "dates", held);
@@ -208,8 +216,11 @@ class MapPlan {
     const known =
       isPrimitive(type) && !counts ? this.#computed.findIndex((it) => isSame(it, e)) : -1;
     if (known >= 0) return (_, computed) => computed[known]!;
-    const [at, value] = [this.#computed.push(e) - 1, this.#writer.value(e)];
-    if (type.kind === "boolean" && !type.isNullable)
+    const [at, isTime] = [this.#computed.push(e) - 1, isDateOfValue(e)];
+    const value = isTime ? this.#writer.time(e) : this.#writer.value(e);
+    // A column has no invalid dates.
+    if (isTime) this.#store("times", `if ((out${at}[row] = ${value}) !== ${value}) throw row;`);
+    else if (type.kind === "boolean" && !type.isNullable)
       this.#store("flags", `out${at}[row] = ${value} & 1;`);
     else if (type.kind === "string" && !this.#varied.includes(at)) {
       const key = this.#writer.keyOf(e);

@@ -51,7 +51,7 @@ export class Layout {
   readonly #signature: unknown[];
 
   /** `variant` is whatever else decides a plan. */
-  constructor(batch: Batch, variant = "") {
+  constructor(batch: Batch, variant = 0) {
     this.#batch = batch;
     this.#signature = [variant];
     this.#add(asColumn(batch));

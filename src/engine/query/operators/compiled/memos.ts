@@ -9,28 +9,25 @@ import { dateAt } from "../../../../base/fine-date.ts";
 import { DAY_MS } from "../../../../types/times.ts";
 import { functionOf } from "../../expressions/compile.ts";
 import { type Expression, INPUT } from "../../expressions/expression.ts";
-import { childrenOf, isSame, nodesOf, transform } from "../../expressions/walk.ts";
+import { childrenOf, has, isSame, nodesOf, pathOf, transform } from "../../expressions/walk.ts";
 import { type Slot, slotOf } from "./layout.ts";
 import { interned } from "./result-dictionary.ts";
 import { MATCHES } from "./text-functions.ts";
+import { clockOf, isDateOfValue, zoneOfGetter } from "./time-functions.ts";
 
 /**
- * The one column that an expression reads, and what of a value decides the result: its entry, or
- * its period of so many milliseconds, or with 0 its exact time.
+ * The one column or new date that an expression reads, and what of a value decides the result: its
+ * entry, or its period of so many milliseconds, or with 0 its exact time.
  */
 export interface Dependency {
   readonly path: Expression;
   readonly key: "entry" | number;
+  /** Whose clocks show the period, if not those of UTC. */
+  readonly zone?: string | undefined;
 }
 
 /** So many periods are remembered, each in the place that its number gives. */
 export const PERIODS = 16_384;
-/** The methods of a date that are plain arithmetic: the unit in milliseconds, and its range. */
-export const CLOCK: Readonly<Record<string, readonly [number, number]>> = {
-  getUTCHours: [3_600_000, 24],
-  getUTCMinutes: [60_000, 60],
-  getUTCSeconds: [1000, 60],
-};
 const KEPT_CHARS_MAX = 256;
 /** Entries share the first results. A larger table than this keeps no other strings. */
 const [SHARED_STRINGS_MAX, OWN_STRINGS_MAX] = [1024, 65_536];
@@ -43,10 +40,8 @@ export function dependenciesOf(root: Expression, input: Slot): Map<Expression, D
     const needsString = parent.kind === "call" && !Object.hasOwn(MATCHES, parent.name);
     if (slot?.dictionary === "small" || (slot?.dictionary === "joined" && needsString))
       return { path, key: "entry" };
-    if (slot?.kind !== "date") return found.get(path);
-    const name = parent.kind === "call" && parent.args[0] === path ? parent.name : "";
-    if (!/^(get|to)[A-Z]/.test(name) || name === "getTime" || name in CLOCK) return undefined;
-    return { path, key: /^getUTC(FullYear|Month|Date|Day)$/.test(name) ? DAY_MS : 0 };
+    const isDate = slot?.kind === "date" || (isDateOfValue(path) && !has(path, "count"));
+    return found.get(path) ?? (isDate ? periodOfCall(parent, path) : undefined);
   };
   for (const e of nodesOf(root)) {
     const all = childrenOf(e)
@@ -56,15 +51,31 @@ export function dependenciesOf(root: Expression, input: Slot): Map<Expression, D
     if (!first || e.kind === "count" || !all.every((it) => it && isSame(it.path, first.path)))
       continue;
     // A missing owner of the column fails before the memo is asked.
-    if (e.kind === "orTrue" && first.path.kind === "field" && first.path.of.kind !== "input")
-      continue;
+    if (e.kind === "orTrue" && pathOf(first.path)?.length !== 1) continue;
+    // The periods of different zones do not nest.
+    if (all.some((it) => it!.zone !== first.zone)) continue;
     const key =
       first.key === "entry"
         ? first.key
         : periodOfText(e, first.path) || Math.min(...all.map((it) => it!.key as number));
-    found.set(e, { path: first.path, key });
+    found.set(e, { ...first, key });
   }
   return found;
+}
+
+function periodOfCall(e: Expression, path: Expression): Dependency | undefined {
+  if (e.kind !== "call") return undefined;
+  const [{ name }, [first]] = [e, e.args];
+  if (
+    /^(day|week|month)In$/.test(name) &&
+    first?.kind === "constant" &&
+    typeof first.value === "string"
+  )
+    return { path, key: DAY_MS, zone: first.value };
+  if (first !== path || !/^(get|to)[A-Z]/.test(name) || name === "getTime" || clockOf(name))
+    return undefined;
+  const isOfDay = /^(get(UTC)?(FullYear|Month|Date|Day)|toDateString)$/.test(name);
+  return isOfDay ? { path, key: DAY_MS, zone: zoneOfGetter(name) } : { path, key: 0 };
 }
 
 /** The period that so many characters of `date.toISOString()` tell apart. */
@@ -145,15 +156,18 @@ export class PeriodMemo {
   readonly keys: Float64Array = new Float64Array(PERIODS).fill(Number.NaN);
   readonly results: unknown[] = new Array(PERIODS).fill(undefined);
   readonly #compute: (date: unknown) => unknown;
+  /** What NaN stands for. */
+  readonly #none: Date | undefined;
   /** After many, results are rarely used again, and not worth interning. */
   #fills = 0;
 
   constructor(e: Expression, dependency: Dependency) {
     this.#compute = ofValue(e, dependency);
+    this.#none = isDateOfValue(dependency.path) ? new Date(Number.NaN) : undefined;
   }
 
   fill(place: number, key: number, time: number): unknown {
-    const result = this.#compute(Number.isNaN(time) ? undefined : dateAt(time));
+    const result = this.#compute(Number.isNaN(time) ? this.#none : dateAt(time));
     if (!isSmall(result)) return result;
     this.keys[place] = key;
     this.results[place] =

@@ -1,9 +1,9 @@
 /** For random source code, all that is derived from the expression agrees with the function. */
 
-import { subscribe } from "node:diagnostics_channel";
 import { inspect } from "node:util";
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { afterAll, expect, test, vi } from "vitest";
+import { onFastPath } from "../../../../../test/support/fast-paths.ts";
 import { lifted } from "../../../../../test/support/lifted.ts";
 import { MODULE, randomSource } from "../../../../../test/support/random-source.ts";
 import { type Column, rowRange, valueAt } from "../../../../api/batch.ts";
@@ -30,6 +30,10 @@ const TEXTS = [undefined, "", "a", "a", "ab", "é", "aé😀", "😀b", "-0", "2
 // It sorts after an emoji in JavaScript, and before one in UTF-8.
 TEXTS.push("\uff21");
 const TIMES = [0, -1, 1583020800000, 1583020800000.5, 1583060400123, 4096 * 86_400_000];
+// Around a change of this zone's clocks, and from before its offset was whole minutes.
+vi.stubEnv("TZ", "America/St_Johns");
+afterAll(() => vi.unstubAllEnvs());
+TIMES.push(1583645399999, 1583645400000, 1583630000000, -3e12);
 
 function randomRecords(next: () => number): Column {
   const some = <T>(all: readonly T[]) =>
@@ -114,7 +118,7 @@ function fits(value: unknown, type: ValueType): boolean {
 }
 
 const seen = { exact: 0, opaque: 0, total: 0, filtered: 0, mapped: 0, loops: 0 };
-subscribe("sheaf:compiled", () => seen.loops++);
+onFastPath("compiled loop", () => seen.loops++);
 
 function check(f: UserFunction, e: Expression, records: Column): void {
   const same = (what: string, actual: unknown, expected: unknown) => {

@@ -5,9 +5,9 @@
  * function, which throws the real error at the real line.
  */
 
-import { type Channel, channel } from "node:diagnostics_channel";
 import type { Column } from "../../../../api/batch.ts";
 import { compiled } from "../../../../base/compiled.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
 import type { Expression } from "../../expressions/expression.ts";
 import { simplify } from "../../expressions/tree.ts";
@@ -15,11 +15,9 @@ import { infer } from "../../expressions/typing.ts";
 import { DATA } from "../../expressions/value-type.ts";
 import { nodesOf } from "../../expressions/walk.ts";
 import { CALL_ROWS } from "../batches/batch-loops.ts";
-import type { Bound, ColumnWriter } from "./column-writer.ts";
+import type { Bound } from "./cell-writer.ts";
+import type { ColumnWriter } from "./column-writer.ts";
 import type { Slot } from "./layout.ts";
-
-/** Gets the number of rows whenever a compiled loop has run. Nothing else shows that. */
-const compiledChannel: Channel = channel("sheaf:compiled");
 
 export interface LoopHost {
   readonly progress: ProgressCells;
@@ -100,7 +98,7 @@ export class RowLoop {
     for (const [at, name] of this.#counters.entries())
       if (counts[2 * at]! > 0)
         (scope as { count(name: string, amount: number): void }).count(name, counts[2 * at + 1]!);
-    compiledChannel.publish(rows.length);
+    noteFastPath("compiled loop", rows.length);
     return kept < 0 ? ~kept : kept;
   }
 }

@@ -82,6 +82,14 @@ export function decimalAt(bytes: Uint8Array, start: number, length: number): num
   return (first === 1 ? -digits : digits) / (scale || 1);
 }
 
+/** The `length` of the string, in which a character of four bytes counts twice. */
+export function unitsAt(bytes: Uint8Array, start: number, length: number): number {
+  let units = length;
+  for (let at = start; at < start + length; at++)
+    if (bytes[at]! >= 0x80) units += Number(bytes[at]! >= 0xf0) - Number(bytes[at]! < 0xc0);
+  return units;
+}
+
 /** V8 copies a slice of this length, so it does not keep its whole text in memory. */
 export const SLICE_CHARS_MAX = 12;
 const SLICES = 1024;

@@ -5,18 +5,15 @@
  *     room   [cursor][places of a batch][records ...][slots]      ... [entries]
  */
 
-import { type Channel, channel } from "node:diagnostics_channel";
 import { BATCH_ROWS_USUAL } from "../../../../api/batch.ts";
 import { attemptUse } from "../../../../base/attempt-use.ts";
 import { clearBytes } from "../../../../base/bytes/copy-bytes.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { code } from "../../../../kernels/generated/buckets.ts";
 import { READ_BEYOND_BYTES, type SlotMemory } from "../../../../kernels/slot-memory.ts";
 import { PLACE_WORDS } from "../../../shuffle/record-batches.ts";
 import type { RecordSource } from "../../../shuffle/record-source.ts";
 import { COUNT_BYTES, headEndOf } from "./packs.ts";
-
-/** Gets the number of records whenever the kernel has grouped some. Nothing else shows that. */
-const chainedChannel: Channel = channel("sheaf:hashed");
 
 const [CURSOR_BYTES, ENTRY_BYTES, SLOT_BYTES] = [16, 16, 8];
 /** The kernel begins one place more than it lists. */
@@ -84,7 +81,7 @@ export class ChainedRecords {
     this.#functions.chain(this.#firstEntry, this.#nextEntry, slots, bits);
     this.places.set([this.#firstEntry, 0], this.#cursor / 4);
     attemptUse.noteMemory(this.sizeBytes + (SLOT_BYTES << bits) + ENTRY_BYTES * this.count);
-    chainedChannel.publish(this.count);
+    noteFastPath("hash shuffle", this.count);
   }
 
   /** Writes the places of the next records, and returns their number; 0 after the last. */

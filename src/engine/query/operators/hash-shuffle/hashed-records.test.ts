@@ -1,9 +1,9 @@
-import { subscribe } from "node:diagnostics_channel";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, it } from "vitest";
+import { onFastPath } from "../../../../../test/support/fast-paths.ts";
 import { type Column, rowRange } from "../../../../api/batch.ts";
 import { zeroTaskCounters } from "../../../../api/results/counters.ts";
 import { hashBytes } from "../../../../base/bytes/hash.ts";
@@ -30,8 +30,8 @@ const directory = mkdtempSync(join(tmpdir(), "sheaf-hash-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 const progress = new ProgressCells();
 let chained = 0;
-subscribe("sheaf:hashed", (count) => {
-  chained += count as number;
+onFastPath("hash shuffle", (count) => {
+  chained += count;
 });
 
 function writerOf(task: number) {

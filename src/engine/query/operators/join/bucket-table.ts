@@ -2,15 +2,16 @@
 
 import { type Column, rowRange } from "../../../../api/batch.ts";
 import { Vector } from "../vectors/vector.ts";
+import { compactIntegers } from "./bucket-keys.ts";
 import { type JoinKeys, joinKeys } from "./join-keys.ts";
 import { JoinTable, type Probe } from "./join-table.ts";
 
 /** A chunk of a shuffle join has rows of `[key, record]`. */
 function keysOf(chunk: Vector): JoinKeys {
   const { length } = chunk;
-  return joinKeys
-    .ofColumn(chunk.field(0).slice(0, length), rowRange(0, length))
-    .compactIntegers(length);
+  const keys = joinKeys.ofColumn(chunk.field(0).slice(0, length), rowRange(0, length));
+  compactIntegers(keys, length);
+  return keys;
 }
 
 export function recordsOf(chunk: Vector): Column {

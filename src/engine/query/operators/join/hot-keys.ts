@@ -14,6 +14,7 @@
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { isFilter, type OperatorOf } from "../../physical/operators.ts";
 import { isHot, SKEW_MARK } from "../shuffle/skew.ts";
+import { bucketHashOf } from "./bucket-keys.ts";
 import { INVALID, type JoinKeys, MISSING, TEXT } from "./join-keys.ts";
 import { keepsUnmatched } from "./join-table.ts";
 
@@ -70,7 +71,7 @@ export class JoinSample {
     const form = keys.forms[0];
     if (form === INVALID || (form === MISSING && !keepsUnmatched(this.#join.how, port))) return;
     if (form! >= TEXT && keys.highs[0]! - keys.lows[0]! > KEY_BYTES_MAX) return;
-    const hash = keys.bucketHashAt(0);
+    const hash = bucketHashOf(keys, 0);
     if (!this.#counted.has(hash)) {
       this.#key.position = 0;
       keys.writeTo(this.#key, 0);

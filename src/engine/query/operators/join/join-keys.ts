@@ -16,7 +16,6 @@ import { fieldsOf, presentRows } from "../batches/columns.ts";
 import { RowBytes } from "../batches/row-bytes.ts";
 import { orderedKeyParts } from "../batches/row-parts.ts";
 import { writeOrderedKey } from "../encoding/keys.ts";
-import { BUCKET_BITS_MIN } from "../shuffle/buckets.ts";
 import { areDigits, KEY_TYPE, typesOfKey } from "./key-types.ts";
 
 /** The key or a part of it is missing, so it has no match. */
@@ -92,25 +91,6 @@ class JoinKeys {
     return this.forms[row]! >= TEXT
       ? hashView(views.of(this.bytes), low, high)
       : hashWords(low, high);
-  }
-
-  /**
-   * Its highest bits choose the bucket of a shuffle. Integers that differ only in their lowest
-   * `BUCKET_BITS_MIN` bits never share one, which `compactIntegers` relies on.
-   */
-  bucketHashAt(row: number): number {
-    // The hash is multiplied, because the tables in a bucket use its bits too.
-    if (this.forms[row] !== INTEGER) return Math.imul(this.hashAt(row), 0x7feb352d);
-    const low = this.lows[row]!;
-    return Math.imul(low >> BUCKET_BITS_MIN, 0x9e3779b1) ^ (low << (32 - BUCKET_BITS_MIN));
-  }
-
-  /** For the first rows, which are all of one bucket. Ids are then as dense as in the whole input. */
-  compactIntegers(count: number): this {
-    const { forms, lows } = this;
-    for (let row = 0; row < count; row++)
-      if (forms[row] === INTEGER) lows[row]! >>= BUCKET_BITS_MIN;
-    return this;
   }
 
   /** Appends `[form][the two words, or the bytes]`, which are the same for equal keys. */

@@ -16,6 +16,7 @@ import { writeChunk } from "../vectors/chunks.ts";
 import { Projector } from "../vectors/projector.ts";
 import { RowBuffer } from "../vectors/row-buffer.ts";
 import type { Vector } from "../vectors/vector.ts";
+import { bucketHashOf } from "./bucket-keys.ts";
 import { type HotKey, hotKeysOf } from "./hot-keys.ts";
 import { type JoinKeys, joinKeys, MISSING } from "./join-keys.ts";
 import { keepsUnmatched } from "./join-table.ts";
@@ -202,7 +203,7 @@ function matchIn(all: HotKey[] | undefined, keys: JoinKeys, row: number): HotKey
 
 function findBuckets(keys: JoinKeys, bits: number, buckets: Int32Array, sizes: Int32Array): void {
   for (let row = 0; row < buckets.length; row++) {
-    const bucket = keys.bucketHashAt(row) >>> (32 - bits);
+    const bucket = bucketHashOf(keys, row) >>> (32 - bits);
     buckets[row] = bucket;
     sizes[bucket + 1]!++;
   }

@@ -101,7 +101,9 @@ function nestedLoops(how: JoinKind, left: readonly Row[], right: readonly Row[])
     .sort();
 }
 
-const key = fc.oneof(fc.constantFrom<unknown>("hot", 0, null), fc.nat(40));
+// Some integers differ only in the bits that a bucket drops, and some only in the others.
+const integers = fc.nat(40).map((n) => (n % 4) + 64 * ((n >> 2) - 5));
+const key = fc.oneof(fc.constantFrom<unknown>("hot", 0, null), integers);
 const rows = fc
   .array(key, { maxLength: 60, size: "max" })
   .map((all) => all.map((k, n) => ({ k, n })));
@@ -126,7 +128,7 @@ const repeated = (k: unknown, length: number) => Array.from({ length }, (_, n) =
 
 it.each(KINDS)("%s gives the same rows whichever keys a sample takes for hot", async (how) => {
   const heavy = fc.tuple(
-    fc.constantFrom<unknown>("hot", 0, null, 7, 99),
+    fc.constantFrom<unknown>("hot", 0, null, 3, 99),
     fc.integer({ min: 8, max: 30 }),
   );
   const sampled = fc

@@ -6,6 +6,7 @@
  * What always holds: the others are sent in order, before the table of groups is emptied.
  */
 
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { code } from "../../../../kernels/generated/choices.ts";
 import { ENTRY_HEAD_BYTES } from "../../../../kernels/group-table.ts";
 import { LIST, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
@@ -53,6 +54,7 @@ export class Candidates {
 
   /** Takes the records that were just written for the rows which `best` has chosen. */
   hold(count: number, values: number, sign: number): void {
+    noteFastPath("candidates", count);
     const chosen = [LIST.entries, this.#worst, LIST.chosen, values, sign];
     this.#end = this.#functions.hold(count, ...chosen, LIST.starts, SLICE_ROWS, this.#end);
   }

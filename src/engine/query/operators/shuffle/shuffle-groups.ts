@@ -23,6 +23,8 @@ interface GroupedRecords {
 export class ShuffleGroups {
   /** The channel of the current group. */
   channel = -1;
+  /** How many bytes of a key say so. */
+  channelBytes = 0;
   /** At what the channel has written for the current record. */
   readonly value: ByteReader = new ByteReader();
   /** The keys and values as they are. */
@@ -31,15 +33,15 @@ export class ShuffleGroups {
   groups = 0;
   readonly #progress: ProgressCells;
   /** By map task. Tasks with the same shapes share one. */
-  readonly #decoders: RecordDecoder[] = [];
+  readonly decoders: RecordDecoder[] = [];
   #decoder: RecordDecoder | undefined;
   #shapeRecords = 0;
-  readonly #merge: GroupedBatches | undefined;
+  readonly merge: GroupedBatches | undefined;
   readonly #whole: WholeGroups | undefined;
 
   constructor({ records, batches }: GroupedRecords, progress: ProgressCells) {
-    this.#merge = batches;
-    this.#whole = batches && new WholeGroups(batches, currentSlotMemory()!, this.#decoders);
+    this.merge = batches;
+    this.#whole = batches && new WholeGroups(batches, currentSlotMemory()!, this.decoders);
     this.source = new GroupedSource(records, (bytes, start, end) => start + bytes[end - 1]!);
     this.#progress = progress;
   }
@@ -59,6 +61,7 @@ export class ShuffleGroups {
     }
     value.reset(source.keyBytes, 0, source.keyEnd);
     this.channel = readInt(value, "channel");
+    this.channelBytes = value.position;
     this.groups++;
     return true;
   }
@@ -71,9 +74,16 @@ export class ShuffleGroups {
     return readInt(value, "channel");
   }
 
+  /** As `nextGroup`, but it stays before a group of another channel. */
+  nextInChannel(): boolean {
+    if (this.endGroup() !== this.channel) return false;
+    this.groups++;
+    return this.source.nextGroup();
+  }
+
   /** Changes when the merge has other records in memory. */
   get merged(): number {
-    return this.#merge?.records ?? 0;
+    return this.merge?.records ?? 0;
   }
 
   /** After `endGroup`: the next groups, up to one with more than `recordsMax` records. */
@@ -90,7 +100,7 @@ export class ShuffleGroups {
 
   /** Moves past records that one of these two has given, and that end so many groups. */
   skip(records: number, groups: number): void {
-    this.#merge!.skipTo(this.#merge!.unread[0] + records * PLACE_WORDS);
+    this.merge!.skipTo(this.merge!.unread[0] + records * PLACE_WORDS);
     this.source.records += records;
     this.groups += groups;
   }
@@ -103,7 +113,7 @@ export class ShuffleGroups {
       const task = readNumber(value);
       const shapes = value.bytes.toString("utf8", value.position, value.end);
       if (!decoders.has(shapes)) decoders.set(shapes, new RecordDecoder(JSON.parse(shapes)));
-      this.#decoders[task] = decoders.get(shapes)!;
+      this.decoders[task] = decoders.get(shapes)!;
     }
   }
 
@@ -119,7 +129,7 @@ export class ShuffleGroups {
   reset(bytes: Buffer, start: number, end: number): void {
     this.#progress.showAlive();
     this.value.reset(bytes, start, end);
-    this.#decoder = this.#decoders[readNumber(this.value)];
+    this.#decoder = this.decoders[readNumber(this.value)];
   }
 
   /** Decodes the next thing in the current value. */

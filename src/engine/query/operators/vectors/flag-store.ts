@@ -4,6 +4,7 @@ import { BATCH_ROWS_MAX, type Column, FLAGS, rowRange } from "../../../../api/ba
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
+import { columnOfFlags } from "../batches/columns.ts";
 import { gatherInts } from "../batches/gather.ts";
 import type { Store } from "./store.ts";
 import { scatterInts } from "./store.ts";
@@ -65,8 +66,4 @@ export class FlagStore implements Store {
     this.#flags.set(from.bytes.subarray(from.position, from.position + count));
     from.position += count;
   }
-}
-
-function columnOfFlags(flags: Int32Array): Column {
-  return { kind: "values", at: (row) => FLAGS[flags[row]!], isPrimitive: true, flags };
 }

@@ -39,15 +39,18 @@ export class NumberStore implements Store {
 
   add(value: unknown, length: number): boolean {
     let number = Number.NaN;
-    if (value === undefined) this.#isNullable = true;
-    else {
-      if (this.layout === "date") number = timeOf(value);
-      else if (typeof value === "number") number = value;
-      if (Number.isNaN(number)) return false;
-    }
+    if (this.layout === "date") number = timeOf(value);
+    else if (typeof value === "number") number = value;
+    if (Number.isNaN(number) && value !== undefined) return false;
+    this.addNumber(number, length);
+    return true;
+  }
+
+  /** A value as a column has it. */
+  addNumber(number: number, length: number): void {
+    if (Number.isNaN(number)) this.#isNullable = true;
     if (length === this.#values.length) this.#values = grown(this.#values, length + 16);
     this.#values[length] = number;
-    return true;
   }
 
   append(column: Column, rows: Int32Array, length: number): boolean {

@@ -91,6 +91,15 @@ export class Vector {
     this.length++;
   }
 
+  /** As `add` of a row's value. It makes no date. */
+  addFrom(column: Column, row: number): void {
+    const store = this.#store;
+    if (!(store instanceof NumberStore) || column.kind !== store.layout)
+      return this.add(valueAt(column, row));
+    this.budget.spend(VALUE_BYTES);
+    store.addNumber(column.values[row]!, this.length++);
+  }
+
   append(column: Column, rows: Int32Array): void {
     let refusing: Store | undefined;
     for (let i = 0; i < rows.length; i++) {

@@ -5,13 +5,12 @@
 
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../../api/defined-in.ts";
-import { ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
 import { jobInvalid } from "../../../../base/error.ts";
 import { timeValue } from "../../../../base/fine-date.ts";
 import { show } from "../../../../base/wording/show.ts";
-import type { Getter, OperatorOf } from "../../physical/operators.ts";
+import type { OperatorOf } from "../../physical/operators.ts";
 import { refusedAt } from "../flow-task.ts";
-import { writeOrders } from "../sort/sort.ts";
+import type { Vector } from "../vectors/vector.ts";
 import type { GroupRows } from "./group-rows.ts";
 import type { FrameState } from "./held-values.ts";
 
@@ -24,9 +23,9 @@ export interface WindowFunction {
   /** Begins a group. */
   readonly start: () => void;
   /** Called for each position in turn. */
-  readonly resultAt: (position: number) => unknown;
+  readonly addResult: (position: number, to: Vector) => void;
   /** Set if it needs all rows before its first result. */
-  readonly scan: ((row: unknown) => void) | undefined;
+  readonly scan: ((position: number) => void) | undefined;
 }
 
 /** The window with the picked values of its key and its order alone. */
@@ -44,83 +43,70 @@ export function frameOf(
 ): WindowFunction {
   const measure = window.measures[index]!;
   const { frame, distance = 0 } = measure;
-  const get = window.picked.values.at(index - window.measures.length)!;
+  const input = window.picked.values.length - window.measures.length + index;
   const start = () => state.start(0);
+  const add = (position: number) => state.add(0, rows.valueAt(input, position));
+  let [end, total]: [number, unknown] = [0, undefined];
   switch (frame) {
     case undefined: {
-      let total: unknown;
-      const resultAt = (position: number): unknown => {
+      const addResult = (position: number, to: Vector): void => {
         if (position === 0) total = state.finish();
-        return total;
+        to.add(total);
       };
-      return windowFunction(start, resultAt, (row) => state.add(0, get(row)));
+      return windowFunction(start, addResult, add);
     }
     case "running":
-      return windowFunction(start, (position) => {
-        state.add(0, get(rows.at(position)));
-        return state.snapshot ? state.snapshot() : state.finish();
+      return windowFunction(start, (position, to) => {
+        add(position);
+        to.add(state.snapshot ? state.snapshot() : state.finish());
       });
-    case "peers": {
-      const isPeer = peerTest(sortingOf(window), rows);
-      let [end, total]: [number, unknown] = [0, undefined];
-      return windowFunction(start, (position) => {
-        if (position > 0 && position < end) return total;
+    case "peers":
+      return windowFunction(start, (position, to) => {
+        if (position > 0 && position < end) return to.add(total);
         end = position;
-        if (position === 0) isPeer(0);
-        do state.add(0, get(rows.at(end++)));
-        while (rows.has(end) && isPeer(end));
+        do add(end++);
+        while (rows.has(end) && rows.isPeer(end));
         total = state.snapshot ? state.snapshot() : state.finish();
-        return total;
+        to.add(total);
       });
-    }
     case "lag":
-    case "lead": {
-      const shifted = windowFunction(start, (position) => {
-        const other = frame === "lag" ? position - distance : position + distance;
-        shifted.oldest = other;
-        return other >= 0 && rows.has(other) ? get(rows.at(other)) : undefined;
-      });
-      return shifted;
-    }
+    case "lead":
+      return shifted(input, frame === "lag" ? -distance : distance, rows);
     case "rank":
     case "denseRank":
-      return ranks(sortingOf(window), frame === "denseRank", rows);
+      return ranks(frame === "denseRank", rows);
     default:
-      return moving(sortingOf(window), measure, get, state, rows);
+      return moving(sortingOf(window), measure, input, state, rows);
   }
 }
 
 function windowFunction(
   start: () => void,
-  resultAt: WindowFunction["resultAt"],
+  addResult: WindowFunction["addResult"],
   scan?: WindowFunction["scan"],
 ): WindowFunction {
-  return { oldest: Number.POSITIVE_INFINITY, start, resultAt, scan };
+  return { oldest: Number.POSITIVE_INFINITY, start, addResult, scan };
 }
 
-/** Whether a row has the sort keys of the one before. It is called for each position in turn. */
-function peerTest(sorting: Window, rows: GroupRows): (position: number) => boolean {
-  const keys = [new ByteWriter(), new ByteWriter()];
-  return (position) => {
-    const key = keys[position & 1]!;
-    const before = keys[~position & 1]!;
-    key.position = 0;
-    writeOrders(key, sorting, rows.at(position));
-    const order = compareBytes(key.bytes, 0, key.position, before.bytes, 0, before.position);
-    return position > 0 && order === 0;
-  };
+const STATELESS = (): void => undefined;
+
+function shifted(input: number, offset: number, rows: GroupRows): WindowFunction {
+  const own = windowFunction(STATELESS, (position, to) => {
+    const other = position + offset;
+    own.oldest = Math.max(0, other);
+    if (other < 0 || (offset > 0 && !rows.has(other))) return to.add(undefined);
+    const { columns, start } = rows.blockAt(other);
+    to.addFrom(columns[input]!, rows.start + other - start);
+  });
+  return own;
 }
 
-function ranks(sorting: Window, isDense: boolean, rows: GroupRows): WindowFunction {
-  const isPeer = peerTest(sorting, rows);
+function ranks(isDense: boolean, rows: GroupRows): WindowFunction {
   let rank = 0;
-  return windowFunction(
-    () => undefined,
-    (position) => {
-      if (!isPeer(position)) rank = 1 + (isDense && position > 0 ? rank : position);
-      return rank;
-    },
-  );
+  return windowFunction(STATELESS, (position, to) => {
+    if (!rows.isPeer(position)) rank = 1 + (isDense && position > 0 ? rank : position);
+    to.add(rank);
+  });
 }
 
 /** Where a sort key lies on the axis of a range; NaN if it is missing. */
@@ -143,16 +129,23 @@ export function positionOf(key: unknown, { frame, site }: MeasureNode): number {
 function moving(
   sorting: Window,
   measure: MeasureNode,
-  get: Getter,
+  input: number,
   state: FrameState,
   rows: GroupRows,
 ): WindowFunction {
   const { frame, distance = 0 } = measure;
   const { picked, descending } = sorting;
-  const [keyOf, sign] = [picked.values.at(-descending.length)!, descending[0] ? -1 : 1];
-  const axis = (at: number) =>
-    frame === "rows" ? at : sign * positionOf(keyOf(rows.at(at)), measure);
-  const valueAt = (at: number) => get(rows.at(at));
+  const [key, sign] = [picked.values.length - descending.length, descending[0] ? -1 : 1];
+  const axis = (at: number): number => {
+    if (frame === "rows") return at;
+    const { columns, start } = rows.blockAt(at);
+    const column = columns[key]!;
+    // The sink has checked their type.
+    if (column.kind === "number" || column.kind === "date")
+      return sign * column.values[rows.start + at - start]!;
+    return sign * positionOf(rows.valueAt(key, at), measure);
+  };
+  const valueAt = (at: number) => rows.valueAt(input, at);
   const way = measure.fold ? refolding : state.remove ? subtracting : stacking;
   const slide = way(state, valueAt);
   let [low, high] = [0, 0];
@@ -160,9 +153,9 @@ function moving(
   const start = (): void => {
     low = high = 0;
   };
-  const own = windowFunction(start, (position) => {
+  const own = windowFunction(start, (position, to) => {
     // Peers have one frame. Missing keys come last, and are peers of each other alone.
-    if (position < high) return result;
+    if (position < high) return to.add(result);
     const [here, isFirst] = [axis(position), high === 0];
     const isMissing = Number.isNaN(here);
     do high++;
@@ -170,7 +163,7 @@ function moving(
     while (low < position && !(axis(low) >= here - distance)) low++;
     own.oldest = low;
     result = slide(low, high, isFirst);
-    return result;
+    to.add(result);
   });
   return own;
 }

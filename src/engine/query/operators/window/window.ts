@@ -4,12 +4,22 @@
  */
 
 import type { Column } from "../../../../api/batch.ts";
+import { type Batch, rowRange } from "../../../../api/batch.ts";
+import { MIB } from "../../../../base/limits.ts";
 import { show } from "../../../../base/wording/show.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { shuffleProjection } from "../../physical/projections.ts";
 import { accumulatorsOf } from "../aggregate/accumulators.ts";
-import { asColumn, columnOf, fieldsOf, listOf, pickedColumns } from "../batches/columns.ts";
+import {
+  asBatch,
+  asColumn,
+  columnOf,
+  fieldsOf,
+  gathered,
+  listOf,
+  pickedColumns,
+} from "../batches/columns.ts";
 import { keyParts, valueParts } from "../batches/row-parts.ts";
 import { isPlainObject } from "../encoding/record-format.ts";
 import { type FlowTask, makerOf, refusedAt, type Sink } from "../flow-task.ts";
@@ -19,10 +29,12 @@ import { type ChannelReducer, sendingSink } from "../shuffle/channel.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { orderParts, writeOrders } from "../sort/sort.ts";
 import { Projector } from "../vectors/projector.ts";
-import { ResultBatches } from "../vectors/result-batches.ts";
+import { type Budget, ReusingBudget } from "../vectors/store.ts";
+import { Vector } from "../vectors/vector.ts";
 import { frameOf, positionOf, sortingOf } from "./frames.ts";
 import { GroupRows } from "./group-rows.ts";
 import { heldValues } from "./held-values.ts";
+import { BLOCK_ROWS_MAX, MARK, type RowBlock } from "./row-block.ts";
 
 type Window = OperatorOf<"window">;
 
@@ -33,11 +45,10 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
   const first = sorting.picked.values.length;
   const [accumulators, sends] = [accumulatorsOf(task, window), BatchedSends.of(task, writer)];
   const ranges = measures.filter(({ frame }) => frame === "range" || frame === "duration");
-  // The reducer gets its rows in order, so only ranks, peers and ranges look at the keys.
-  const comparesKeys = measures.some(({ frame = "" }) => /rank|peers|range|duration/i.test(frame));
   const firstOrder = first - window.descending.length;
+  // The reducer gets its rows in order, so only ranges need the value of a key.
   const sent = new Projector(
-    shuffleProjection(task.graph, window, comparesKeys ? firstOrder : first),
+    shuffleProjection(task.graph, window, ranges.length > 0 ? firstOrder : first),
   );
   const write = (row: unknown): boolean => {
     checkWindowed(picked.record(row), site);
@@ -87,43 +98,59 @@ export function checkWindowed(record: unknown, site: object): object {
   );
 }
 
+/** The first call of `reduce` takes all groups of the channel. */
 export function windowReducer(task: FlowTask, window: Window): ChannelReducer {
-  const { measures, picked } = window;
-  const rows = new GroupRows(task, window);
+  let rows: GroupRows | undefined;
+  return {
+    givesBatches: true,
+    close: () => rows?.close(),
+    reduce(groups) {
+      rows = new GroupRows(task, window, groups);
+      return resultsOf(task, window, rows);
+    },
+  };
+}
+
+/** The columns of a block's records go on as they are, beside those of their results. */
+function* resultsOf(task: FlowTask, window: Window, rows: GroupRows): Generator<Batch> {
+  const { measures } = window;
   const frames = accumulatorsOf(task, window).map((it, index) =>
     frameOf(window, index, heldValues(measures[index]!, task.spec.memoryBytes) ?? it, rows),
   );
   const totals = frames.filter(({ scan }) => scan !== undefined);
-  const scan = (row: unknown): void => {
-    for (const total of totals) total.scan!(row);
+  const scan = (position: number): void => {
+    for (let i = 0; i < totals.length; i++) totals[i]!.scan!(position);
+  };
+  /** Returns the next row of the block, once that has ended or the results are large. */
+  const fill = (
+    { start, count, marks }: RowBlock,
+    first: number,
+    to: Vector[],
+    budget: Budget,
+  ): number => {
+    let row = first;
+    for (; row < count && budget.bytes < MIB; row++) {
+      if (marks[row] === MARK.first) {
+        rows.open(start + row);
+        for (let i = 0; i < frames.length; i++) frames[i]!.start();
+        if (totals.length > 0) rows.scan(scan);
+      }
+      for (let i = 0; i < frames.length; i++)
+        frames[i]!.addResult(start + row - rows.start, to[i]!);
+    }
+    return row;
   };
   const names = measures.map(({ name }) => name);
-  const results = new ResultBatches(1 + names.length, ([record, ...columns]) =>
-    listOf([record!, columnOf({ names, columns })]),
-  );
-  /** Returns the next row, once the group has ended or the batch is full. */
-  const fill = (from: number): number => {
-    const { vectors } = results;
-    let at = from;
-    for (; !results.isFull && rows.has(at); at++) {
-      vectors[0]!.add(picked.record(rows.at(at)));
-      let oldest = at;
-      for (let i = 0; i < frames.length; i++) {
-        vectors[i + 1]!.add(frames[i]!.resultAt(at));
-        oldest = Math.min(oldest, frames[i]!.oldest);
-      }
-      rows.dropBefore(oldest);
-    }
-    return at;
-  };
-  return {
-    givesBatches: true,
-    finish: () => results.take(),
-    close: () => rows.close(),
-    *reduce(groups) {
-      for (const frame of frames) frame.start();
-      rows.open(groups, totals.length > 0 ? scan : undefined);
-      for (let at = fill(0); results.isFull; at = fill(at)) yield* results.take();
-    },
-  };
+  for (let done = 0, block = rows.blockFrom(0); block; block = rows.blockFrom(done)) {
+    const [first, budget] = [done - block.start, new ReusingBudget(BLOCK_ROWS_MAX)];
+    const results = names.map(() => new Vector(budget));
+    const count = fill(block, first, results, budget) - first;
+    const records =
+      first === 0 ? block.records : gathered(block.records, rowRange(first, first + count));
+    const columns = results.map((it) => it.slice(0, count));
+    yield asBatch(columnOf(listOf([records, columnOf({ names, columns })])), rowRange(0, count));
+    budget.release();
+    done += count;
+    rows.dropBefore(Math.min(done - rows.start, ...frames.map(({ oldest }) => oldest)));
+  }
 }

@@ -43,6 +43,7 @@ export function rewrite(graph: Graph, { casts, twins }: Rewrites): Graph {
     uses: new Map(graph.uses),
     returns: new Map(graph.returns),
     effects: new Map(graph.effects),
+    groupUses: new Map(graph.groupUses),
   };
   const sources = [...graph.sources];
   for (const id of new Set(twins.map((copy) => copy.id))) {

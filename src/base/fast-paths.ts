@@ -1,0 +1,22 @@
+/**
+ * A fast path gives the results of the plain one, so nothing else shows that it has run. Tests
+ * subscribe to the diagnostics channel `sheaf:fast-path`.
+ */
+
+import { type Channel, channel } from "node:diagnostics_channel";
+
+export type FastPath =
+  | "batch"
+  | "candidates"
+  | "compiled loop"
+  | "hash shuffle"
+  | "key codes"
+  | "lazy lists"
+  | "merged states"
+  | "window rows";
+
+const notes: Channel = channel("sheaf:fast-path");
+
+export function noteFastPath(path: FastPath, rows: number): void {
+  if (notes.hasSubscribers) notes.publish({ path, rows });
+}

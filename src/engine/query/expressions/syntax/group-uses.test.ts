@@ -1,0 +1,82 @@
+/** A function of a group gets only the fields that it reads, and cannot tell. */
+
+import { expect, test } from "vitest";
+import { lifted } from "../../../../../test/support/lifted.ts";
+import { groupUseOf } from "../lift.ts";
+import type { FieldUse } from "../uses.ts";
+
+function shown(use: FieldUse): string {
+  if (typeof use !== "object") return "*";
+  return `{${[...use]
+    .map(([name, it]) => name + shown(it))
+    .sort()
+    .join(" ")}}`;
+}
+
+async function useOf(source: string, module = "var seen, helper = (it) => it;") {
+  const { functions, context } = await lifted(module, source);
+  return shown(await groupUseOf(functions[0]!, context));
+}
+
+test.each([
+  ["return [key]", "{}"],
+  ["for (const { a, b: { c } } of rows) f(a, c)", "{a* b{c*}}"],
+  ["for (const [left, right] of rows) f(left.a, right?.b)", "{0{a*} 1{b*} []{}}"],
+  ["let last; for (const it of rows) { if (last && it.a > last.b) f(); last = it; }", "{a* b*}"],
+  ["let one; for (const it of rows) f((one ??= it).a, one === it, it.b ? 1 : 0)", "{a* b{}}"],
+  ["const [first, ...rest] = rows; f(first.a, rest.at(-1).b.getTime(), rest[n].c)", "{a* b* c*}"],
+  ["f([...rows].sort((x, y) => x.a - y.b).filter((it) => it.c > 1).length)", "{a* b* c*}"],
+  ["f(Array.from(rows).map((it, n, all) => it.a - all[n - 1].b))", "{a* b*}"],
+  ["f(Array.from(rows, (it) => it.a), [...rows].reduce((sum, it) => sum + it.b, 0))", "{a* b*}"],
+  ["for (const it of rows) { it.a.b = 1; f(it.c[n]); }", "{a* c*}"],
+  ["for (let it of rows) while (it) it = it.a", "{a{a{a{a*}}}}"],
+])("groupUseOf finds the fields of: %s", async (body, expected) => {
+  expect(await useOf(`(key, rows) => { ${body} }`)).toBe(expected);
+});
+
+test.each([
+  ...[
+    "return rows",
+    "yield* rows",
+    "helper(rows)",
+    "f(...rows)",
+    "f(rows.next().value)",
+    "f(arguments)",
+  ],
+  ...[
+    "map(helper)",
+    "map((it) => it)",
+    "map((...all) => all)",
+    "sort()",
+    "reduce((a) => a)",
+    "join()",
+  ].map((call) => `[...rows].${call}`),
+  ...[
+    "yield it",
+    "seen = it",
+    "f({ ...it })",
+    "f({ it })",
+    "f([it])",
+    "f(it[n])",
+    "it.a()",
+    "it.a++",
+  ]
+    .concat(
+      "for (const n in it);",
+      "const { a, ...rest } = it",
+      "f('a' in it)",
+      "o.a = it",
+      "f(it || 1)",
+      "f(it == 1)",
+      "const { a = it } = o",
+    )
+    .map((statement) => `for (const it of rows) { ${statement} }`),
+  "const all = [...rows]; all.map = helper",
+  "const Array = { from: helper }; Array.from(rows)",
+])("groupUseOf keeps whole records for: %s", async (body) => {
+  expect(await useOf(`function* (key, rows) { ${body} }`)).toBe("*");
+});
+
+test("groupUseOf does not trust an Array of the program's own", async () => {
+  expect(await useOf("(key, rows) => [Array.from(rows).length]", "var Array = {};")).toBe("*");
+});

@@ -1,0 +1,16 @@
+/** Made of ../assembly/window-rows.ts by `npm run kernels`. */
+
+import type { KernelCode } from "../slot-memory.ts";
+
+export const code: KernelCode = {
+  name: "window-rows",
+  base64: [
+    "AGFzbQEAAAABCgFgBX9/f39/AX8CEgEDZW52Bm1lbW9yeQIDAYCABAMCAQAGCwJ/AUEAC38BQQALBygEB3Jvd3NFbmQD",
+    "AAZncm91cHMDAQhjb3B5Um93cwAABm1lbW9yeQIACsoCAccCAQl/QQAkASAAQRRqIQYDQCABIAZLBEAgBkEUayIAKAIA",
+    "IQogBigCBCAGKAIAIgtrIgcgACgCBCAKayIIIAcgCEkbIQxBACEFAkADQCAFIAxJBEAgBSAFIAtq/QAEACAFIApq/QAE",
+    "AP0k/WQiDWhqIQAgDQ0CIAVBEGohBQwBCwsgBSEACyAAIAJJIAYoAgwgBigCCCIFayIMIANBBWoiDWogBEtyRQRAIAcg",
+    "C2pBAWstAAAiCyAIIApqQQFrLQAARyAAIAtJciIKIwFqJAEgAyAKIAcgCEcgACAHSXJqOgAAIAMgDDYCASAMQYAISQRA",
+    "QQAhAwNAIAMgDEkEQCADIA1qIAMgBWr9AAQA/QsEACADQRBqIQMMAQsLBSANIAUgDPwKAAALIAwgDWohAyAGQRRqIQYg",
+    "CUEBaiEJDAILCwsgAyQAIAkL",
+  ].join(""),
+};

@@ -1,0 +1,135 @@
+/** On random tables, each of these fast paths runs, and gives what the array model does. */
+
+import { readFileSync } from "node:fs";
+import fc from "fast-check";
+import { type Dataset, dayIn, from, parquet, run } from "sheaf";
+import { testDataset } from "sheaf/testing";
+import { expect, test } from "vitest";
+import type { FastPath } from "../../src/base/fast-paths.ts";
+import { onFastPath } from "../support/fast-paths.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+const ROWS = 36_000;
+const OPTIONS = { slots: 1, partitions: 2, memoryBytes: 16 * 2 ** 20 };
+const maybe = <T, Nil>(values: fc.Arbitrary<T>, nil: Nil) => fc.option(values, { nil, freq: 9 });
+const item = fc.record(
+  { sku: maybe(fc.stringMatching(/^[a-cé]$/), null), units: fc.nat(5).map((n) => n / 2) },
+  { noNullPrototype: true },
+);
+const drawn = fc.record({
+  shop: maybe(fc.nat(40), undefined),
+  price: maybe(
+    fc.integer({ min: -500, max: 500 }).map((cents) => cents / 100),
+    undefined,
+  ),
+  at: fc.nat(400 * 96).map((quarters) => new Date(17e11 + quarters * 9e5)),
+  items: maybe(fc.array(maybe(item, undefined), { maxLength: 3 }), undefined),
+});
+const some = fc.sample(fc.noBias(drawn), 997);
+const sales = Array.from({ length: ROWS }, (_, id) => ({ id, ...some[id % some.length]! }));
+type Sales = Dataset<(typeof sales)[number]>;
+
+// The test runner turns an import into a getter, which no expression reads.
+const localDay = dayIn;
+
+const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
+  [
+    "key codes",
+    "integers and strings",
+    (rows) => rows.groupBy((it) => ({ shop: it.shop, size: it.id % 7 ? "s" : "l" })).count(),
+  ],
+  [
+    "merged states",
+    "numbers and dates",
+    (rows) =>
+      rows
+        .groupBy((it) => ({ key: it.id % 3000 }))
+        .aggregate((of) => ({
+          sum: of.sum("price"),
+          mean: of.average("price"),
+          last: of.max("at"),
+        })),
+  ],
+  [
+    "hash shuffle",
+    "states that continue in further records",
+    (rows) =>
+      rows
+        .groupBy((it) => ({ key: it.id % 5 ? -1 : it.shop }))
+        .aggregate((of) => ({
+          ids: of.list("id"),
+          names: of.countDistinct((it) => `n${it.id >> 1}`),
+          median: of.quantile("id", 0.5),
+        })),
+  ],
+  ["candidates", "a log", (rows) => rows.groupBy("shop").sortBy({ descending: "id" }).take(2)],
+  [
+    "candidates",
+    "dates, and then greater numbers",
+    (rows) =>
+      rows
+        .select("id", "shop")
+        .groupBy("shop")
+        .sortBy((it) => (it.id < 32_768 ? new Date(it.id) : it.id))
+        .take(1),
+  ],
+  ["lazy lists", "structs", (rows) => rows.select("id", "items")],
+  [
+    "window rows",
+    "ties",
+    (rows) =>
+      rows
+        .groupBy("shop")
+        .sortBy("price")
+        .window((of) => ({ rank: of.rank(), before: of.lag("at"), all: of.sum("price") }))
+        .select("id", "rank", "before", "all"),
+  ],
+  [
+    "compiled loop",
+    "days of a zone",
+    (rows) => rows.groupBy((it) => ({ day: localDay("Australia/Lord_Howe", it.at) })).count(),
+  ],
+  [
+    "batch",
+    "groups without their unread fields",
+    (rows) =>
+      rows
+        .groupBy("shop")
+        .sortBy((it) => -it.id)
+        .flatMap((key, all) => [{ ...key, units: [...all].map((it) => it.items?.[0]?.units) }]),
+  ],
+];
+
+let written: Promise<Uint8Array> | undefined;
+
+async function parquetOfSales(): Promise<Uint8Array> {
+  using folder = new RunFolder({});
+  await run(from(sales), { output: folder.at("a.parquet"), slots: 1, partitions: 1 });
+  return readFileSync(folder.at("a.parquet"));
+}
+
+test.each(QUERIES)("%s: %s", async (path, _, given) => {
+  const query = given as (rows: Sales) => Sales;
+  written ??= parquetOfSales();
+  using folder = new RunFolder({ "a.parquet": await written });
+  const columns = {
+    id: "int",
+    shop: "int?",
+    price: "number?",
+    at: "date",
+    items: "json?",
+  } as const;
+  const table = from(parquet({ columns }), { path: folder.at("a.parquet") }) as unknown as Sales;
+  let taken = 0;
+  onFastPath(path, (rows) => {
+    taken += rows;
+  });
+  const found = await query(table).toArray(OPTIONS);
+  expect(taken).toBeGreaterThan(0);
+  const lines = (all: readonly unknown[]) =>
+    all
+      .map((it) => JSON.stringify(it, (_, value) => (value === undefined ? "undefined" : value)))
+      .sort()
+      .join("\n");
+  expect(lines(found)).toBe(lines((await testDataset(query(from(sales)), {})).output));
+});

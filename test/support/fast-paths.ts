@@ -1,0 +1,12 @@
+/** Counts the rows that have taken each fast path in this thread. */
+
+import { subscribe } from "node:diagnostics_channel";
+import type { FastPath } from "../../src/base/fast-paths.ts";
+
+/** `onRows` is called whenever the path has taken some. */
+export function onFastPath(wanted: FastPath, onRows: (rows: number) => void): void {
+  subscribe("sheaf:fast-path", (note) => {
+    const { path, rows } = note as { path: FastPath; rows: number };
+    if (path === wanted) onRows(rows);
+  });
+}

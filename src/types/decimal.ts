@@ -49,25 +49,25 @@ export class Decimal {
   }
 
   plus(other: DecimalLike): Decimal {
-    const addend = Decimal.from(other);
+    const addend = operandOf(other);
     const scale = Math.max(this.scale, addend.scale);
     return new Decimal(unscaledAt(this, scale)! + unscaledAt(addend, scale)!, scale);
   }
 
   minus(other: DecimalLike): Decimal {
-    const { unscaled, scale } = Decimal.from(other);
+    const { unscaled, scale } = operandOf(other);
     return this.plus(new Decimal(-unscaled, scale));
   }
 
   /** The exact product, whose scale is the sum of both scales. */
   times(other: DecimalLike): Decimal {
-    const { unscaled, scale } = Decimal.from(other);
+    const { unscaled, scale } = operandOf(other);
     return new Decimal(this.unscaled * unscaled, this.scale + scale);
   }
 
   /** The quotient with `scale` digits after the point. Halves round away from zero. */
   dividedBy(other: DecimalLike, scale: number): Decimal {
-    const by = Decimal.from(other);
+    const by = operandOf(other);
     const dividend = this.unscaled * powerOfTen(checkScale(scale) + by.scale);
     const doubled = (2n * dividend) / (by.unscaled * powerOfTen(this.scale));
     return new Decimal((doubled + (doubled < 0n ? -1n : 1n)) / 2n, scale);
@@ -124,6 +124,17 @@ Object.defineProperty(Decimal.prototype, Symbol.for("nodejs.util.inspect.custom"
     return this.toString();
   },
 });
+
+/** Most operands that are no decimals are a few literals, and parsing one takes 250 ns. */
+const literals = new Map<DecimalLike, Decimal>();
+const LITERALS_MAX = 64;
+
+function operandOf(value: DecimalLike): Decimal {
+  const known = value instanceof Decimal ? value : literals.get(value);
+  if (known !== undefined) return known;
+  if (literals.size === LITERALS_MAX) literals.clear();
+  return literals.set(value, Decimal.from(value)).get(value)!;
+}
 
 function checkScale(scale: number): number {
   if (Number.isInteger(scale) && scale >= 0 && scale <= SCALE_MAX) return scale;

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
-import { type Dataset, dayIn, from, parquet, run } from "sheaf";
+import { type Dataset, Decimal, dayIn, from, parquet, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
 import type { FastPath } from "../../src/base/fast-paths.ts";
@@ -72,6 +72,37 @@ const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
         .groupBy("shop")
         .sortBy((it) => (it.id < 32_768 ? new Date(it.id) : it.id))
         .take(1),
+  ],
+  [
+    "batch",
+    "measures of nulls, strings and records",
+    (rows) =>
+      rows
+        .map((it) => ({ ...it, name: `${it.shop ?? "é"}${it.price}é${it.id % 9}` }))
+        .groupBy("shop")
+        .aggregate((of) => ({
+          ...{ mean: of.average((it) => it.price ?? null), most: of.max((it) => it.price ?? null) },
+          ...{ first: of.min("name"), last: of.max("name") },
+          best: of.maxBy(({ id, name }) => ({ id, long: name.repeat(9) }), "price"),
+        })),
+  ],
+  [
+    "compiled loop",
+    "the first strings",
+    (rows) =>
+      rows
+        .map((it) => ({ id: it.id, name: it.price ? `${it.price}é${it.id}` : undefined }))
+        .sortBy({ descending: "name" })
+        .take(40),
+  ],
+  [
+    "compiled loop",
+    "decimals and bigints in a join",
+    (rows) =>
+      rows
+        .map((it) => ({ id: BigInt(it.id) ** 4n, price: Decimal.from(it.price ?? 0).round(2) }))
+        .fullJoin(rows.select("id"), "id", (it) => BigInt(it.id) ** 4n)
+        .map(([it, other]) => ({ id: other?.id, gross: it?.price.times("1.19") })),
   ],
   ["lazy lists", "structs", (rows) => rows.select("id", "items")],
   [

@@ -30,16 +30,18 @@ const BRANCHES: Record<string, string> = {
   N: `<N> + <N> § <N> - <N> § <N> * <N> § <N> / <N> § <N> % <N> § - <N> § + <S> § <N> | 0 § <N> ** 2 § <D> - <D> §
     <N> ?? <N> § <N> || <N> § <B> ? <N> : <N> § Math.max(<N>, <N>) § Math.round(<N>) § Number(<S>) § parseFloat(<S>) §
     <S>.length § <S>?.length § <S>.indexOf(<S>) § <D>.getTime() § <D>.getUTCFullYear() § <D>?.getUTCMonth() § <D>.getDay() §
-    <D>.getHours() § <D>.getMinutes() § <D>.getSeconds() § <D>.getDate() - r.d.getUTCDate() §
+    + <D> § Number(<N>.toFixed(1)) § + <A>.toFixed() § <D>.getHours() § <D>.getMinutes() § <D>.getSeconds() § <D>.getDate() - r.d.getUTCDate() §
     <D>.getUTCHours() § <D>.getUTCSeconds() § RATES[<S>] § tools.twice(<N>) § total(<N>, <N>) § ignore(<A>, <N>) §
     x = <N> § x ||= <N> § must(<N>) § ({ a: <A>, b: <N> }).b § [1, 2][<N>] § TIERS.findIndex((t) => t.from < r.m)`,
   S: `<S> + <A> § \`\${<A>}-\${<N>}\` § <S>.slice(0, 2) § <S>?.slice(1, 3) § <S>.toUpperCase() § <S> || <S> § <S> ?? <S> §
     <B> ? <S> : <S> § <D>.toISOString().slice(0, 7) § <D>.toISOString().slice(5, 13) § <D>?.toISOString().split("T")[0] §
+    <S>?.trim().toLowerCase() § <S>.slice(-3) § <S>.slice(1, -1) § <S> + <S> § <S> + <N> § <B> ? <S> : null §
     <D>.toJSON() § typeof <A> § String(<A>) § <N>.toFixed(1) § NAMES.get(<A>) § tier(<N>) § <S>.replace(ALL, "b") §
     <S>.split("a")[1] § <S>.split("é😀")[0] § (([a, , b]) => b ?? a)(<S>.split(".")) §
     <S>[0] § <S>.match(/(a)|(b)/)?.[2] § ({ a: "x" })[<S>] § TIERS.find((t) => r.n >= t.from)?.name`,
-  D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D> § new Date(<A>) § new Date(<D>) § new Date(<D> - <N> * 4e7) § monday(<D>)",
+  D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D> § <B> ? <D> : void 0 § <D> || <D> § new Date(<A>) § new Date(<D>) § new Date(<D> - <N> * 4e7) § monday(<D>)",
   B: `<N> < <N> § <N> >= <N> § <N> === <N> § <S> === <S> § <S> != <S> § <S> < <S> § <D> <= <D> § <D> === <D> § <A> == <A> §
+    [1, 2, 3, 4, 5, "2", "é", "", "\\ud83d", void 0].includes(<S>) § r.s > "\uff21" § "a" <= r.s §
     r.s <= r.c § r.o?.c > r.s § <A> !== undefined § <A> === null § <A> != null § ! <B> § <B> && <B> § <B> && <B> && <B> § <B> || <B> § <S>.includes(<S>) §
     <S>?.startsWith(<S>) § <S>.endsWith(<S>) § WORDS.includes(<S>) § [0, 2.5].includes(<N>) § SET.has(<A>) § WORD.test(<S>) § /aé|b$|fine/.test(<S>) § <S>.includes("é😀") §
     between(<N>) § between(<N>, <A>, 3) § isLarge(<N>) § isLate(<D>) § WORDS.some((w) => w === r.c) §
@@ -79,6 +81,6 @@ export function randomSource(next: () => number): string {
       const code = fill(pick(table[kind]!.split("§")), depth - 1);
       return kind === "T" ? code : `(${code})`;
     });
-  const body = `${pick(["", "", "<T>", "<T> <T>"])} return ${pick(["<A>", "<B>", "[<N>, <S>]", "{ x, y }"])};`;
+  const body = `${pick(["", "", "<T>", "<T> <T>"])} return ${pick(["<A>", "<B>", "[<N>, <S>]", "[<D>, <S>]", "<B> ? [<A>] : []", "{ x, y }"])};`;
   return `(r, { count }) => { let x = 0, y; ${fill(body, 1 + Math.floor(next() * 3))} }`;
 }

@@ -112,6 +112,24 @@ export function readAscii(bytes: Buffer, start: number, end: number): string {
   return shortAscii(bytes, start, 8) + shortAscii(bytes, start + 8, length - 8);
 }
 
+/**
+ * Below, at or above 0, as the text with these bytes sorts against a string. NaN if ASCII does not
+ * decide that, or if the length is negative.
+ */
+export function compareAscii(
+  bytes: Uint8Array,
+  start: number,
+  length: number,
+  text: string,
+): number {
+  for (let i = 0; i < length && i < text.length; i++) {
+    const unit = text.charCodeAt(i);
+    if (unit >= 0x80) return Number.NaN;
+    if (bytes[start + i] !== unit) return bytes[start + i]! - unit;
+  }
+  return length < 0 ? Number.NaN : length - text.length;
+}
+
 const fromUnits = String.fromCharCode;
 
 /** The text of up to 8 ASCII bytes. Each length has its own call, which V8 turns into one store. */

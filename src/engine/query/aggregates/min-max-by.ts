@@ -51,6 +51,14 @@ class ExtremeBy extends Chosen {
     for (let i = 0; i < rows.length; i++) {
       if (best[groups[i]!] !== rows[i]! + 1) continue;
       best[groups[i]!] = 0;
+      const old = this.values[groups[i]!];
+      const key = old === NONE ? undefined : (old as Pair)[1];
+      if (
+        keys.kind === "number" &&
+        typeof key === "number" &&
+        sign * key > sign * values[rows[i]!]!
+      )
+        continue;
       this.add(groups[i]!, valueAt(column, rows[i]!));
     }
     return true;

@@ -4,6 +4,7 @@
  */
 
 import type { Expression, ExpressionOf } from "./expression.ts";
+import { fixedString } from "./fixed-string.ts";
 import { check } from "./interpret.ts";
 import { isoString } from "./iso-string.ts";
 import { givesPrimitive, isMethod, OWN_FUNCTIONS, SELECTS } from "./standard.ts";
@@ -13,6 +14,12 @@ interface Computed {
   readonly name: string;
   readonly conditions: readonly string[];
 }
+
+/** Functions that stand for methods, whose receiver they get first. */
+const QUICKER = new Map<string, unknown>([
+  ["toISOString", isoString],
+  ["toFixed", fixedString],
+]);
 
 export class CodeWriter {
   /** The code knows them as k0, k1 and so on. */
@@ -90,7 +97,7 @@ export class CodeWriter {
         return SELECTS.test(e.name) ? this.#selection(e) : this.shared(this.#operation(e));
       case "call": {
         const args = all(e.args);
-        const own = e.name === "toISOString" ? isoString : OWN_FUNCTIONS.get(e.name);
+        const own = QUICKER.get(e.name) ?? OWN_FUNCTIONS.get(e.name);
         const code =
           isMethod(e.name) && !own
             ? `${args[0]}.${e.name}(${args.slice(1)})`
@@ -105,7 +112,7 @@ export class CodeWriter {
         return this.line(`throw ${all(e.args)};`);
       case "orTrue": {
         const result = this.variable();
-        this.#block("try", `try ${result}`, result, e.args[0]!);
+        this.#assign("try", `try ${result}`, result, e.args[0]!);
         this.line(`catch { ${result} = true; }`);
         return result;
       }
@@ -125,26 +132,32 @@ export class CodeWriter {
     return name;
   }
 
-  #block(head: string, condition: string, result: string, e: Expression): void {
+  /** What `write` computes is known only where the condition holds. */
+  protected block(head: string, condition: string, write: () => void): void {
     this.line(`${head} {`);
     this.#conditions.push(condition);
-    this.line(`${result} = ${this.value(e)}; }`);
+    write();
     this.#conditions.pop();
+    this.line("}");
+  }
+
+  #assign(head: string, condition: string, result: string, e: Expression): void {
+    this.block(head, condition, () => this.line(`${result} = ${this.value(e)};`));
   }
 
   #selection({ name, args }: ExpressionOf<"operator">): string {
     const first = name === "?:" ? this.truth(args[0]!) : this.value(args[0]!);
     const test = name === "??" ? `${first} == null` : name === "||" ? `!${first}` : first;
     const result = this.variable();
-    this.#block(`if (${test})`, test, result, args[1]!);
-    if (name === "?:") this.#block("else", `!${test}`, result, args[2]!);
+    this.#assign(`if (${test})`, test, result, args[1]!);
+    if (name === "?:") this.#assign("else", `!${test}`, result, args[2]!);
     else this.line(`else ${result} = ${first};`);
     return result;
   }
 
   #operation({ name, args }: ExpressionOf<"operator">): string {
     if (name === "!") return `!${this.truth(args[0]!)}`;
-    const isNumeric = /^([<>]=?|[-*/%])$/.test(name);
+    const isNumeric = /^([<>]=?|[-*/%])$/.test(name) || (name === "+" && args.length === 1);
     const [a, b] = args.map((it) => (isNumeric ? this.numeric(it) : this.value(it)));
     if (b === undefined) return `${name} ${a}`;
     if (name === "`") return `\`\${${a}}\${${b}}\``;

@@ -18,6 +18,7 @@ import { type ChangeBatch, mappedOf } from "./batches/batch-ways.ts";
 import { BatchedMap, type MappedFunction } from "./batches/batched-map.ts";
 import { asBatch, columnOf, listOf, NO_COLUMN } from "./batches/columns.ts";
 import { compiledFilter } from "./compiled/compiled-filter.ts";
+import { compiledFlatMap } from "./compiled/compiled-flat-map.ts";
 import { compiledMap } from "./compiled/compiled-map.ts";
 import type { FlowTask } from "./flow-task.ts";
 import { settled } from "./narrow.ts";
@@ -35,6 +36,7 @@ export function narrowBatches(
   const e = expressionOf(task.graph, operator);
   if (e === undefined || task.graph.isOptimized === false) return asWritten;
   const host = { progress: task.progress, scope };
+  if (operator.kind === "flatMap") return compiledFlatMap(e, host, isLast);
   const compiled =
     operator.kind === "filter" ? compiledFilter(e, host) : compiledMap(e, host, isLast);
   return (batch, base) => compiled(batch, base) ?? asWritten?.(batch, base);
@@ -49,8 +51,7 @@ function expressionOf(graph: Graph, operator: Narrow): Expression | undefined {
     graph.effects.get(f)?.reads === false && !has(graph.expressions.get(f)!, "opaque");
   if (!expressions.has(operator)) {
     const functions = functionsAt(operator);
-    const mayCompile =
-      operator.kind !== "flatMap" && functions.length > 0 && functions.every(isClear);
+    const mayCompile = functions.length > 0 && functions.every(isClear);
     expressions.set(operator, mayCompile ? combined(graph, operator) : undefined);
   }
   return expressions.get(operator);

@@ -11,7 +11,7 @@ import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { copyDate, FineDate } from "../../../../base/fine-date.ts";
 import { Decimal, EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
-import { innerOf } from "../batches/columns.ts";
+import { innerOf, NO_COLUMN, withNested, wordsOf } from "../batches/columns.ts";
 import { ROW_BYTES_MAX } from "../batches/row-bytes.ts";
 import type { RecordCopier } from "../encoding/record-decoder.ts";
 import { isOfDate } from "../frozen-values.ts";
@@ -21,8 +21,26 @@ import { accumulates, BIGINTS } from "./state-layout.ts";
 export function accumulatorTakes({ kind, key }: MeasureNode, column: Column): boolean {
   if (!accumulates(kind)) return false;
   if (AGGREGATES[kind].takes === "numbers") return column.kind === "number";
-  const parts = key === undefined ? [column] : innerOf(column)!.columns;
-  return parts.every((it) => it.kind !== "values" || it.isPrimitive === true);
+  const [value = column, by = NO_COLUMN] = key === undefined ? [] : innerOf(column)!.columns;
+  const isPlain = (it: Column) => it.kind !== "values" || it.isPrimitive === true;
+  if (!AGGREGATES[kind].chooses) return isPlain(value);
+  return isPlain(by) && withNested(value).every((it) => isPlain(it) || innerOf(it));
+}
+
+/**
+ * For a measure that skips missing values: numbers among which some are null, as a column in the
+ * array that `to` gives. Any other column itself.
+ */
+export function withoutNulls(column: Column, rows: Int32Array, to: () => Float64Array): Column {
+  if (column.kind !== "values" || column.inner || column.flags || column.decimals) return column;
+  const values = to();
+  for (let i = 0; i < rows.length; i++) {
+    const value = column.at(rows[i]!);
+    if (value === null || value === undefined) values[rows[i]!] = Number.NaN;
+    else if (typeof value === "number" && !Number.isNaN(value)) values[rows[i]!] = value;
+    else return column;
+  }
+  return { kind: "number", values, mayLack: true };
 }
 
 export const UNHELD: unique symbol = Symbol("unheld");
@@ -75,8 +93,7 @@ function numbersOfFlags(flags: Int32Array, rows: Int32Array): Column {
 /** Undefined unless the values of these rows are such decimals or missing, or safe bigints. */
 export function decimalsOf(column: Column, rows: Int32Array): Decimals | undefined {
   if (column.kind === "bigint") {
-    const { buffer, byteOffset, length } = column.values;
-    if (!toNumbers(new Int32Array(buffer, byteOffset, 2 * length), rows)) return undefined;
+    if (!toNumbers(wordsOf(column.values), rows)) return undefined;
     return { unscaled: { kind: "number", values: scratch, mayLack: false }, scale: BIGINTS };
   }
   if (column.kind !== "values" || column.isPrimitive) return undefined;

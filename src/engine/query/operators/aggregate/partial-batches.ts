@@ -6,7 +6,13 @@
  * record on that the table cannot take, all go to the plain path.
  */
 
-import { type Batch, type Column, type NumberColumn, rowRange } from "../../../../api/batch.ts";
+import {
+  BATCH_ROWS_MAX,
+  type Batch,
+  type Column,
+  type NumberColumn,
+  rowRange,
+} from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { compiled } from "../../../../base/compiled.ts";
 import { LIST, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
@@ -31,6 +37,7 @@ import {
   nearestOf,
   truthsOf,
   UNHELD,
+  withoutNulls,
 } from "./input-values.ts";
 import { AggregateSink } from "./partial-rows.ts";
 import { accumulates } from "./state-layout.ts";
@@ -79,6 +86,8 @@ class BatchedAggregate implements Sink {
   /** For each measure whose accumulator may get values that are no numbers. */
   readonly #others: readonly (unknown[] | undefined)[];
   readonly #choices: readonly EncodedChoices[];
+  /** For each measure whose batches have had nulls. */
+  readonly #nullable: Float64Array[] = [];
 
   constructor(parts: Parts) {
     const { operator, writer } = parts;
@@ -210,6 +219,12 @@ class BatchedAggregate implements Sink {
     for (const [index, { kind, by }] of measures.entries()) {
       const { takes, keepsDecimals } = AGGREGATES[kind];
       let column = inputs[index]!;
+      if (takes === "numbers" || takes === "keys")
+        column = withoutNulls(
+          column,
+          batch.rows,
+          () => (this.#nullable[index] ??= new Float64Array(BATCH_ROWS_MAX)),
+        );
       const mayBeDecimal = keepsDecimals || takes === "numbers";
       const decimals = mayBeDecimal ? decimalsOf(column, batch.rows) : undefined;
       const exact = keepsDecimals ? decimals : undefined;

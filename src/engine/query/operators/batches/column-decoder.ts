@@ -5,12 +5,11 @@
  */
 
 import { BATCH_ROWS_MAX, type Column, FLAGS } from "../../../../api/batch.ts";
-import { readWtf8 } from "../../../../api/codec/wtf8.ts";
 import { viewOf } from "../../../../base/bytes/byte-views.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
 import type { RecordDecoder } from "../encoding/record-decoder.ts";
 import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
-import { columnOf, columnOfFlags, listOf } from "./columns.ts";
+import { columnOf, columnOfFlags, listOf, textAt } from "./columns.ts";
 
 /** Further values are decoded one by one. */
 const COLUMNS_MAX = 256;
@@ -127,12 +126,7 @@ export class ColumnDecoder {
     const { bytes } = this.#reader;
     const { places } = this.#room;
     if (!readTexts(bytes, this.cursors, this.#moved, this.#rows, places)) return undefined;
-    const at = (row: number): string | undefined => {
-      const start = places[2 * row]!;
-      const length = places[2 * row + 1]!;
-      return length < 0 ? undefined : readWtf8(bytes, start, start + length);
-    };
-    return { kind: "text", bytes, places, at };
+    return { kind: "text", bytes, places, at: (row) => textAt(bytes, places, row) };
   }
 
   /** A value is decoded when it is asked for. Most then die young, and some are never made. */

@@ -9,10 +9,14 @@ import {
   type Fields,
   FLAGS,
   type InnerColumns,
+  type NumberColumn,
   rowRange,
   valueAt,
 } from "../../../../api/batch.ts";
+import { readWtf8 } from "../../../../api/codec/wtf8.ts";
+import type { NodeBuffer } from "../../../../base/platform-types.ts";
 import { type MakeRow, rowMaker } from "../../../../formats/rows/make-row.ts";
+import { Decimal } from "../../../../types/decimal.ts";
 import type { Path } from "../../expressions/uses.ts";
 import type { Picked } from "../../physical/operators.ts";
 import { castColumn } from "./cast-column.ts";
@@ -46,6 +50,25 @@ export function columnOf(inner: InnerColumns): Column {
 /** Booleans, each as its index in `FLAGS`. */
 export function columnOfFlags(flags: Int32Array): Column {
   return { kind: "values", at: (row) => FLAGS[flags[row]!], isPrimitive: true, flags };
+}
+
+export function columnOfDecimals(unscaled: NumberColumn, scale: number): Column {
+  const { values } = unscaled;
+  const at = (row: number) =>
+    Number.isNaN(values[row]) ? undefined : new Decimal(BigInt(values[row]!), scale);
+  return { kind: "values", at, decimals: { unscaled, scale } };
+}
+
+/** The text that has this place; see `TextColumn`. */
+export function textAt(bytes: NodeBuffer, places: Int32Array, index: number): string | undefined {
+  const start = places[2 * index]!;
+  const length = places[2 * index + 1]!;
+  return length < 0 ? undefined : readWtf8(bytes, start, start + length);
+}
+
+/** The two halves of each value, the lower one first. */
+export function wordsOf({ buffer, byteOffset, length }: BigInt64Array): Int32Array {
+  return new Int32Array(buffer, byteOffset, 2 * length);
 }
 
 /** The fields of a column of records or lists, if no row lacks one. */
@@ -167,7 +190,9 @@ function hasAllTexts(places: Int32Array, codes: Int32Array | undefined, rows: In
 export function gathered(column: Column, from: Int32Array): Column {
   const { length } = from;
   if (column.kind === "values") {
-    const { inner, isPrimitive, isData, flags } = column;
+    const { inner, isPrimitive, isData, flags, decimals } = column;
+    if (decimals !== undefined)
+      return columnOfDecimals(gathered(decimals.unscaled, from) as NumberColumn, decimals.scale);
     if (flags !== undefined) return columnOfFlags(intsAt(flags, from));
     if (inner === undefined)
       return { kind: "values", at: (i) => column.at(from[i]!), isPrimitive, isData };
@@ -184,9 +209,8 @@ export function gathered(column: Column, from: Int32Array): Column {
     return { kind: "text", bytes, places: own, codes: undefined, at };
   }
   if (column.kind === "bigint") {
-    const { buffer, byteOffset, length: all } = column.values;
     const words = new Int32Array(2 * length);
-    gatherPlaces(new Int32Array(buffer, byteOffset, 2 * all), from, rowRange(0, length), words);
+    gatherPlaces(wordsOf(column.values), from, rowRange(0, length), words);
     return { kind: "bigint", values: new BigInt64Array(words.buffer) };
   }
   const values = new Float64Array(length);

@@ -28,7 +28,7 @@ export type RowPart = { readonly column: Column; readonly form: Form } | Uint8Ar
 
 /** Longer rows take the plain path, which checks the limits. */
 export const ROW_BYTES_MAX: number = 32 * 1024;
-const NUMBER_BYTES_MAX = 20;
+const NUMBER_BYTES_MAX = { value: 10, key: 20 };
 /** Up to so many bytes are copied whole for the texts among them. */
 const SCATTERED_BYTES = 128 * 1024;
 /** To copy so many bytes for each row is faster than to find those that the rows have. */
@@ -261,7 +261,7 @@ export class RowBytes {
         if (values === undefined) return undefined;
         address = values;
         const isDate = Number(column.kind === "date");
-        stride += NUMBER_BYTES_MAX;
+        stride += form === FORM.value ? NUMBER_BYTES_MAX.value : NUMBER_BYTES_MAX.key;
         steps.push((rows, count) =>
           column.kind === "bigint"
             ? functions.putBigints(count, LIST.ends, rows, values, form)

@@ -106,8 +106,11 @@ export class CellWriter extends CodeWriter {
   }
 
   /** The first arguments of the functions in `text-functions.ts`. */
-  protected bytes(e: Expression): string {
-    return `${this.cell<TextColumn>(e, "bytes", (it) => it.bytes)}, ${this.unlessOrphan(e, "0", this.#place(e, 0))}, ${this.length(e)}`;
+  protected bytes(
+    e: Expression,
+    all: string = this.cell<TextColumn>(e, "bytes", (it) => it.bytes),
+  ): string {
+    return `${all}, ${this.unlessOrphan(e, "0", this.#place(e, 0))}, ${this.length(e)}`;
   }
 
   protected load(e: Expression, { kind }: Slot): string {
@@ -124,7 +127,7 @@ export class CellWriter extends CodeWriter {
   }
 
   /** That of such a date. NaN if it is missing or invalid. */
-  time(e: Expression): string {
+  protected time(e: Expression): string {
     if (!isDateOfValue(e)) return this.shared(`Math.floor(${this.number(e)})`);
     const [given] = e.args as [Expression];
     return this.hasTime(given)

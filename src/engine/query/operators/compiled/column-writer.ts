@@ -4,6 +4,7 @@
  * throws too, but any value.
  */
 
+import { Buffer } from "node:buffer";
 import type { TextColumn } from "../../../../api/batch.ts";
 import { isWellFormed } from "../../../../api/codec/wtf8.ts";
 import { requiredTexts } from "../../../../formats/text/lines/required-texts.ts";
@@ -14,6 +15,7 @@ import {
   type ExpressionOf,
   operator,
 } from "../../expressions/expression.ts";
+import { fixedNumber } from "../../expressions/fixed-string.ts";
 import { isPrimitive } from "../../expressions/value-type.ts";
 import { childrenOf, isMissing, sharedObjects } from "../../expressions/walk.ts";
 import { type Bound, CellWriter } from "./cell-writer.ts";
@@ -24,6 +26,7 @@ import {
   compareTexts,
   decimalAt,
   MATCHES,
+  memberOf,
   SLICE_CHARS_MAX,
   Slicer,
   unitsAt,
@@ -43,6 +46,10 @@ export class ColumnWriter extends CellWriter {
     super(bound);
     this.#sharedObjects = sharedObjects(bound.e);
     this.#dependencies = dependenciesOf(bound.e, bound.input);
+  }
+
+  protected hasMemo(e: Expression): boolean {
+    return this.#dependencies.has(e);
   }
 
   /** The code of the entry, or the period, on which alone `e` depends. */
@@ -91,6 +98,9 @@ export class ColumnWriter extends CellWriter {
         : this.#byPeriod(e, dependency);
     if (e.kind === "check" && this.slot(e.args[0]!)) return this.require(e.args[0]!);
     if (e.kind === "count") return this.#count(e);
+    const rounded = roundedBy(e);
+    if (rounded)
+      return this.shared(`${this.constant(fixedNumber)}(${rounded.map((it) => this.value(it))})`);
     if (e.kind === "field")
       return this.#fieldOfText(e) ?? this.#splitPart(e.of, e.name) ?? super.write(e);
     if (e.kind === "check" && this.#splitPart(e.args[0]!, "0")) return "undefined";
@@ -149,8 +159,14 @@ export class ColumnWriter extends CellWriter {
       return this.shared(args.map((it) => this.numeric(it)).join(" + "));
     if (name === "&&" && this.slot(args[0]!)?.kind === "record")
       return this.value(operator("?:", args[0]!, args[1]!, constant(undefined)));
-    if (/^[<>]=?$/.test(name) && args.every((it) => this.slot(it)?.kind === "text")) {
-      const both = args.map((it) => this.bytes(it));
+    if (
+      /^[<>]=?$/.test(name) &&
+      args.every((it) => this.slot(it)?.kind === "text" || bytesOfConstant(it))
+    ) {
+      const both = args.map((it) => {
+        const bytes = bytesOfConstant(it);
+        return bytes ? `${this.constant(bytes)}, 0, ${bytes.length}` : this.bytes(it);
+      });
       return this.shared(`${this.constant(compareTexts)}(${both}) ${name} 0`);
     }
     if (!/^[=!]==?$/.test(name)) return undefined;
@@ -254,10 +270,24 @@ export class ColumnWriter extends CellWriter {
     if (!(name === "includes" && Array.isArray(list)) && !(name === "has" && list instanceof Set))
       return undefined;
     const all = list instanceof Set ? list : new Set(list as unknown[]);
+    if (all.size > COMPARED_MAX && this.slot(e)?.kind === "text")
+      return this.shared(`${this.constant(memberOf(all))}(${this.bytes(e)})`);
     if (all.size === 0 || all.size > COMPARED_MAX || all.has(Number.NaN) || !this.slot(e))
       return this.shared(`${this.constant(all)}.has(${this.value(e)})`);
     return this.shared(
       `(${Array.from(all, (it) => this.value(operator("===", e, constant(it)))).join(" | ")}) > 0`,
     );
   }
+}
+
+function bytesOfConstant(e: Expression): Uint8Array | undefined {
+  const text = e.kind === "constant" && e.value;
+  return typeof text === "string" && isWellFormed.call(text) ? Buffer.from(text) : undefined;
+}
+
+/** The number and the digits of `Number(number.toFixed(digits))`, and of its other spellings. */
+function roundedBy(e: Expression): readonly Expression[] | undefined {
+  if (!("name" in e && "args" in e) || !/^(Number|parseFloat|\+)$/.test(e.name)) return undefined;
+  const [text, other] = e.args;
+  return text?.kind === "call" && text.name === "toFixed" && !other ? text.args : undefined;
 }

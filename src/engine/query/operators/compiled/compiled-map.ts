@@ -10,7 +10,7 @@ import {
   resultOf,
   stepsOf,
 } from "../../expressions/expression.ts";
-import { isPrimitive } from "../../expressions/value-type.ts";
+import { isPrimitive, type ValueType } from "../../expressions/value-type.ts";
 import { field, isSame, nodesOf, sourcesOf } from "../../expressions/walk.ts";
 import { type ChangeBatch, mappedOf } from "../batches/batch-ways.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
@@ -24,20 +24,20 @@ import {
 } from "../batches/columns.ts";
 import { type HeldResults, ResultColumn } from "../batches/result-column.ts";
 import type { Bound } from "./cell-writer.ts";
-import { ColumnWriter } from "./column-writer.ts";
 import { isAbsent, Layout, type Plans, slotOf } from "./layout.ts";
 import { ResultDictionary } from "./result-dictionary.ts";
+import { ResultTexts } from "./result-texts.ts";
+import { ResultWriter } from "./result-writer.ts";
 import { bind, type LoopHost, RowLoop } from "./row-loop.ts";
-import { isDateOfValue } from "./time-functions.ts";
 
 /** Makes a column of the result from the flattened columns of the input, and the computed ones. */
 type Assemble = (input: readonly Column[], computed: readonly Column[]) => Column;
-const ENCODINGS = ["flags", "times", "dictionary", "dates", "any"] as const;
+const ENCODINGS = ["flags", "times", "texts", "dictionary", "dates", "any"] as const;
 type Encoding = (typeof ENCODINGS)[number];
-type Result = Int32Array | Float64Array | ResultDictionary | ResultColumn;
+type Result = Int32Array | Float64Array | ResultTexts | ResultDictionary | ResultColumn;
 
 const plansByExpression = new WeakMap<Expression, Plans<MapPlan | undefined>>();
-/** The computed values that have had too many different texts for a dictionary. */
+/** The computed texts that an encoding could not hold, once for each such encoding. */
 const variedByExpression = new WeakMap<Expression, number[]>();
 
 /**
@@ -69,21 +69,27 @@ export function compiledMap(e: Expression, host: LoopHost, isLast: boolean): Cha
       for (const it of buffers.values()) if (it instanceof ResultColumn) it.clear();
     held.bytes = 0;
     const arrays = results.map((it) =>
-      ArrayBuffer.isView(it) ? it : "codes" in it ? it.codes : it.numbers,
+      ArrayBuffer.isView(it)
+        ? it
+        : "codes" in it
+          ? it.codes
+          : "places" in it
+            ? it.places
+            : it.numbers,
     );
     const count = plan.loop
       ? plan.loop.run(host, columns, batch.rows, base, [held, ...results, ...arrays])
       : batch.rows.length;
     if (count === undefined) {
       buffers.clear();
-      const full = results.findIndex((it) => it instanceof ResultDictionary && it.isFull);
+      const full = results.findIndex((it) => "isFull" in it && it.isFull);
       if (full < 0) return undefined;
       varied.push(full);
       return change(batch, base);
     }
     const rows = batch.rows.subarray(0, count);
     const computed = results.map((it): Column => {
-      if (it instanceof Float64Array) return { kind: "date", values: it, mayLack: false };
+      if (it instanceof Float64Array) return { kind: "date", values: it, mayLack: true };
       return it instanceof Int32Array ? columnOfFlags(it) : it.take(rows);
     });
     return mappedOf(asBatch(plan.assemble(columns, computed), rows), batch.rows);
@@ -93,6 +99,7 @@ export function compiledMap(e: Expression, host: LoopHost, isLast: boolean): Cha
 
 function resultFor(encoding: Encoding, held: HeldResults): Result {
   if (encoding === "flags") return new Int32Array(BATCH_ROWS_MAX);
+  if (encoding === "texts") return new ResultTexts();
   if (encoding === "times") return new Float64Array(BATCH_ROWS_MAX);
   return encoding === "dictionary"
     ? new ResultDictionary()
@@ -108,7 +115,7 @@ class MapPlan {
   readonly #passedOn: number[] = [];
   isPossible: boolean;
   readonly #bound: Bound;
-  readonly #writer: ColumnWriter;
+  readonly #writer: ResultWriter;
   readonly #isLast: boolean;
   readonly #varied: readonly number[];
   readonly #computed: Expression[] = [];
@@ -116,7 +123,7 @@ class MapPlan {
   readonly #placed = new Set<Expression>();
 
   constructor(bound: Bound, isLast: boolean, varied: readonly number[]) {
-    const writer = new ColumnWriter(bound);
+    const writer = new ResultWriter(bound);
     this.#bound = bound;
     this.#writer = writer;
     this.#isLast = isLast;
@@ -216,28 +223,39 @@ class MapPlan {
     const known =
       isPrimitive(type) && !counts ? this.#computed.findIndex((it) => isSame(it, e)) : -1;
     if (known >= 0) return (_, computed) => computed[known]!;
-    const [at, isTime] = [this.#computed.push(e) - 1, isDateOfValue(e)];
-    const value = isTime ? this.#writer.time(e) : this.#writer.value(e);
-    // A column has no invalid dates.
-    if (isTime) this.#store("times", `if ((out${at}[row] = ${value}) !== ${value}) throw row;`);
-    else if (type.kind === "boolean" && !type.isNullable)
-      this.#store("flags", `out${at}[row] = ${value} & 1;`);
-    else if (type.kind === "string" && !this.#varied.includes(at)) {
-      const key = this.#writer.keyOf(e);
-      const code = key ? `codeBy(${key}, ${value})` : `codeOf(${value})`;
-      this.#store("dictionary", `out${at}[row] = result${at}.${code};`);
-    } else
-      this.#store(
-        this.#isLast || isNewDate(e) ? "dates" : "any",
-        `if (typeof ${value} === "number" && ${value} === ${value}) out${at}[row] = ${value};
-        else result${at}.keep(row, ${value});`,
-      );
+    const at = this.#computed.push(e) - 1;
+    this.encodings.push(this.#encodingOf(e, type, at));
+    this.#store(e, this.encodings[at]!, `result${at}`, `out${at}`);
     return (_, computed) => computed[at]!;
   }
 
-  #store(encoding: Encoding, code: string): void {
-    this.encodings.push(encoding);
-    this.#writer.line(code);
+  #encodingOf(e: Expression, type: ValueType, at: number): Encoding {
+    if (type.kind === "boolean" && !type.isNullable) return "flags";
+    if (type.kind === "date" && this.#writer.isTime(e)) return "times";
+    if (type.kind !== "string") return this.#isLast || isNewDate(e) ? "dates" : "any";
+    const isBuilt = this.#writer.isBuilt(e);
+    const tried: Encoding[] = isBuilt ? ["texts"] : [];
+    // Slices are mostly prefixes, of which few differ.
+    if (!isBuilt || (e.kind === "call" && e.name === "slice")) tried.unshift("dictionary");
+    return tried[this.#varied.filter((it) => it === at).length] ?? "any";
+  }
+
+  #store(e: Expression, encoding: Encoding, result: string, out: string): void {
+    const writer = this.#writer;
+    if (encoding === "times") return writer.storeTime(e, out);
+    if (encoding === "texts") return writer.storeText(e, result, out);
+    const value = writer.value(e);
+    if (encoding === "flags") writer.line(`${out}[row] = ${value} & 1;`);
+    else if (encoding === "dictionary") {
+      const key = writer.keyOf(e);
+      const code = key ? `codeBy(${key}, ${value})` : `codeOf(${value})`;
+      writer.line(`${out}[row] = ${result}.${code};`);
+    } else {
+      writer.line(
+        `if (typeof ${value} === "number" && ${value} === ${value}) ${out}[row] = ${value};`,
+      );
+      writer.line(`else ${result}.keep(row, ${value});`);
+    }
   }
 }
 

@@ -135,7 +135,7 @@ export class Layout {
 }
 
 function isData(column: ValueColumn): boolean {
-  return column.isData === true || column.at.json !== undefined;
+  return column.isData === true || column.decimals !== undefined || column.at.json !== undefined;
 }
 
 function areEqual(one: readonly unknown[], other: readonly unknown[]): boolean {

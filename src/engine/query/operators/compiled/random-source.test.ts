@@ -20,6 +20,7 @@ import { formOf, mayBeNull, type ValueType } from "../../expressions/value-type.
 import { has } from "../../expressions/walk.ts";
 import { asBatch, asColumn, columnOf, listOf } from "../batches/columns.ts";
 import { compiledFilter } from "./compiled-filter.ts";
+import { compiledFlatMap } from "./compiled-flat-map.ts";
 import { compiledMap } from "./compiled-map.ts";
 import { Layout } from "./layout.ts";
 
@@ -28,7 +29,7 @@ const FUNCTIONS = 50;
 const ROWS = rowRange(0, 10);
 const TEXTS = [undefined, "", "a", "a", "ab", "é", "aé😀", "😀b", "-0", "2", "1.50", "constructor"];
 // It sorts after an emoji in JavaScript, and before one in UTF-8.
-TEXTS.push("\uff21");
+TEXTS.push("\uff21", " Az@[`{\t", "\u00a0ßİ ");
 const TIMES = [0, -1, 1583020800000, 1583020800000.5, 1583060400123, 4096 * 86_400_000];
 // Around a change of this zone's clocks, and from before its offset was whole minutes.
 vi.stubEnv("TZ", "America/St_Johns");
@@ -117,7 +118,7 @@ function fits(value: unknown, type: ValueType): boolean {
   );
 }
 
-const seen = { exact: 0, opaque: 0, total: 0, filtered: 0, mapped: 0, loops: 0 };
+const seen = { exact: 0, opaque: 0, total: 0, filtered: 0, mapped: 0, flattened: 0, loops: 0 };
 onFastPath("compiled loop", () => seen.loops++);
 
 function check(f: UserFunction, e: Expression, records: Column): void {
@@ -175,6 +176,18 @@ function check(f: UserFunction, e: Expression, records: Column): void {
       outcome((scope) => Array.from(rows, (row) => f(valueAt(records, row), scope))).text,
     );
   }
+  const flattened = outcome((scope) => {
+    const batch = compiledFlatMap(e, { progress, scope }, false)!(asBatch(records, ROWS), 0)!;
+    return Array.from(batch.rows, (row) => valueAt(asColumn(batch), row));
+  });
+  if (!flattened.fails) {
+    seen.flattened++;
+    same(
+      "the flatMap",
+      flattened.text,
+      outcome((scope) => [...ROWS].flatMap((row) => f(valueAt(records, row), scope))).text,
+    );
+  }
   const simple = simplify(e, type);
   if (!isMovable(simple, type)) return;
   const kept = compiledFilter(orTrue(simple), { progress, scope: {} })(asBatch(records, ROWS), 0);
@@ -196,7 +209,7 @@ test("expressions, types, used fields and compiled loops agree with the function
     functions.pop()!();
     for (const [at, f] of functions.entries()) check(f, expressions[at]!, randomRecords(next));
   }
-  const { opaque, total, ...others } = seen;
-  expect(Math.min(opaque, total)).toBeGreaterThan(0.03 * ROUNDS * FUNCTIONS);
+  const { opaque, total, flattened, ...others } = seen;
+  expect(Math.min(opaque, total, flattened)).toBeGreaterThan(0.03 * ROUNDS * FUNCTIONS);
   expect(Math.min(...Object.values(others))).toBeGreaterThan(0.5 * ROUNDS * FUNCTIONS);
 });

@@ -4,6 +4,9 @@
  */
 
 import type { TextColumn } from "../../../../api/batch.ts";
+import { writeWtf8 } from "../../../../api/codec/wtf8.ts";
+import { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { KeyTable } from "../../../../base/bytes/key-table.ts";
 
 type Match = (bytes: Uint8Array, start: number, length: number) => boolean;
 
@@ -38,6 +41,19 @@ export const MATCHES: Readonly<Record<string, (part: Uint8Array) => Match>> = {
     length >= part.length && isAt(bytes, start + length - part.length, part),
   includes: searchFor,
 };
+
+/** Tests whether the set has a text. */
+export function memberOf(all: ReadonlySet<unknown>): Match {
+  const [table, text, hasMissing] = [new KeyTable(), new ByteWriter(), all.has(undefined)];
+  for (const value of all) {
+    if (typeof value !== "string") continue;
+    text.position = 0;
+    writeWtf8(text, value);
+    table.add(text.bytes, text.position);
+  }
+  return (bytes, start, length) =>
+    length < 0 ? hasMissing : table.find(bytes, start, start + length) >= 0;
+}
 
 /** From this byte on, characters may sort otherwise in UTF-8 than in JavaScript. */
 const REORDERED_LEAD = 0xee;

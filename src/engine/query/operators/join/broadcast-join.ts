@@ -112,6 +112,7 @@ export class BroadcastJoin {
 /** Whether a row that is read twice may give the same object. */
 function sharesObjects(column: Column): boolean {
   return (
-    column.kind === "values" && (column.inner?.columns.some(sharesObjects) ?? !column.isPrimitive)
+    column.kind === "values" &&
+    (column.inner?.columns.some(sharesObjects) ?? !(column.isPrimitive || column.decimals))
   );
 }

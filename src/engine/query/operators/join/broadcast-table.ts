@@ -96,7 +96,7 @@ async function inMemory(
       table.add(keys, records, rows);
       if (table.index.sizeBytes + table.recordBytes > bytesMax) throw new OverBudget();
     });
-    table.index.finish(BITMAP_RANGE_MIN);
+    table.index.finish(BITMAP_RANGE_MIN, isFilter(join.how));
     return table;
   };
   if (shareOnce === undefined || expectedBytes(task, side) < SHARED_BYTES_MIN) return await make();

@@ -12,7 +12,7 @@ import { hashView, hashWords } from "../../../../base/bytes/hash.ts";
 import { restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { LIST } from "../../../../kernels/row-lists.ts";
 import { Decimal, exactNumber, powerOfTen } from "../../../../types/decimal.ts";
-import { fieldsOf, presentRows } from "../batches/columns.ts";
+import { fieldsOf, presentRows, wordsOf } from "../batches/columns.ts";
 import { RowBytes } from "../batches/row-bytes.ts";
 import { orderedKeyParts } from "../batches/row-parts.ts";
 import { writeOrderedKey } from "../encoding/keys.ts";
@@ -62,6 +62,7 @@ class JoinKeys {
     else if (column.kind === "date")
       for (const row of rows) this.#setTime(row, column.values[row]!);
     else if (column.kind === "text") this.#setTexts(column, rows);
+    else if (column.kind === "bigint") this.#setBigints(column.values, rows);
     else if (!fields?.isList || !this.#setTuples(column, fields.columns, rows))
       for (let i = 0; i < rows.length; i++) this.#setValue(rows[i]!, valueAt(column, rows[i]!));
     return this;
@@ -131,6 +132,16 @@ class JoinKeys {
       this.highs.fill(0, rows[0], rows.at(-1)! + 1);
       this.#setAll(rows, INTEGER, KEY_TYPE.number);
     } else for (let i = 0; i < rows.length; i++) this.#setNumber(rows[i]!, values[rows[i]!]!);
+  }
+
+  #setBigints(values: BigInt64Array, rows: Int32Array): void {
+    const words = wordsOf(values);
+    for (let i = 0; i < rows.length; i++) {
+      const row = rows[i]!;
+      const near = words[2 * row + 1]! * 2 ** 32 + (words[2 * row]! >>> 0);
+      if (Math.abs(near) <= Number.MAX_SAFE_INTEGER) this.#setNumber(row, near);
+      else this.#setValue(row, values[row]);
+    }
   }
 
   #setAll(rows: Int32Array, form: number, types: number): void {

@@ -98,8 +98,11 @@ export class KeyIndex {
       if (keys[at] === form) keys[at + 1] = numbers[rows[i]!]!;
   }
 
-  /** Called after the last `add`. A bitmap of `rangeMin` integers is taken even for few rows. */
-  finish(rangeMin = 0): void {
+  /**
+   * Called after the last `add`. A bitmap of `rangeMin` integers is taken even for few rows. With
+   * `isSet`, `find` need only say whether there is a match.
+   */
+  finish(rangeMin = 0, isSet = false): void {
     const [{ count }, range] = [this, this.#most - this.#least];
     const rangeMax = Math.min(2 ** 30, Math.max(rangeMin, RANGE_PER_ROW * count));
     const hasWords = (this.#forms % (1 << TEXT)) >> INTEGER !== 0;
@@ -107,7 +110,7 @@ export class KeyIndex {
       this.#bitmap = this.#budget.takeZeros(2 * (range >> 5) + 2);
       setBits(this.#bitmap, this.#keys, count, this.#least);
       const distinct = countBits(this.#bitmap);
-      if (this.#ascending < count) this.#heads = this.#budget.takeZeros(distinct);
+      if (this.#ascending < count && !isSet) this.#heads = this.#budget.takeZeros(distinct);
     } else this.#heads = this.#budget.takeZeros(hasWords ? 2 << (32 - Math.clz32(count)) : 1);
     if (!this.#bitmap && this.#forms < 1 << TEXT) this.#hints = hintsOf(this.#keys, count);
     this.#internedHeads = this.#interned.map((table) => this.#budget.takeZeros(table.count));
@@ -169,8 +172,9 @@ export class KeyIndex {
    */
   find(keys: JoinKeys, rows: Int32Array, firsts: Int32Array, matched: Int32Array): number {
     if (this.#bitmap !== undefined) return this.#findRanked(keys, rows, firsts, matched);
-    if (this.#forms >> INTEGER === 1 << (TEXT - INTEGER) && rows.length > 1)
-      return this.#findTexts(keys, rows, firsts, matched);
+    const form = 31 - Math.clz32(this.#forms);
+    if (form >= TEXT && this.#forms >> INTEGER === 1 << (form - INTEGER) && rows.length > 1)
+      return this.#findBytes(form, keys, rows, firsts, matched);
     if (this.#hints === NONE) return this.#findAny(keys, rows, firsts, matched);
     const likely = selectHinted(this.#hints, keys, rows, firsts, matched);
     return this.#findWords(keys, likely, firsts, matched);
@@ -195,12 +199,18 @@ export class KeyIndex {
     return count;
   }
 
-  /** For a table whose keys are all strings. */
-  #findTexts(keys: JoinKeys, rows: Int32Array, firsts: Int32Array, matched: Int32Array): number {
-    const [{ forms, lows, highs, bytes }, heads] = [keys, this.#internedHeads[0]!];
-    const { length } = selectForm(forms, TEXT, rows, matched);
+  /** For a table whose keys all have this form. */
+  #findBytes(
+    form: number,
+    keys: JoinKeys,
+    rows: Int32Array,
+    firsts: Int32Array,
+    matched: Int32Array,
+  ): number {
+    const [{ forms, lows, highs, bytes }, heads] = [keys, this.#internedHeads[form - TEXT]!];
+    const { length } = selectForm(forms, form, rows, matched);
     firsts.fill(-1, rows[0], rows.at(-1)! + 1);
-    this.#interned[0]!.findAll(bytes, lows, highs, matched.subarray(0, length), firsts);
+    this.#interned[form - TEXT]!.findAll(bytes, lows, highs, matched.subarray(0, length), firsts);
     let count = 0;
     for (let i = 0; i < length; i++) {
       const row = matched[i]!;

@@ -1,6 +1,12 @@
 /** Keeps those records of a task that sort first, for `sortBy().take()`. */
 
-import { BATCH_ROWS_MAX, type NumberColumn, withRows } from "../../../../api/batch.ts";
+import {
+  BATCH_ROWS_MAX,
+  type NumberColumn,
+  type TextColumn,
+  withRows,
+} from "../../../../api/batch.ts";
+import { compareAscii } from "../../../../api/codec/wtf8.ts";
 import { ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
 import { timeValue } from "../../../../base/fine-date.ts";
 import { MIB } from "../../../../base/limits.ts";
@@ -22,7 +28,7 @@ const KEPT_BYTES_MAX = 4 * MIB;
 
 interface Kept {
   readonly key: Buffer;
-  /** The first value that it is sorted by, if that is a number or a date. */
+  /** The first value that it is sorted by, if that is a number, a string or a date. */
   readonly bound: unknown;
   /** The size is 0 once the row was passed on. */
   row: unknown;
@@ -65,10 +71,16 @@ export function bestSink(
   return {
     mayBeBest(batch) {
       const column = pickedColumns(batch, picked)?.values[0];
+      const [{ rows }, sign] = [batch, descending[0] ? -1 : 1];
+      if (column?.kind === "text" && typeof bound === "string")
+        return withRows(
+          batch,
+          passed.subarray(0, selectTextsUpTo(column, rows, sign, bound, passed)),
+        );
       const limit = column?.kind === "date" && bound instanceof Date ? timeValue(bound) : bound;
       const isComparable = column?.kind === (bound instanceof Date ? "date" : "number");
       if (!isComparable || typeof limit !== "number") return undefined;
-      const [{ rows }, { values }, sign] = [batch, column as NumberColumn, descending[0] ? -1 : 1];
+      const { values } = column as NumberColumn;
       // With one key, a row that equals the worst comes after it.
       const left = selectUpTo(
         values,
@@ -93,7 +105,7 @@ export function bestSink(
         return;
       const copy = copier.copy(row, maker);
       const [first, rowBytes] = [picked.values[0]!(copy), copier.sizeBytes];
-      const own = typeof first === "number" || first instanceof Date ? first : undefined;
+      const own = typeof first !== "object" || first instanceof Date ? first : undefined;
       kept.push({ key: Buffer.from(key.written()), bound: own, row: copy, rowBytes });
       keptBytes += key.position + rowBytes;
       const isFull = keptBytes > KEPT_BYTES_MAX;
@@ -119,6 +131,22 @@ function selectUpTo(
   for (let i = 0; i < rows.length; i++) {
     const value = sign * values[rows[i]!]!;
     if (!(value > limit) && (takesTies || value !== limit)) to[count++] = rows[i]!;
+  }
+  return count;
+}
+
+function selectTextsUpTo(
+  { bytes, places, codes }: TextColumn,
+  rows: Int32Array,
+  sign: number,
+  limit: string,
+  to: Int32Array,
+): number {
+  let count = 0;
+  for (let i = 0; i < rows.length; i++) {
+    const at = 2 * (codes ? codes[rows[i]!]! : rows[i]!);
+    if (!(sign * compareAscii(bytes, places[at]!, places[at + 1]!, limit) > 0))
+      to[count++] = rows[i]!;
   }
   return count;
 }

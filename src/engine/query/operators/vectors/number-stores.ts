@@ -1,15 +1,18 @@
 /** The stores of values with a fixed width. A chunk has numbers as int32 if all of them fit. */
 
-import { BATCH_ROWS_MAX, type Column } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, type Column, type NumberColumn } from "../../../../api/batch.ts";
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
 import { dateAt, FineDate, restNanos, timeValue } from "../../../../base/fine-date.ts";
+import { Decimal, EXACT_DIGITS } from "../../../../types/decimal.ts";
+import { columnOfDecimals } from "../batches/columns.ts";
 import { gatherDoubles, gatherWidened } from "../batches/gather.ts";
 import { isOfDate } from "../frozen-values.ts";
 import {
   type Budget,
   CACHED_VALUES_MAX,
+  type Layout,
   readArray,
   type Store,
   scatterWords,
@@ -23,7 +26,7 @@ const integers = new Int32Array(doubles.buffer);
 type SharedNumbers = { readonly values: Int32Array | Float64Array; readonly isNullable: boolean };
 
 export class NumberStore implements Store {
-  readonly layout: "number" | "date";
+  readonly #kind: NumberColumn["kind"];
   readonly #budget: Budget;
   #values: Float64Array;
   /** Replaces `#values` in a large table of integers, which then has fewer cache misses. */
@@ -31,15 +34,19 @@ export class NumberStore implements Store {
   #isNullable = false;
   #gathered: Float64Array | undefined;
 
-  constructor(layout: "number" | "date", budget: Budget) {
-    this.layout = layout;
+  constructor(kind: NumberColumn["kind"], budget: Budget) {
+    this.#kind = kind;
     this.#budget = budget;
     this.#values = new Float64Array(budget.takeBuffer());
   }
 
+  get layout(): Layout {
+    return this.#kind;
+  }
+
   add(value: unknown, length: number): boolean {
     let number = Number.NaN;
-    if (this.layout === "date") number = timeOf(value);
+    if (this.#kind === "date") number = timeOf(value);
     else if (typeof value === "number") number = value;
     if (Number.isNaN(number) && value !== undefined) return false;
     this.addNumber(number, length);
@@ -54,7 +61,7 @@ export class NumberStore implements Store {
   }
 
   append(column: Column, rows: Int32Array, length: number): boolean {
-    if (column.kind !== this.layout) return false;
+    if (column.kind !== this.#kind) return false;
     this.#values = grown(this.#values, length + rows.length);
     this.#isNullable ||= column.mayLack;
     const [first, end] = [rows[0]!, rows[rows.length - 1]! + 1];
@@ -66,12 +73,12 @@ export class NumberStore implements Store {
   at(index: number): unknown {
     const value = this.#narrowed?.[index] ?? this.#values[index]!;
     if (Number.isNaN(value)) return undefined;
-    return this.layout === "date" ? dateAt(value) : value;
+    return this.#kind === "date" ? dateAt(value) : value;
   }
 
   slice(start: number, end: number): Column {
     const values = this.#values.subarray(start, end);
-    return { kind: this.layout, values, mayLack: this.#isNullable };
+    return { kind: this.#kind, values, mayLack: this.#isNullable };
   }
 
   gather(indices: Int32Array, rows: Int32Array, length: number): Column {
@@ -83,7 +90,7 @@ export class NumberStore implements Store {
     this.#gathered ??= new Float64Array(this.#budget.takeBuffer(8 * BATCH_ROWS_MAX));
     if (this.#narrowed) gatherWidened(this.#narrowed, indices, rows, this.#gathered);
     else gatherDoubles(this.#values, indices, rows, this.#gathered);
-    return { kind: this.layout, values: this.#gathered, mayLack: this.#isNullable };
+    return { kind: this.#kind, values: this.#gathered, mayLack: this.#isNullable };
   }
 
   scatter(targets: Int32Array): void {
@@ -118,6 +125,45 @@ export class NumberStore implements Store {
     if (form !== INTEGERS) return readArray(from, this.#values, 8 * count);
     readArray(from, integers, 4 * count);
     this.#values.set(integers.subarray(0, count));
+  }
+}
+
+/** Decimals of one scale, whose digits a number holds. */
+export class DecimalStore extends NumberStore {
+  readonly #scale: number;
+
+  constructor(scale: number, budget: Budget) {
+    super("number", budget);
+    this.#scale = scale;
+  }
+
+  override get layout(): Layout {
+    return { scale: this.#scale };
+  }
+
+  override add(value: unknown, length: number): boolean {
+    if (value === undefined) return super.add(value, length);
+    if (!(value instanceof Decimal) || value.scale !== this.#scale) return false;
+    const digits = Number(value.unscaled);
+    return Math.abs(digits) < 10 ** EXACT_DIGITS && super.add(digits, length);
+  }
+
+  override append(column: Column, rows: Int32Array, length: number): boolean {
+    const decimals = column.kind === "values" ? column.decimals : undefined;
+    return decimals?.scale === this.#scale && super.append(decimals.unscaled, rows, length);
+  }
+
+  override at(index: number): unknown {
+    const digits = super.at(index) as number | undefined;
+    return digits === undefined ? digits : new Decimal(BigInt(digits), this.#scale);
+  }
+
+  override slice(start: number, end: number): Column {
+    return columnOfDecimals(super.slice(start, end) as NumberColumn, this.#scale);
+  }
+
+  override gather(indices: Int32Array, rows: Int32Array, length: number): Column {
+    return columnOfDecimals(super.gather(indices, rows, length) as NumberColumn, this.#scale);
   }
 }
 
@@ -157,8 +203,12 @@ function pack(from: Float64Array, to: Float64Array): number {
 
 export class BigintStore implements Store {
   readonly layout = "bigint";
-  #values: BigInt64Array = new BigInt64Array(16);
+  #values: BigInt64Array;
   #gathered: BigInt64Array | undefined;
+
+  constructor(budget: Budget) {
+    this.#values = new BigInt64Array(budget.takeBuffer());
+  }
 
   #reserve(length: number): BigInt64Array {
     const old = this.#values;

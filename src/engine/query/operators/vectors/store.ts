@@ -13,6 +13,7 @@ export type Layout =
   | "bigint"
   | "flag"
   | "text"
+  | { readonly scale: number }
   | { readonly shapes: readonly (readonly string[])[] }
   | { readonly names: readonly string[]; readonly isList: boolean; readonly of: readonly Layout[] };
 

@@ -8,10 +8,11 @@
 
 import type { Buffer } from "node:buffer";
 import { BATCH_ROWS_MAX, type Column, rowRange } from "../../../../api/batch.ts";
-import { isWellFormed, readWtf8, writeWtf8 } from "../../../../api/codec/wtf8.ts";
+import { isWellFormed, writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import { type ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown, KeyTable } from "../../../../base/bytes/key-table.ts";
+import { textAt } from "../batches/columns.ts";
 import { gatherInts, gatherPlaces, gatherShorts, type Texts } from "../batches/gather.ts";
 import { ByteStore, type SharedBytes, writeValues } from "./byte-stores.ts";
 import {
@@ -231,12 +232,6 @@ export class TextStore extends ByteStore implements Store {
     const at = (row: number) => this.#entryAt(codes[row]!);
     return { kind: "text", bytes: this.#bytes, places: this.#entries, codes, at };
   }
-}
-
-function textAt(bytes: Buffer, places: Int32Array, index: number): string | undefined {
-  const start = places[2 * index]!;
-  const length = places[2 * index + 1]!;
-  return length < 0 ? undefined : readWtf8(bytes, start, start + length);
 }
 
 /** Codes the rows from the index `first` on. Returns the index of the first with a new entry. */

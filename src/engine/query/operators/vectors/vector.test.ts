@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import { type Column, rowRange, valueAt } from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { FineDate } from "../../../../base/fine-date.ts";
+import { Decimal } from "../../../../types/decimal.ts";
 import type { Projection } from "../../physical/projections.ts";
 import { ChunkReader, writeChunk } from "./chunks.ts";
 import { Projector } from "./projector.ts";
@@ -11,7 +12,14 @@ import { Vector } from "./vector.ts";
 
 const odd = fc.constantFrom<unknown>(
   ...[undefined, undefined, null, -0, Number.NaN, 2n ** 70n, "\ud800", "x".repeat(9000), true],
-  ...[new FineDate(5, 7), new FineDate(5, 7000), [1, [2]], { b: 1 }, new Set([1])],
+  ...[
+    new FineDate(5, 7),
+    new FineDate(5, 7000),
+    [1, [2]],
+    { b: 1 },
+    new Set([1]),
+    new Decimal(1n, 3),
+  ],
 );
 const mostly = (usual: fc.Arbitrary<unknown>) =>
   fc.oneof({ arbitrary: usual, weight: 100 }, { arbitrary: odd, weight: 1 });
@@ -21,6 +29,7 @@ const fields = {
   c: mostly(fc.date({ noInvalidDate: true })),
   d: mostly(fc.bigInt(-5n, 5n)),
   e: mostly(fc.boolean()),
+  f: mostly(fc.bigInt(-(10n ** 15n), 10n ** 15n).map((digits) => new Decimal(digits, 2))),
 };
 const record = fc.option(fc.record(fields, { noNullPrototype: true }), { nil: undefined });
 const records = fc.array(mostly(fc.tuple(mostly(fc.double()), mostly(record))), {

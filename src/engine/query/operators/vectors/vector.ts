@@ -12,12 +12,13 @@ import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
 import { type MakeRow, rowMaker } from "../../../../formats/rows/make-row.ts";
+import { Decimal, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { columnOf, innerOf, NO_COLUMN } from "../batches/columns.ts";
 import { gatherInts } from "../batches/gather.ts";
 import { fieldsOfArray } from "../encoding/record-format.ts";
 import { EncodedStore } from "./byte-stores.ts";
 import { FlagStore } from "./flag-store.ts";
-import { BigintStore, NumberStore } from "./number-stores.ts";
+import { BigintStore, DecimalStore, NumberStore } from "./number-stores.ts";
 import { Budget, type Layout, readArray, type Store, scatterInts, writeArray } from "./store.ts";
 import { TextStore } from "./text-store.ts";
 
@@ -63,6 +64,7 @@ export class Vector {
   static of(layout: Layout, mayBeTuple = true): Vector {
     const vector = new Vector();
     if (typeof layout === "string") vector.#store = scalarStore(layout, vector.budget);
+    else if ("scale" in layout) vector.#store = new DecimalStore(layout.scale, vector.budget);
     else if ("shapes" in layout)
       vector.#store = new EncodedStore(vector.budget, mayBeTuple, layout.shapes);
     else {
@@ -94,7 +96,11 @@ export class Vector {
   /** As `add` of a row's value. It makes no date. */
   addFrom(column: Column, row: number): void {
     const store = this.#store;
-    if (!(store instanceof NumberStore) || column.kind !== store.layout)
+    if (
+      !(store instanceof NumberStore) ||
+      (column.kind !== "number" && column.kind !== "date") ||
+      column.kind !== store.layout
+    )
       return this.add(valueAt(column, row));
     this.budget.spend(VALUE_BYTES);
     store.addNumber(column.values[row]!, this.length++);
@@ -126,6 +132,8 @@ export class Vector {
     if (type === "string") return scalarStore("text", budget);
     if (type === "boolean") return scalarStore("flag", budget);
     if (value instanceof Date) return scalarStore("date", budget);
+    if (value instanceof Decimal && value.scale < EXACT_POWERS.length)
+      return new DecimalStore(value.scale, budget);
     const isList = Array.isArray(value);
     if (isList ? !this.#mayBeTuple || value.length > TUPLE_LENGTH_MAX : !isRecord(value)) return;
     const names = isList ? Array.from(value.keys(), String) : Object.keys(value as object);
@@ -181,7 +189,7 @@ export class Vector {
 
 function scalarStore(layout: Extract<Layout, string>, budget: Budget): Store {
   if (layout === "number" || layout === "date") return new NumberStore(layout, budget);
-  if (layout === "bigint") return new BigintStore();
+  if (layout === "bigint") return new BigintStore(budget);
   if (layout === "flag") return new FlagStore();
   return layout === "text" ? new TextStore(budget) : MISSING;
 }

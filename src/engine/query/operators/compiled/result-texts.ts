@@ -1,0 +1,118 @@
+/**
+ * Collects computed texts as their bytes. A loop appends the parts of each, and changes ASCII in
+ * place, so that it makes no string (`result-writer.ts`).
+ */
+
+import { BATCH_ROWS_MAX, type TextColumn } from "../../../../api/batch.ts";
+import { isWellFormed, readWtf8, writeWtf8 } from "../../../../api/codec/wtf8.ts";
+import { ByteViews } from "../../../../base/bytes/byte-views.ts";
+import { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { textAt } from "../batches/columns.ts";
+export type Edit = "toLowerCase" | "toUpperCase" | "trim" | "slice";
+
+const [MINUS, ZERO, CASE_BIT] = [0x2d, 0x30, 0x20];
+
+export class ResultTexts {
+  /** Set once a value was no well-formed string. */
+  isFull = false;
+  readonly to: ByteWriter = new ByteWriter();
+  readonly places: Int32Array = new Int32Array(2 * BATCH_ROWS_MAX);
+
+  readonly #views = new ByteViews();
+
+  /** The length of a text may be -1, which a template spells out. */
+  addBytes(from: DataView, start: number, length: number): void {
+    if (length < 0) return this.addValue(undefined);
+    const { to } = this;
+    to.reserve(length);
+    const target = this.#views.of(to.bytes);
+    const at = to.position;
+    let i = 0;
+    for (; i + 4 <= length; i += 4) target.setInt32(at + i, from.getInt32(start + i, true), true);
+    for (; i < length; i++) target.setInt8(at + i, from.getInt8(start + i));
+    to.position = at + length;
+  }
+
+  /** As a template would. */
+  addValue(value: unknown): void {
+    if (typeof value === "number" && (value | 0) === value) return this.#addInteger(value);
+    const text = `${value}`;
+    const start = this.to.position;
+    writeWtf8(this.to, text);
+    if (this.to.position - start !== text.length && !isWellFormed.call(text)) this.refuse();
+  }
+
+  #addInteger(value: number): void {
+    const { to } = this;
+    if (value < 0) to.writeByte(MINUS);
+    let left = Math.abs(value) >>> 0;
+    let digits = 1;
+    for (let power = 10; power <= left; power *= 10) digits++;
+    to.reserve(digits);
+    for (let at = to.position + digits - 1; at >= to.position; at--, left = (left / 10) >>> 0)
+      to.bytes[at] = ZERO + (left % 10);
+    to.position += digits;
+  }
+
+  refuse(): never {
+    this.isFull = true;
+    throw new RangeError("The value is no text of a column.");
+  }
+
+  /** Calls a method of the text that was added from `start` on. Its arguments are integers. */
+  edit(start: number, name: Edit, from = 0, end: number = 2 ** 30): void {
+    const { bytes, position } = this.to;
+    let bits = 0;
+    for (let at = start; at < position; at++) bits |= bytes[at]!;
+    if (bits >= 0x80) {
+      this.to.position = start;
+      this.addValue(readWtf8(bytes, start, position)[name](from, end));
+    } else if (name === "slice")
+      this.#keep(start, within(start, position, from), within(start, position, end));
+    else if (name === "trim") this.#trim(start);
+    else changeCase(bytes, start, position, name === "toLowerCase" ? 0x41 : 0x61);
+  }
+
+  #trim(start: number): void {
+    const { bytes } = this.to;
+    let first = start;
+    let end = this.to.position;
+    while (first < end && isSpace(bytes[first]!)) first++;
+    while (first < end && isSpace(bytes[end - 1]!)) end--;
+    this.#keep(start, first, end);
+  }
+
+  #keep(start: number, first: number, end: number): void {
+    const { bytes } = this.to;
+    if (first > start) for (let at = first; at < end; at++) bytes[start + at - first] = bytes[at]!;
+    this.to.position = start + Math.max(0, end - first);
+  }
+
+  /** It begins the next batch. */
+  take(): TextColumn {
+    const [{ places }, bytes] = [this, this.to.bytes.subarray(0, this.to.position)];
+    this.to.position = 0;
+    return {
+      kind: "text",
+      bytes,
+      places,
+      codes: undefined,
+      at: (row) => textAt(bytes, places, row),
+    };
+  }
+}
+
+/** The place of an index that `slice` has got. */
+function within(start: number, end: number, index: number): number {
+  return index < 0 ? Math.max(start, end + index) : Math.min(end, start + index);
+}
+
+function isSpace(byte: number): boolean {
+  return byte === 0x20 || (byte >= 0x09 && byte <= 0x0d);
+}
+
+/** Of the 26 letters from `first` on. */
+function changeCase(bytes: Uint8Array, start: number, end: number, first: number): void {
+  for (let at = start; at < end; at++)
+    bytes[at]! ^= CASE_BIT * Number((bytes[at]! - first) >>> 0 < 26);
+}

@@ -1,0 +1,113 @@
+/**
+ * Writes the code that stores a map's computed date as its time, and its computed text as bytes. It
+ * follows conditions, defaults and concatenations down to the columns, so no object is made.
+ */
+
+import type { TextColumn } from "../../../../api/batch.ts";
+import { viewOf } from "../../../../base/bytes/byte-views.ts";
+import {
+  type Expression,
+  type ExpressionOf,
+  resultOf,
+  stepsOf,
+} from "../../expressions/expression.ts";
+import { isPrimitive } from "../../expressions/value-type.ts";
+import { childrenOf, isConstant } from "../../expressions/walk.ts";
+import { ColumnWriter } from "./column-writer.ts";
+
+/** What becomes of a missing value: it stays missing, a template spells it out, or a call fails. */
+type Role = "result" | "part" | "receiver";
+
+export class ResultWriter extends ColumnWriter {
+  /** The values of which `e` gives one. */
+  #outcomes(whole: Expression): readonly Expression[] {
+    const e = resultOf(whole);
+    return this.#isChoice(e) ? e.args.slice(-2).flatMap((it) => this.#outcomes(it)) : [e];
+  }
+
+  #isChoice(e: Expression): e is ExpressionOf<"operator"> & { name: "?:" | "??" | "||" } {
+    if (e.kind !== "operator" || this.hasMemo(e)) return false;
+    return e.name === "?:" || (/^(\?\?|\|\|)$/.test(e.name) && this.slot(e.args[0]!) !== undefined);
+  }
+
+  /** Calls `write` for each of these, in its branch. */
+  #choose(whole: Expression, write: (outcome: Expression) => void): void {
+    for (const step of stepsOf(whole)) this.step(step);
+    const e = resultOf(whole);
+    if (!this.#isChoice(e)) return write(e);
+    const test =
+      e.name === "??" ? this.shared(`!${this.isMissing(e.args[0]!)}`) : this.truth(e.args[0]!);
+    this.block(`if (${test})`, test, () => this.#choose(e.args.at(-2)!, write));
+    this.block("else", `!${test}`, () => this.#choose(e.args.at(-1)!, write));
+  }
+
+  /** Whether `storeTime` takes this date. */
+  isTime(e: Expression): boolean {
+    return this.#outcomes(e).every((it) => this.hasTime(it) || isConstant(it, undefined));
+  }
+
+  storeTime(whole: Expression, out: string): void {
+    this.#choose(whole, (e) => {
+      const time = this.slot(e) ? this.number(e) : this.hasTime(e) ? this.time(e) : "NaN";
+      // A column has no invalid dates.
+      if (e.kind === "call") this.line(`if (${time} !== ${time}) throw row;`);
+      this.line(`${out}[row] = ${time};`);
+    });
+  }
+
+  /** Whether `storeText` spares a string for each row. */
+  isBuilt(whole: Expression): boolean {
+    return this.#outcomes(whole).some((e) => {
+      const slot = this.slot(e);
+      if (slot) return slot.kind === "text" && slot.dictionary !== "small";
+      return this.#isJoined(e) || this.#isEdit(e);
+    });
+  }
+
+  #isJoined(e: Expression): boolean {
+    if (e.kind !== "operator" || !/^[`+]$/.test(e.name) || this.hasMemo(e)) return false;
+    return this.type(e).kind === "string" && e.args.every((it) => isPrimitive(this.type(it)));
+  }
+
+  #isEdit(e: Expression): boolean {
+    if (e.kind !== "call" || !/^(to(Low|Upp)erCase|trim|slice)$/.test(e.name) || this.hasMemo(e))
+      return false;
+    const [text, ...rest] = e.args;
+    const areIntegers = rest.every((it) => it.kind === "constant" && Number.isInteger(it.value));
+    return areIntegers && this.type(text!).kind === "string" && this.isBuilt(text!);
+  }
+
+  /** `texts` names a `ResultTexts`, and `out` its places. */
+  storeText(e: Expression, texts: string, out: string): void {
+    const [start, isMissing] = [this.variable(`${texts}.to.position`), this.variable("false")];
+    this.#append(e, "result", { texts, isMissing });
+    const length = this.variable(`${texts}.to.position - ${start}`);
+    this.line(`${out}[2 * row] = ${start}; ${out}[2 * row + 1] = ${isMissing} ? -1 : ${length};`);
+    this.line(`held.bytes += ${length};`);
+  }
+
+  #append(whole: Expression, role: Role, names: Record<"texts" | "isMissing", string>): void {
+    const { texts } = names;
+    const missing = role === "result" ? `${names.isMissing} = true;` : "throw row;";
+    const unless = (isMissing: string) =>
+      role === "part" ? "" : `if (${isMissing}) ${missing} else`;
+    this.#choose(whole, (e) => {
+      if (isConstant(e, "")) return;
+      if (this.#isJoined(e)) for (const part of childrenOf(e)) this.#append(part, "part", names);
+      else if (e.kind === "call" && this.#isEdit(e)) {
+        const start = this.variable(`${texts}.to.position`);
+        this.#append(e.args[0]!, "receiver", names);
+        this.line(
+          `${texts}.edit(${start}, "${e.name}", ${e.args.slice(1).map((it) => this.value(it))});`,
+        );
+      } else if (this.slot(e)?.kind === "text") {
+        const view = this.cell<TextColumn>(e, "view", (it) => viewOf(it.bytes));
+        this.line(`${unless(this.isMissing(e))} ${texts}.addBytes(${this.bytes(e, view)});`);
+      } else {
+        const value = this.value(e);
+        if (role !== "part") this.line(`if (${value} === null) ${texts}.refuse();`);
+        this.line(`${unless(`${value} === undefined`)} ${texts}.addValue(${value});`);
+      }
+    });
+  }
+}

@@ -7,12 +7,14 @@ import { type Channel, channel } from "node:diagnostics_channel";
 
 export type FastPath =
   | "batch"
+  | "beaten rows"
   | "candidates"
   | "compiled loop"
   | "hash shuffle"
   | "key codes"
   | "lazy lists"
   | "merged states"
+  | "sort ranges"
   | "window rows";
 
 const notes: Channel = channel("sheaf:fast-path");

@@ -104,6 +104,37 @@ const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
         .fullJoin(rows.select("id"), "id", (it) => BigInt(it.id) ** 4n)
         .map(([it, other]) => ({ id: other?.id, gross: it?.price.times("1.19") })),
   ],
+  [
+    "sort ranges",
+    "long keys",
+    (rows) =>
+      rows
+        .select("id", "price")
+        .sortBy((it) => `a prefix of all keys ${it.price}`)
+        .aggregate((of) => ({ ids: of.list("id") })),
+  ],
+  [
+    "beaten rows",
+    "the end of a log",
+    (rows) => rows.sortBy({ descending: (it) => [it.id >> 3, it.price] }).take(20),
+  ],
+  [
+    "beaten rows",
+    "strings with a prefix",
+    (rows) =>
+      rows.sortBy({ descending: (it) => (it.price ? `line ${it.id >> 1}` : undefined) }).take(21),
+  ],
+  [
+    "window rows",
+    "decimals that were decoded and are sent again",
+    (rows) =>
+      rows
+        .map((it) => ({ id: it.id, paid: Decimal.from(it.price ?? -1e11).round(2) }))
+        .sortBy("id")
+        .groupBy((it) => ({ key: it.id % 3 }))
+        .sortBy({ descending: "paid" })
+        .window((of) => ({ total: of.running().sum("paid") })),
+  ],
   ["lazy lists", "structs", (rows) => rows.select("id", "items")],
   [
     "window rows",
@@ -163,4 +194,21 @@ test.each(QUERIES)("%s: %s", async (path, _, given) => {
       .sort()
       .join("\n");
   expect(lines(found)).toBe(lines((await testDataset(query(from(sales)), {})).output));
+});
+
+test("a sample has the same rows from batches as from single records", async () => {
+  written ??= parquetOfSales();
+  using folder = new RunFolder({ "a.parquet": await written });
+  const rows = from(parquet({ columns: { id: "int" } }), { path: folder.at("a.parquet") });
+  let taken = 0;
+  onFastPath("beaten rows", () => taken++);
+  const single = await rows
+    .flatMap(function* (it) {
+      yield it;
+    })
+    .sample(30)
+    .toArray(OPTIONS);
+  expect(taken).toBe(0);
+  expect(await rows.sample(30).toArray(OPTIONS)).toEqual(single);
+  expect(taken).toBeGreaterThan(0);
 });

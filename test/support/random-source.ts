@@ -23,14 +23,15 @@ const LEAVES: Record<string, string> = {
   S: 'r.s § r.c § r.s § r.c § r.o?.c § r.pair[1] § "a" § "" § "é" § "ab" § "\\ud83d" § "2"',
   D: 'r.d § r.e § r.d § r.o?.d § DAY § new Date("2020-03-01")',
   B: "r.o § r.s § r.n § r.e § r.v § true § false",
-  A: "r.v § r.big § r.none § r.o § y § null § void 0 § 2n § r.s § r.m § r.e § r.c",
+  A: "r.v § r.paid § r.big § r.none § r.o § y § null § void 0 § 2n § r.s § r.m § r.e § r.c",
   T: 'x++; § x += r.n; § y = r.s; § count("a"); § ;',
 };
 const BRANCHES: Record<string, string> = {
   N: `<N> + <N> § <N> - <N> § <N> * <N> § <N> / <N> § <N> % <N> § - <N> § + <S> § <N> | 0 § <N> ** 2 § <D> - <D> §
     <N> ?? <N> § <N> || <N> § <B> ? <N> : <N> § Math.max(<N>, <N>) § Math.round(<N>) § Number(<S>) § parseFloat(<S>) §
     <S>.length § <S>?.length § <S>.indexOf(<S>) § <D>.getTime() § <D>.getUTCFullYear() § <D>?.getUTCMonth() § <D>.getDay() §
-    + <D> § Number(<N>.toFixed(1)) § + <A>.toFixed() § <D>.getHours() § <D>.getMinutes() § <D>.getSeconds() § <D>.getDate() - r.d.getUTCDate() §
+    + <D> § Number(<N>.toFixed(1)) § + <A>.toFixed() § Number(r.paid) § r.paid.toNumber() § r.paid?.times(<N>).compare("1.5") § r.paid * <N> §
+    <D>.getHours() § <D>.getMinutes() § <D>.getSeconds() § <D>.getDate() - r.d.getUTCDate() §
     <D>.getUTCHours() § <D>.getUTCSeconds() § RATES[<S>] § tools.twice(<N>) § total(<N>, <N>) § ignore(<A>, <N>) §
     x = <N> § x ||= <N> § must(<N>) § ({ a: <A>, b: <N> }).b § [1, 2][<N>] § TIERS.findIndex((t) => t.from < r.m)`,
   S: `<S> + <A> § \`\${<A>}-\${<N>}\` § <S>.slice(0, 2) § <S>?.slice(1, 3) § <S>.toUpperCase() § <S> || <S> § <S> ?? <S> §
@@ -39,7 +40,7 @@ const BRANCHES: Record<string, string> = {
     <D>.toJSON() § typeof <A> § String(<A>) § <N>.toFixed(1) § NAMES.get(<A>) § tier(<N>) § <S>.replace(ALL, "b") §
     <S>.split("a")[1] § <S>.split("é😀")[0] § (([a, , b]) => b ?? a)(<S>.split(".")) §
     <S>[0] § <S>.match(/(a)|(b)/)?.[2] § ({ a: "x" })[<S>] § TIERS.find((t) => r.n >= t.from)?.name`,
-  D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D> § <B> ? <D> : void 0 § <D> || <D> § new Date(<A>) § new Date(<D>) § new Date(<D> - <N> * 4e7) § monday(<D>)",
+  D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D> § <B> ? <D> : void 0 § <D> || <D> § new Date(r.e.getFullYear(), r.e.getMonth()) § new Date(r.c) § new Date(<A>) § new Date(<D>) § new Date(<D> - <N> * 4e7) § monday(<D>)",
   B: `<N> < <N> § <N> >= <N> § <N> === <N> § <S> === <S> § <S> != <S> § <S> < <S> § <D> <= <D> § <D> === <D> § <A> == <A> §
     [1, 2, 3, 4, 5, "2", "é", "", "\\ud83d", void 0].includes(<S>) § r.s > "\uff21" § "a" <= r.s §
     r.s <= r.c § r.o?.c > r.s § <A> !== undefined § <A> === null § <A> != null § ! <B> § <B> && <B> § <B> && <B> && <B> § <B> || <B> § <S>.includes(<S>) §

@@ -22,6 +22,7 @@ import {
   type StateWriter,
 } from "./aggregate.ts";
 import { GroupedValues } from "./values/grouped-values.ts";
+import { selectRank } from "./values/select-rank.ts";
 
 const double = new Float64Array(1);
 const halves = new Int32Array(double.buffer);
@@ -138,7 +139,7 @@ class Quantile implements Accumulator {
   /** NaN comes after all numbers. */
   #ranked(rank: number): number {
     if (rank >= this.#count + this.#keptCount) return Number.NaN;
-    return this.#keptCount === 0 ? select(this.#values, this.#count, rank) : this.#byBits(rank);
+    return this.#keptCount === 0 ? selectRank(this.#values, this.#count, rank) : this.#byBits(rank);
   }
 
   /** The value after that of this rank, which was just selected. */
@@ -179,46 +180,4 @@ class Quantile implements Accumulator {
     }
     return found.getFloat64(0);
   }
-}
-
-/**
- * The value of this rank among the first `count`. It reorders them, so that no smaller one follows
- * that rank (Hoare's selection).
- */
-function select(values: Float64Array, count: number, rank: number): number {
-  let [low, end] = [0, count];
-  for (let rounds = 0; end - low > 8 && rounds < 64; rounds++) {
-    const [a, b, c] = [values[low]!, values[(low + end) >> 1]!, values[end - 1]!];
-    const pivot = Math.max(Math.min(a, b), Math.min(Math.max(a, b), c));
-    const border = moveLessFirst(values, low, end, pivot);
-    if (rank < border) end = border;
-    else if (border > low) low = border;
-    else {
-      low = moveEqualFirst(values, low, end, pivot);
-      if (rank < low) return pivot;
-    }
-  }
-  return values.subarray(low, end).sort()[rank - low]!;
-}
-
-/** Returns where the others begin. A branch here would be mispredicted half of the time. */
-function moveLessFirst(values: Float64Array, low: number, end: number, pivot: number): number {
-  let border = low;
-  for (let i = low; i < end; i++) {
-    const value = values[i]!;
-    values[i] = values[border]!;
-    values[border] = value;
-    border += +(value < pivot);
-  }
-  return border;
-}
-
-function moveEqualFirst(values: Float64Array, low: number, end: number, pivot: number): number {
-  let border = low;
-  for (let i = low; i < end; i++) {
-    if (values[i] !== pivot) continue;
-    values[i] = values[border]!;
-    values[border++] = pivot;
-  }
-  return border;
 }

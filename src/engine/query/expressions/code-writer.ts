@@ -27,7 +27,7 @@ export class CodeWriter {
   readonly #lines: string[] = [];
   readonly #variables: string[] = [];
   readonly #conditions: string[] = [];
-  readonly #computed = new Map<Expression | string, Computed[]>();
+  readonly #computed = new Map<object | string, Computed[]>();
 
   /** The statements so far. They read `record` and `scope`. */
   get statements(): string {
@@ -36,7 +36,7 @@ export class CodeWriter {
 
   /** Adds the statements that evaluate `e`, and returns the name or the literal of its value. */
   value(e: Expression): string {
-    return this.#once(e, () => this.write(e));
+    return this.once(e, () => this.write(e));
   }
 
   constant(value: unknown): string {
@@ -53,7 +53,7 @@ export class CodeWriter {
 
   /** A variable for code that gives the same value each time. */
   protected shared(code: string): string {
-    return this.#once(code, () => this.variable(code));
+    return this.once(code, () => this.variable(code));
   }
 
   protected variable(code?: string): string {
@@ -121,7 +121,7 @@ export class CodeWriter {
     }
   }
 
-  #once(key: Expression | string, compute: () => string): string {
+  protected once(key: object | string, compute: () => string): string {
     const all = this.#computed.get(key) ?? [];
     const known = all.find(({ conditions }) =>
       conditions.every((it) => this.#conditions.includes(it)),

@@ -5,7 +5,10 @@
  * What always holds: a position follows from the data alone, and a task's cache key covers it.
  */
 
+import { BATCH_ROWS_MAX } from "../../../api/batch.ts";
 import { hashBytes } from "../../../base/bytes/hash.ts";
+import type { ChangeBatch } from "./batches/batch-ways.ts";
+import { asBatch, columnOf, listOf } from "./batches/columns.ts";
 import type { FlowTask, Push, Sink } from "./flow-task.ts";
 
 /** Returns the function that gives the priority of each next record of a stream. */
@@ -26,7 +29,11 @@ function mix(value: number): number {
   return (bits ^ (bits >>> 16)) >>> 0;
 }
 
-export function drawSink({ spec }: FlowTask, seed: number, next: Push): Sink {
+export function drawSink(
+  { spec }: FlowTask,
+  seed: number,
+  next: Push,
+): Sink & { drawAll: ChangeBatch } {
   // A path may differ between machines, but not its last part.
   const stream =
     spec.kind === "map"
@@ -35,5 +42,17 @@ export function drawSink({ spec }: FlowTask, seed: number, next: Push): Sink {
         )
       : spec.task;
   const draw = priorities(seed, String(stream));
-  return { check: () => undefined, push: (row) => next([draw(), (row as unknown[])[1]]) };
+  const values = new Float64Array(BATCH_ROWS_MAX);
+  return {
+    check: () => undefined,
+    push: (row) => next([draw(), (row as unknown[])[1]]),
+    drawAll({ isList, columns, rows }) {
+      if (!isList) return undefined;
+      for (let i = 0; i < rows.length; i++) values[rows[i]!] = draw();
+      return asBatch(
+        columnOf(listOf([{ kind: "number", values, mayLack: false }, columns[1]!])),
+        rows,
+      );
+    },
+  };
 }

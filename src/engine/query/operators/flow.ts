@@ -183,12 +183,16 @@ export class Flow {
         if (this.#isCareful && join.repeats) return join.joining(next);
         return this.#ways.add(join.joining(next), (it, base) => join.joinBatch(it, base, takeNext));
       }
-      case "draw":
-        return this.#entryOf(drawSink(task, operator.seed, next));
+      case "draw": {
+        const { drawAll, ...sink } = drawSink(task, operator.seed, next);
+        const taker = this.#isCareful ? undefined : this.#ways.changing(operator, drawAll, next);
+        return this.#ways.add(this.#entryOf(sink), taker);
+      }
       case "limit":
         return this.#entryOf(this.#limitSink(operator.count, operator, next));
       case "best": {
-        const { mayBeBest, ...sink } = bestSink(operator, next);
+        const isStored = task.work.outputs.some(({ id }) => id === operator.id);
+        const { mayBeBest, ...sink } = bestSink(operator, next, !isStored && !this.#isCareful);
         const push = this.#entryOf(sink);
         return this.#ways.add(push, this.#ways.changing(operator, mayBeBest, push));
       }

@@ -128,7 +128,7 @@ function fieldsLookedAt(first: Operator, { operators, uses }: Graph): LookedAt {
     const [reader, other]: Operator[] = operators.filter(({ parents }) => parents.includes(parent));
     if (reader === undefined || other !== undefined) break;
     const { fields, others, functions = [] } = reader.reads[reader.parents.indexOf(parent)]!;
-    const isNarrow = others === "none" || reader.kind === "filter";
+    const isNarrow = others === "none" || reader.kind === "filter" || reader.kind === "best";
     if (!isNarrow || !functions.every((f) => uses.has(f))) break;
     const own = [
       ...fields.map((name) => useAt([name], "kept")),

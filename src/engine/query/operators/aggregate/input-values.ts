@@ -122,10 +122,3 @@ function toNumbers(words: Int32Array, rows: Int32Array): boolean {
   }
   return true;
 }
-
-/** The nearest numbers, in an array of their own. */
-export function nearestOf({ unscaled, scale }: Decimals, rows: Int32Array): Column {
-  const [values, power] = [new Float64Array(rows.at(-1)! + 1), EXACT_POWERS[Math.max(0, scale)]!];
-  for (let i = 0; i < rows.length; i++) values[rows[i]!] = unscaled.values[rows[i]!]! / power;
-  return { kind: "number", values, mayLack: unscaled.mayLack };
-}

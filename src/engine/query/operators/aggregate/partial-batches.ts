@@ -18,7 +18,7 @@ import { compiled } from "../../../../base/compiled.ts";
 import { LIST, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
-import { columnOf, listOf, pickedColumns } from "../batches/columns.ts";
+import { columnOf, listOf, nearestOf, pickedColumns } from "../batches/columns.ts";
 import { ROW_BYTES_MAX, RowBytes } from "../batches/row-bytes.ts";
 import { valueParts } from "../batches/row-parts.ts";
 import { RecordCopier } from "../encoding/record-decoder.ts";
@@ -34,7 +34,6 @@ import {
   heldPair,
   heldRecord,
   heldValue,
-  nearestOf,
   truthsOf,
   UNHELD,
   withoutNulls,

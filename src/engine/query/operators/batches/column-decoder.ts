@@ -7,9 +7,10 @@
 import { BATCH_ROWS_MAX, type Column, FLAGS } from "../../../../api/batch.ts";
 import { viewOf } from "../../../../base/bytes/byte-views.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
+import { EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import type { RecordDecoder } from "../encoding/record-decoder.ts";
 import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
-import { columnOf, columnOfFlags, listOf, textAt } from "./columns.ts";
+import { columnOf, columnOfDecimals, columnOfFlags, listOf, textAt } from "./columns.ts";
 
 /** Further values are decoded one by one. */
 const COLUMNS_MAX = 256;
@@ -65,6 +66,7 @@ export class ColumnDecoder {
         return columnOf(listOf(Array.from({ length }, () => this.read(decoder))));
     } else if (tag === TAG.shortText || tag === TAG.text) column = this.#texts();
     else if (tag === TAG.false || tag === TAG.true) column = this.#flags();
+    else if (tag === TAG.decimal) column = this.#decimals();
     else if (tag === TAG.int64) column = this.#bigints();
     else if (isNumber || tag === TAG.date) column = this.#numbers(isNumber ? "number" : "date");
     if (column === undefined) return this.#values(decoder);
@@ -108,6 +110,26 @@ export class ColumnDecoder {
       moved[i] = at + 9;
     }
     return { kind: "bigint", values: room.bigints };
+  }
+
+  #decimals(): Column | undefined {
+    const view = viewOf(this.#reader.bytes);
+    const [{ cursors }, moved, rows, values] = [this, this.#moved, this.#rows, this.#room.numbers];
+    let scale = -1;
+    for (let i = 0; i < rows.length; i++) {
+      const at = cursors[i]!;
+      if (view.getUint8(at) !== TAG.decimal || view.getUint8(at + 1) !== TAG.int64)
+        return undefined;
+      const digits = view.getInt32(at + 6, true) * 2 ** 32 + view.getUint32(at + 2, true);
+      const own = view.getUint8(at + 10) - SMALL_NUMBERS;
+      if ((i > 0 && own !== scale) || Math.abs(digits) >= 10 ** EXACT_DIGITS) return undefined;
+      scale = own;
+      values[rows[i]!] = digits;
+      moved[i] = at + 11;
+    }
+    return scale in EXACT_POWERS
+      ? columnOfDecimals({ kind: "number", values, mayLack: false }, scale)
+      : undefined;
   }
 
   #flags(): Column | undefined {

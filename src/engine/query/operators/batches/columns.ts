@@ -6,6 +6,7 @@
 import {
   type Batch,
   type Column,
+  type Decimals,
   type Fields,
   FLAGS,
   type InnerColumns,
@@ -16,7 +17,7 @@ import {
 import { readWtf8 } from "../../../../api/codec/wtf8.ts";
 import type { NodeBuffer } from "../../../../base/platform-types.ts";
 import { type MakeRow, rowMaker } from "../../../../formats/rows/make-row.ts";
-import { Decimal } from "../../../../types/decimal.ts";
+import { Decimal, EXACT_POWERS } from "../../../../types/decimal.ts";
 import type { Path } from "../../expressions/uses.ts";
 import type { Picked } from "../../physical/operators.ts";
 import { castColumn } from "./cast-column.ts";
@@ -64,6 +65,16 @@ export function textAt(bytes: NodeBuffer, places: Int32Array, index: number): st
   const start = places[2 * index]!;
   const length = places[2 * index + 1]!;
   return length < 0 ? undefined : readWtf8(bytes, start, start + length);
+}
+
+/** The nearest numbers, in an array of their own. A negative scale counts as 0. */
+export function nearestOf({ unscaled, scale }: Decimals, rows: Int32Array): Column {
+  const [values, power] = [
+    new Float64Array((rows.at(-1) ?? 0) + 1),
+    EXACT_POWERS[Math.max(0, scale)]!,
+  ];
+  for (let i = 0; i < rows.length; i++) values[rows[i]!] = unscaled.values[rows[i]!]! / power;
+  return { kind: "number", values, mayLack: unscaled.mayLack };
 }
 
 /** The two halves of each value, the lower one first. */
@@ -169,14 +180,22 @@ export function presentRows(column: Column, rows: Int32Array): Int32Array {
   if (column.kind === "bigint") return rows;
   if (column.kind === "values") {
     const columns = fieldsOf(column)?.columns;
-    if (columns === undefined) return rows.filter((row) => column.at(row) != null);
+    if (columns === undefined) return rowsWhere(rows, (row) => column.at(row) != null);
     return columns.reduce((left, each) => presentRows(each, left), rows);
   }
   if (column.kind !== "text")
-    return column.mayLack ? rows.filter((row) => !Number.isNaN(column.values[row])) : rows;
+    return column.mayLack ? rowsWhere(rows, (row) => !Number.isNaN(column.values[row])) : rows;
   const { places, codes } = column;
   if (hasAllTexts(places, codes, rows)) return rows;
-  return rows.filter((row) => places[2 * (codes === undefined ? row : codes[row]!) + 1]! >= 0);
+  return rowsWhere(rows, (row) => places[2 * (codes === undefined ? row : codes[row]!) + 1]! >= 0);
+}
+
+/** The `filter` of a typed array takes 60 ns for each row. */
+function rowsWhere(rows: Int32Array, isKept: (row: number) => boolean): Int32Array {
+  const kept = new Int32Array(rows.length);
+  let count = 0;
+  for (let i = 0; i < rows.length; i++) if (isKept(rows[i]!)) kept[count++] = rows[i]!;
+  return kept.subarray(0, count);
 }
 
 /** The loop stands alone, since V8 compiles all around it. */

@@ -6,6 +6,7 @@
 
 import {
   type Column,
+  type Decimals,
   FLAGS,
   rowRange,
   type TextColumn,
@@ -15,7 +16,7 @@ import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { LIST_KEY, objectKeyOf, writeKey, writeSortKey } from "../encoding/keys.ts";
 import type { RecordEncoder } from "../encoding/record-encoder.ts";
 import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
-import { columnNamed, fieldsOf, NO_COLUMN, presentRows } from "./columns.ts";
+import { columnNamed, fieldsOf, NO_COLUMN, nearestOf, presentRows, wordsOf } from "./columns.ts";
 import { FORM, type Form, type RowPart } from "./row-bytes.ts";
 
 /** No error with this place is shown. */
@@ -24,6 +25,8 @@ const NO_SITE = {};
 /** As this encoder would write the values of these rows. */
 export function valueParts(column: Column, rows: Int32Array, encoder: RecordEncoder): RowPart[] {
   if (column === NO_COLUMN) return [Uint8Array.of(TAG.undefined)];
+  if (column.kind === "values" && column.decimals?.unscaled.mayLack === false)
+    return decimalParts(column.decimals, rows);
   const fields = fieldsOf(column);
   const length = fields?.columns.length ?? 0;
   if (fields?.isList && SMALL_NUMBERS + length < SHAPES) {
@@ -37,6 +40,21 @@ export function valueParts(column: Column, rows: Int32Array, encoder: RecordEnco
   const columns = encoder.shapes[shape]!.map((name) => columnNamed(fields!, name)!);
   const head = Uint8Array.of(SHAPES | (shape >> 8), shape);
   return [head, ...columns.flatMap((each) => valueParts(each, rows, encoder))];
+}
+
+function decimalParts({ unscaled, scale }: Decimals, rows: Int32Array): RowPart[] {
+  const values = new BigInt64Array((rows.at(-1) ?? 0) + 1);
+  const words = wordsOf(values);
+  for (let i = 0; i < rows.length; i++) {
+    const digits = unscaled.values[rows[i]!]!;
+    words[2 * rows[i]!] = digits;
+    words[2 * rows[i]! + 1] = Math.floor(digits / 2 ** 32);
+  }
+  return [
+    Uint8Array.of(TAG.decimal),
+    { column: { kind: "bigint", values }, form: FORM.value },
+    Uint8Array.of(SMALL_NUMBERS + scale),
+  ];
 }
 
 /** As `writeSortKey` would write them. */
@@ -69,6 +87,9 @@ function partOf(
   write: (to: ByteWriter, value: unknown) => void,
 ): RowPart {
   if (column.kind !== "values") return { column, form };
+  // Such a decimal has the key of its nearest number.
+  if (column.decimals && form !== FORM.value)
+    return { column: nearestOf(column.decimals, rows), form };
   if (column.flags !== undefined) {
     flagBytes[form] ??= encoded({ kind: "values", at: (at) => FLAGS[at] }, rowRange(0, 3), write)!;
     const { bytes, places } = flagBytes[form];

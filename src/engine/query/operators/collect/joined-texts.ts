@@ -4,12 +4,13 @@
  */
 
 import { BATCH_ROWS_USUAL, type Column } from "../../../../api/batch.ts";
-import { isWellFormed, readWtf8, writeWtf8 } from "../../../../api/codec/wtf8.ts";
+import { isWellFormed, writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import type { FoundWords } from "../../../../api/words/found-words.ts";
 import { type KnownText, lastWord } from "../../../../api/words/known-text.ts";
 import { viewOf } from "../../../../base/bytes/byte-views.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { FOUND_FIELDS } from "../../../../kernels/table-places.ts";
+import { textAt } from "../batches/columns.ts";
 
 const WORD_BYTES = 16;
 /** For fewer characters, a loop is faster than a native call. */
@@ -115,10 +116,7 @@ export class JoinedTexts {
     const [places, { bytes, position }, isText] = [this.#places, this.#writer, this.#isWellFormed];
     this.#writer.position = this.#encodedRows = 0;
     this.#isWellFormed = true;
-    const at = (row: number): string | undefined => {
-      const [start, length] = [places[2 * row]!, places[2 * row + 1]!];
-      return length < 0 ? undefined : readWtf8(bytes, start, start + length);
-    };
+    const at = (row: number) => textAt(bytes, places, row);
     if (!isText) return { kind: "values", at, isPrimitive: true };
     return { kind: "text", bytes: bytes.subarray(0, position), places, at };
   }

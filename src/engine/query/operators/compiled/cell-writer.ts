@@ -1,6 +1,6 @@
 /** Writes the code that reads the cells of a `row`, for `column-writer.ts`. */
 
-import type { Column, NumberColumn, TextColumn } from "../../../../api/batch.ts";
+import type { Column, NumberColumn, TextColumn, ValueColumn } from "../../../../api/batch.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
 import { CodeWriter } from "../../expressions/code-writer.ts";
 import type { Expression } from "../../expressions/expression.ts";
@@ -119,6 +119,14 @@ export class CellWriter extends CodeWriter {
     const [isMissing, number] = [this.isMissing(e), this.number(e)];
     const value = kind === "date" ? `${this.constant(dateAt)}(${number})` : number;
     return this.shared(isMissing === "false" ? value : `${isMissing} ? undefined : ${value}`);
+  }
+
+  /** The value of a column's decimal as a number. Undefined for anything else. */
+  protected decimal(e: Expression): string | undefined {
+    const scale = this.slot(e)?.scale;
+    if (scale === undefined) return undefined;
+    const digits = this.cell<ValueColumn>(e, "digits", (it) => it.decimals!.unscaled.values);
+    return this.unlessOrphan(e, "NaN", `${digits}[row] / 1e${scale}`);
   }
 
   /** Whether it is a column's date, or `new Date(value)`. */

@@ -10,13 +10,14 @@ import { isWellFormed } from "../../../../api/codec/wtf8.ts";
 import { requiredTexts } from "../../../../formats/text/lines/required-texts.ts";
 import { DAY_MS } from "../../../../types/times.ts";
 import {
+  call,
   constant,
   type Expression,
   type ExpressionOf,
   operator,
 } from "../../expressions/expression.ts";
 import { fixedNumber } from "../../expressions/fixed-string.ts";
-import { isPrimitive } from "../../expressions/value-type.ts";
+import { isPrimitive, NUMBER, type ValueType } from "../../expressions/value-type.ts";
 import { childrenOf, isMissing, sharedObjects } from "../../expressions/walk.ts";
 import { type Bound, CellWriter } from "./cell-writer.ts";
 import { isAbsent } from "./layout.ts";
@@ -31,7 +32,7 @@ import {
   Slicer,
   unitsAt,
 } from "./text-functions.ts";
-import { clockOf, isDateOfValue, zoneOfGetter } from "./time-functions.ts";
+import { clockOf, zoneOfGetter } from "./time-functions.ts";
 
 /** A list of up to so many constants is searched by comparing with each. */
 const COMPARED_MAX = 8;
@@ -48,21 +49,36 @@ export class ColumnWriter extends CellWriter {
     this.#dependencies = dependenciesOf(bound.e, bound.input);
   }
 
+  /** A new date that follows from a day, such as the first of its month, is made once a day. */
+  protected override hasTime(e: Expression): boolean {
+    return super.hasTime(e) || (e.kind === "call" && e.name === "new Date" && this.hasMemo(e));
+  }
+
+  protected override time(e: Expression): string {
+    const dependency = this.#dependencies.get(e);
+    return dependency
+      ? this.once(dependency, () => this.#byMemo(call("getTime", e), NUMBER, dependency))
+      : super.time(e);
+  }
+
   protected hasMemo(e: Expression): boolean {
     return this.#dependencies.has(e);
   }
 
   /** The code of the entry, or the period, on which alone `e` depends. */
   keyOf(e: Expression): string | undefined {
-    const { key, path, zone } = this.#dependencies.get(e) ?? {};
-    if (path === undefined) return undefined;
+    const dependency = this.#dependencies.get(e);
+    return dependency && this.#keyOf(dependency);
+  }
+
+  #keyOf({ key, path, zone }: Dependency): string {
     if (key === "entry") return this.code(path);
     return this.shared(`Math.floor(${this.wallTime(path, zone)} / ${key || DAY_MS})`);
   }
 
   override step(e: Expression): void {
     if (this.slot(e)) this.isOrphan(e);
-    else if (isDateOfValue(e) && !this.#sharedObjects.has(e)) this.time(e);
+    else if (this.hasTime(e) && !this.#sharedObjects.has(e)) this.time(e);
     else if ((e.kind === "array" || e.kind === "object") && !this.#sharedObjects.has(e))
       for (const each of childrenOf(e)) this.step(each);
     else this.value(e);
@@ -81,7 +97,7 @@ export class ColumnWriter extends CellWriter {
   protected override numeric(e: Expression): string {
     if (this.hasTime(e)) return this.time(e);
     if (this.slot(e)?.kind === "number") return this.number(e);
-    return isPrimitive(this.type(e)) ? this.value(e) : super.numeric(e);
+    return isPrimitive(this.type(e)) ? this.value(e) : (this.decimal(e) ?? super.numeric(e));
   }
 
   protected override write(e: Expression): string {
@@ -92,10 +108,7 @@ export class ColumnWriter extends CellWriter {
       return "undefined";
     }
     const dependency = this.#dependencies.get(e);
-    if (dependency && isPrimitive(this.type(e)))
-      return dependency.key === "entry"
-        ? this.#byEntry(e, dependency)
-        : this.#byPeriod(e, dependency);
+    if (dependency && isPrimitive(this.type(e))) return this.#byMemo(e, this.type(e), dependency);
     if (e.kind === "check" && this.slot(e.args[0]!)) return this.require(e.args[0]!);
     if (e.kind === "count") return this.#count(e);
     const rounded = roundedBy(e);
@@ -110,8 +123,9 @@ export class ColumnWriter extends CellWriter {
     );
   }
 
-  #byEntry(e: Expression, dependency: Dependency): string {
-    const [{ path }, type] = [dependency, this.type(e)];
+  #byMemo(e: Expression, type: ValueType, dependency: Dependency): string {
+    const { key, path } = dependency;
+    if (key !== "entry") return this.#byPeriod(e, dependency);
     const isBoolean = type.kind === "boolean" && !type.isNullable;
     const memo = new EntryMemo(e, dependency, isBoolean);
     const name = this.constant(memo);
@@ -129,7 +143,7 @@ export class ColumnWriter extends CellWriter {
   #byPeriod(e: Expression, dependency: Dependency): string {
     const [memo, { path }] = [new PeriodMemo(e, dependency), dependency];
     const time = this.slot(path) ? this.number(path) : this.time(path);
-    const period = this.keyOf(e)!;
+    const period = this.#keyOf(dependency);
     const [place, key] = [
       this.shared(`${period} & ${PERIODS - 1}`),
       dependency.key === 0 ? time : period,
@@ -224,6 +238,9 @@ export class ColumnWriter extends CellWriter {
     const values = rest.flatMap((it) => (it.kind === "constant" ? [it.value] : []));
     if (!e || values.length < rest.length) return undefined;
     if (kind === "text") return this.#ofText(name, e, values);
+    const decimal = name === "Number" || name === "toNumber" ? this.decimal(e) : undefined;
+    if (decimal && name === "toNumber") this.line(`if (${decimal} !== ${decimal}) throw row;`);
+    if (decimal) return decimal;
     const clock = clockOf(name);
     if (!this.hasTime(e) || !(clock || name === "getTime" || name === "valueOf")) return undefined;
     if (kind) this.require(e);

@@ -21,6 +21,8 @@ export interface Slot {
   readonly kind: "number" | "date" | "bigint" | "text" | "record" | "primitives" | "objects";
   readonly type: ValueType;
   readonly fields: ReadonlyMap<string, Slot>;
+  /** Set if its objects are `Decimals`. */
+  readonly scale?: number | undefined;
   /**
    * For texts with codes. A "small" dictionary has room for a result per entry. So has that of a
    * "joined" table, where it pays only for what needs a string.
@@ -81,7 +83,12 @@ export class Layout {
     const signature = this.#signature;
     signature.push(column.kind);
     if (column.kind === "values")
-      signature.push(column.isPrimitive, isData(column), column.inner && !column.inner.present);
+      signature.push(
+        column.isPrimitive,
+        isData(column),
+        column.decimals?.scale,
+        column.inner && !column.inner.present,
+      );
     else if (column.kind === "text") signature.push(dictionaryOf(column));
     else if (column.kind !== "bigint") signature.push(column.mayLack);
     if (fields === undefined) return;
@@ -119,6 +126,7 @@ export class Layout {
         index,
         fields,
         kind: column.isPrimitive ? "primitives" : "objects",
+        scale: column.decimals?.scale,
         type: column.isPrimitive || isData(column) ? DATA : ANY,
       };
     const types = new Map(Array.from(fields, ([name, { type }]) => [name, type]));

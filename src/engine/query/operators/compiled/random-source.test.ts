@@ -8,6 +8,7 @@ import { lifted } from "../../../../../test/support/lifted.ts";
 import { MODULE, randomSource } from "../../../../../test/support/random-source.ts";
 import { type Column, rowRange, valueAt } from "../../../../api/batch.ts";
 import type { UserFunction } from "../../../../api/dataset/nodes.ts";
+import { Decimal } from "../../../../types/decimal.ts";
 import { ProgressCells } from "../../../task/progress.ts";
 import { functionOf, orTrue } from "../../expressions/compile.ts";
 import { type Expression, INPUT, isObject } from "../../expressions/expression.ts";
@@ -18,7 +19,7 @@ import { infer } from "../../expressions/typing.ts";
 import type { FieldUse } from "../../expressions/uses.ts";
 import { formOf, mayBeNull, type ValueType } from "../../expressions/value-type.ts";
 import { has } from "../../expressions/walk.ts";
-import { asBatch, asColumn, columnOf, listOf } from "../batches/columns.ts";
+import { asBatch, asColumn, columnOf, columnOfDecimals, listOf } from "../batches/columns.ts";
 import { compiledFilter } from "./compiled-filter.ts";
 import { compiledFlatMap } from "./compiled-flat-map.ts";
 import { compiledMap } from "./compiled-map.ts";
@@ -64,6 +65,14 @@ function randomRecords(next: () => number): Column {
   return record({
     ...{ n: numbers("number", false), m: numbers("number", true), s: texts(false), c: texts(true) },
     ...{ d: numbers("date", false), e: numbers("date", true) },
+    paid: columnOfDecimals(
+      {
+        kind: "number",
+        mayLack: true,
+        values: Float64Array.from(some([0, -5, 250, 1e14 + 1, NaN])),
+      },
+      2,
+    ),
     big: { kind: "bigint", values: BigInt64Array.from(some([0n, 2n, 2n ** 62n])) },
     v: { kind: "values", at: (row) => others[row], isPrimitive: true },
     o: record(
@@ -92,7 +101,7 @@ function outcome(run: (scope: object) => unknown) {
 
 function pruned(value: unknown, use: FieldUse | undefined): unknown {
   if (value instanceof Date) return use === "number" ? value.getTime() : value;
-  if (!isObject(value) || typeof use !== "object") return use && value;
+  if (!isObject(value) || value instanceof Decimal || typeof use !== "object") return use && value;
   if (Array.isArray(value)) return value.map((it, at) => pruned(it, use.get(String(at))));
   return Object.fromEntries(
     Object.entries(value).flatMap(([name, it]) =>

@@ -34,7 +34,7 @@ import type { RowBytes } from "../batches/row-bytes.ts";
 import { NO_KEY_BYTE } from "../encoding/keys.ts";
 import { RecordEncoder, writeNumber } from "../encoding/record-encoder.ts";
 import { partitionOfBucket } from "./buckets.ts";
-import { sortPartitionOf } from "./sort-ranges.ts";
+import { type SortPartitionOf, sortPartitionOf } from "./sort-ranges.ts";
 
 /**
  * A longer key is replaced by its hash. So a document can be a key, and one byte holds its length.
@@ -56,7 +56,7 @@ export class ChannelWriter {
   readonly #site: Site;
   readonly #channelEnd: number;
   readonly #taskEnd: number;
-  readonly #byRange: PartitionOf | undefined;
+  readonly #byRange: SortPartitionOf | undefined;
   #groupEnd: number;
 
   constructor(shuffle: ShuffleOutput, channel: number, operator: Operator) {
@@ -83,18 +83,14 @@ export class ChannelWriter {
 
   /** Ends the key of the group. If this is never called, the channel is one group. */
   endGroup(): void {
-    this.#shorten(this.#channelEnd);
-    this.#groupEnd = this.key.position;
-  }
-
-  /** Replaces what was written from `start` on by its SHA-256, if it is long. */
-  #shorten(start: number): void {
     const { key } = this;
-    if (key.position - start <= PLAIN_KEY_BYTES_MAX) return;
-    const digest = longKeyHash(key.bytes.subarray(start, key.position));
-    key.position = start;
-    key.writeByte(NO_KEY_BYTE);
-    key.writeBytes(digest, 0, digest.length);
+    if (key.position - this.#channelEnd > PLAIN_KEY_BYTES_MAX) {
+      const digest = longKeyHash(key.bytes.subarray(this.#channelEnd, key.position));
+      key.position = this.#channelEnd;
+      key.writeByte(NO_KEY_BYTE);
+      key.writeBytes(digest, 0, digest.length);
+    }
+    this.#groupEnd = key.position;
   }
 
   /** Begins another record of the same group. */
@@ -159,7 +155,8 @@ export class ChannelWriter {
       LIST.partitions,
     );
     const chosen = words.subarray(LIST.partitions >> 2, (LIST.partitions >> 2) + count);
-    if (this.#byRange !== undefined) findRanges(this.#byRange, bytes, words, chosen);
+    if (this.#byRange?.ofSlice) this.#byRange.ofSlice(memory, count);
+    else if (this.#byRange !== undefined) findRanges(this.#byRange, bytes, words, chosen);
     const areShort = longest - this.#channelEnd <= PLAIN_KEY_BYTES_MAX;
     const size = functions.sizeOf(count, LIST.starts, LIST.ends);
     if (!areShort || !shuffle.collectRows?.(chosen, size)) this.#sendEach(bytes, words, chosen);

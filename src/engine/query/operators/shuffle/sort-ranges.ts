@@ -6,6 +6,12 @@
  */
 
 import { compareBytes } from "../../../../base/bytes/bytes.ts";
+import { bytesOf, copyBytes } from "../../../../base/bytes/copy-bytes.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { KIB } from "../../../../base/limits.ts";
+import { code } from "../../../../kernels/generated/ranges.ts";
+import { LIST, STAGED } from "../../../../kernels/row-lists.ts";
+import type { SlotMemory } from "../../../../kernels/slot-memory.ts";
 import { rangePartitionOf } from "../../../shuffle/partition-of.ts";
 import { SAMPLE_KEYS_MAX } from "../../../task/sample-attempt.ts";
 import type { SampleWindow } from "../../../task/task-spec.ts";
@@ -68,11 +74,31 @@ function isWholeSplit({ split }: SampleWindow): boolean {
   return split.segments.every(({ run, end }) => run !== undefined || end === 0);
 }
 
+export interface SortPartitionOf {
+  (bytes: Buffer, start: number, end: number): number;
+  /** If set, it fills `LIST.partitions` for a slice of records that kernels have written. */
+  readonly ofSlice?: (memory: SlotMemory, count: number) => void;
+}
+
+/** The boundaries are copied for each slice. */
+const COPIED_BYTES_MAX = 64 * KIB;
+
+function withKernel(byRange: SortPartitionOf, keys: readonly Uint8Array[]): SortPartitionOf {
+  const starts = new Int32Array(keys.length + 1).fill(4 * keys.length + 4);
+  for (const [at, key] of keys.entries()) starts[at + 1] = starts[at]! + key.length;
+  if (starts.at(-1)! > COPIED_BYTES_MAX) return byRange;
+  const packed = Buffer.concat([bytesOf(starts), ...keys]);
+  const ofSlice = (memory: SlotMemory, count: number): void => {
+    const { findRanges } = memory.kernel<{ findRanges(...numbers: number[]): void }>(code)!;
+    copyBytes(packed, 0, packed.length, memory.scratch, STAGED);
+    findRanges(count, LIST.starts, LIST.keyEnds, LIST.partitions, STAGED, keys.length);
+    noteFastPath("sort ranges", count);
+  };
+  return Object.assign(byRange, { ofSlice });
+}
+
 /** For the map task of this split. It must be called once for each record, in order. */
-export function sortPartitionOf(
-  boundaries: readonly Uint8Array[],
-  split: number,
-): (bytes: Buffer, start: number, end: number) => number {
+export function sortPartitionOf(boundaries: readonly Uint8Array[], split: number): SortPartitionOf {
   /** The boundaries among this split's own records. */
   const own = new Map<number, { key: Uint8Array; before: number; seen: number }>();
   const keys = boundaries.map((boundary, index) => {
@@ -86,7 +112,7 @@ export function sortPartitionOf(
     return boundary;
   });
   const byRange = rangePartitionOf(keys);
-  if (own.size === 0) return byRange;
+  if (own.size === 0) return withKernel(byRange, keys);
   return (bytes, start, end) => {
     let partition = byRange(bytes, start, end);
     const next = own.get(partition);

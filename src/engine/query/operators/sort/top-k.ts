@@ -1,11 +1,6 @@
 /** Keeps those records of a task that sort first, for `sortBy().take()`. */
 
-import {
-  BATCH_ROWS_MAX,
-  type NumberColumn,
-  type TextColumn,
-  withRows,
-} from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, type Column, type TextColumn, withRows } from "../../../../api/batch.ts";
 import { compareAscii } from "../../../../api/codec/wtf8.ts";
 import { ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
 import { timeValue } from "../../../../base/fine-date.ts";
@@ -15,6 +10,7 @@ import type { ChangeBatch } from "../batches/batch-ways.ts";
 import { pickedColumns } from "../batches/columns.ts";
 import { RecordCopier } from "../encoding/record-decoder.ts";
 import { makerOf, type Push, type Sink } from "../flow-task.ts";
+import { selectUpTo, unbeaten } from "./beaten-rows.ts";
 import { writeOrders } from "./sort.ts";
 
 /** The records are sorted and cut when there are twice as many as wanted, and this many more. */
@@ -35,9 +31,14 @@ interface Kept {
   rowBytes: number;
 }
 
+/**
+ * With `mayLookAhead`, later rows of a batch rule out earlier ones. Then none may be skipped, and
+ * which large records are passed on early depends on the batches.
+ */
 export function bestSink(
   operator: OperatorOf<"best">,
   next: Push,
+  mayLookAhead: boolean,
 ): Sink & { mayBeBest: ChangeBatch } {
   const { count, picked, descending } = operator;
   const maker = makerOf(operator);
@@ -54,7 +55,7 @@ export function bestSink(
     writeOrders(key, operator, row);
   };
   const cut = (): void => {
-    kept.sort((a, b) => Buffer.compare(a.key, b.key));
+    kept.sort((a, b) => compareBytes(a.key, 0, a.key.length, b.key, 0, b.key.length));
     kept.length = Math.min(kept.length, count);
     keptBytes = kept.reduce((sum, it) => sum + it.key.length + it.rowBytes, 0);
     if (count > 0 && kept.length === count) ({ key: worst, bound } = kept[count - 1]!);
@@ -68,29 +69,23 @@ export function bestSink(
     }
     if (keptBytes > KEPT_BYTES_MAX / 2) kept.length = keptBytes = 0;
   };
+  const sign = descending[0] ? -1 : 1;
+  const withinBound = (column: Column, rows: Int32Array): Int32Array => {
+    if (column.kind === "text" && typeof bound === "string")
+      return selectTextsUpTo(column, rows, sign, bound, passed);
+    if (column.kind === "date" && bound instanceof Date)
+      return selectUpTo(column.values, rows, sign, sign * timeValue(bound), true, passed);
+    if (column.kind !== "number" || typeof bound !== "number") return rows;
+    // With one key, a row that equals the worst comes after it.
+    return selectUpTo(column.values, rows, sign, sign * bound, descending.length > 1, passed);
+  };
   return {
     mayBeBest(batch) {
       const column = pickedColumns(batch, picked)?.values[0];
-      const [{ rows }, sign] = [batch, descending[0] ? -1 : 1];
-      if (column?.kind === "text" && typeof bound === "string")
-        return withRows(
-          batch,
-          passed.subarray(0, selectTextsUpTo(column, rows, sign, bound, passed)),
-        );
-      const limit = column?.kind === "date" && bound instanceof Date ? timeValue(bound) : bound;
-      const isComparable = column?.kind === (bound instanceof Date ? "date" : "number");
-      if (!isComparable || typeof limit !== "number") return undefined;
-      const { values } = column as NumberColumn;
-      // With one key, a row that equals the worst comes after it.
-      const left = selectUpTo(
-        values,
-        rows,
-        sign,
-        sign * limit,
-        descending.length > 1 || column.kind === "date",
-        passed,
-      );
-      return withRows(batch, passed.subarray(0, left));
+      if (column === undefined) return undefined;
+      const rows = withinBound(column, batch.rows);
+      const areMany = mayLookAhead && rows.length > count + SPARE_RECORDS;
+      return withRows(batch, areMany ? unbeaten(column, rows, sign, count, passed) : rows);
     },
     check(row) {
       writeKeyOf(row);
@@ -119,34 +114,18 @@ export function bestSink(
   };
 }
 
-function selectUpTo(
-  values: Float64Array,
-  rows: Int32Array,
-  sign: number,
-  limit: number,
-  takesTies: boolean,
-  to: Int32Array,
-): number {
-  let count = 0;
-  for (let i = 0; i < rows.length; i++) {
-    const value = sign * values[rows[i]!]!;
-    if (!(value > limit) && (takesTies || value !== limit)) to[count++] = rows[i]!;
-  }
-  return count;
-}
-
 function selectTextsUpTo(
   { bytes, places, codes }: TextColumn,
   rows: Int32Array,
   sign: number,
   limit: string,
   to: Int32Array,
-): number {
+): Int32Array {
   let count = 0;
   for (let i = 0; i < rows.length; i++) {
     const at = 2 * (codes ? codes[rows[i]!]! : rows[i]!);
     if (!(sign * compareAscii(bytes, places[at]!, places[at + 1]!, limit) > 0))
       to[count++] = rows[i]!;
   }
-  return count;
+  return to.subarray(0, count);
 }

@@ -69,6 +69,7 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
     measures.every(({ kind }, at) => {
       const column = values[first + at]!;
       if (AGGREGATES[kind].callsUser) return false;
+      if (column.kind === "values" && column.decimals) return true;
       if (AGGREGATES[kind].takes === "numbers") return /^(number|bigint)$/.test(column.kind);
       return column.kind !== "values" || column.isPrimitive === true;
     });

@@ -109,12 +109,7 @@ export class Decimal {
 
   toString(): string {
     const { unscaled, scale } = this;
-    // V8 prints a small number faster than a bigint.
-    const size = Math.abs(Number(unscaled));
-    const digits = String(size < 2 ** 31 ? size : unscaled < 0n ? -unscaled : unscaled).padStart(
-      scale + 1,
-      "0",
-    );
+    const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, "0");
     const text = scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
     return unscaled < 0n ? `-${text}` : text;
   }

@@ -428,6 +428,9 @@ const TYPED = `import { csv, from, outputs, parquet } from "sheaf";
   });
   export default outputs({
     parquet: rows.write({ format: "parquet" }),
+    csv: rows.filter((it) => it.key % 9 === 0).write({ format: "csv" }),
+    json: rows.filter((it) => it.key % 9 === 2).write({ format: "ndjson" }),
+    sorted: rows.filter((it) => it.key % 9 === 1).sortBy({ descending: "paid" }),
     runs: rows.groupBy("key").aggregate((of) => ({ last: of.max("at"), sum: of.sum("paid") })),
     flags: rows.groupBy("sure").aggregate(measures),
     scales: rows.map((it) => ({ ...it, paid: it.key % 7000 < 3500 ? it.paid : it.paid?.times("1.0") })).aggregate(measures),
@@ -439,7 +442,7 @@ long("decimals, booleans and keys that come in runs give the same bytes", async 
   const money = fc.integer({ min: -1e9, max: 1e9 }).map((cents) => (cents / 100).toFixed(2));
   const rest = fc.tuple(
     fc.nat(20_000).map((n) => `n${n}`),
-    mostly(money, fc.constantFrom("", "9999999999999.99", "-0.00")),
+    mostly(money, fc.constantFrom("", "9999999999999.99", "-0.00", "-0.05")),
     fc.constantFrom("true", "false", ""),
     mostly(
       fc.nat(2 ** 40).map((ms) => new Date(ms).toISOString()),

@@ -27,7 +27,16 @@ interface Functions {
   readonly stoppedCell: { readonly value: number };
 }
 
-const KINDS = { number: 1, text: 2, date: 3, bigint: 4, json: 5, boolean: 6, values: 7 } as const;
+const KINDS = {
+  number: 1,
+  text: 2,
+  date: 3,
+  bigint: 4,
+  json: 5,
+  boolean: 6,
+  decimal: 7,
+  values: 8,
+} as const;
 const CELL_NUMBERS = 6;
 /** Lines are moved to the part when they have this size, so they stay in the processor's caches. */
 const MOVED_BYTES = 64 * 1024;
@@ -122,6 +131,9 @@ export class BatchLines {
   #cellOf(placed: PlacedColumns, column: Column, rows: Int32Array): (number | undefined)[] {
     if (column.kind === "text") return [KINDS.text, ...placed.placeTexts(column)];
     if (column.kind !== "values") return [KINDS[column.kind], placed.placeRows(column.values)];
+    const { decimals } = column;
+    if (decimals)
+      return [KINDS.decimal, placed.placeRows(decimals.unscaled.values), decimals.scale];
     const { json } = column.at;
     if (json && this.#style.separator === -1) return [KINDS.json, json.first, json.stride];
     for (let i = 0; i < rows.length && column.isPrimitive; i++) {
@@ -137,7 +149,10 @@ export class BatchLines {
 const truths = new Float64Array(BATCH_ROWS_MAX);
 
 function isData(column: Column | undefined, rows: Int32Array): boolean {
-  if (column?.kind === "values") return column.isPrimitive === true || column.at.json !== undefined;
+  if (column?.kind === "values")
+    return (
+      column.isPrimitive === true || column.decimals !== undefined || column.at.json !== undefined
+    );
   for (let i = 0; column?.kind === "date" && i < rows.length; i++)
     if (Math.abs(column.values[rows[i]!]!) > TIME_MAX) return false;
   return column !== undefined;

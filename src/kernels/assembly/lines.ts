@@ -28,6 +28,8 @@ const BIGINT = 4;
 const JSON_TEXT = 5;
 /** Its values are the doubles 1, 0 and NaN. */
 const BOOLEAN = 6;
+/** Its values are the digits as doubles, and `places` is the scale. */
+const DECIMAL = 7;
 const TRUE: u64 = 0x65757274;
 const FALSE: u64 = 0x65736c6166;
 
@@ -136,6 +138,12 @@ export function write(
       const truth = load<f64>(values + (row << 3));
       store<u64>(at, Number.isNaN(truth) ? (missing as u64) : truth === 1 ? TRUE : FALSE);
       end = at + (Number.isNaN(truth) ? missingBytes : 5 - u32(truth === 1));
+    } else if (kind === DECIMAL) {
+      const digits = load<f64>(values + (row << 3));
+      store<u32>(at, missing);
+      end = Number.isNaN(digits)
+        ? at + missingBytes
+        : writeScaled(at, digits, load<u32>(cell, PLACES));
     } else if (kind === JSON_TEXT) {
       const from = load<u32>(values + row * load<u32>(cell, PLACES));
       store<u32>(at, missing);
@@ -149,6 +157,21 @@ export function write(
   stoppedRow = rows;
   stoppedCell = cell;
   return out;
+}
+
+/** Writes a `Decimal` as its `toString` does. */
+function writeScaled(at: usize, digits: f64, scale: u32): usize {
+  store<u8>(at, 0x2d);
+  at += usize(digits < 0);
+  let left = abs(digits) as u64;
+  let count: u32 = 1;
+  for (let power: u64 = 10; power <= left; power *= 10) count++;
+  const end = at + max(count, scale + 1) + u32(scale > 0);
+  for (let to = end; to > at; left /= 10) {
+    store<u8>(--to, 0x30 + ((left % 10) as u32));
+    if (to === end - scale) store<u8>(--to, 0x2e);
+  }
+  return end;
 }
 
 /** Whether the character that begins here may be white space beyond ASCII. */

@@ -9,7 +9,8 @@ import type { FastPath } from "../../src/base/fast-paths.ts";
 import { onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
-const ROWS = 36_000;
+/** A batch with lists has at most 8,192. */
+const ROWS = 9000;
 const OPTIONS = { slots: 1, partitions: 2, memoryBytes: 16 * 2 ** 20 };
 const maybe = <T, Nil>(values: fc.Arbitrary<T>, nil: Nil) => fc.option(values, { nil, freq: 9 });
 const item = fc.record(
@@ -68,9 +69,9 @@ const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
     "dates, and then greater numbers",
     (rows) =>
       rows
-        .select("id", "shop")
+        .filter((it) => it.id < 400 || it.id > 8600)
         .groupBy("shop")
-        .sortBy((it) => (it.id < 32_768 ? new Date(it.id) : it.id))
+        .sortBy((it) => (it.id < 400 ? new Date(it.id) : it.id))
         .take(1),
   ],
   [
@@ -131,7 +132,7 @@ const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
       rows
         .map((it) => ({ id: it.id, paid: Decimal.from(it.price ?? -1e11).round(2) }))
         .sortBy("id")
-        .groupBy((it) => ({ key: it.id % 3 }))
+        .groupBy((it) => ({ key: it.id % 60 }))
         .sortBy({ descending: "paid" })
         .window((of) => ({ total: of.running().sum("paid") })),
   ],

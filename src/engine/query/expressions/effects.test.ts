@@ -16,6 +16,8 @@ const PACKAGE = "// node_modules/a/a.js\nvar n = 0, bump = () => n++, peek = () 
 test.each([
   ["(r) => names.has(r.a.toLowerCase()) && Math.abs(r.b) < new Date(0)", true] as const,
   ["(r, { count }) => count('a')", true] as const,
+  ["(r) => r.price.times(3).round(2)", true] as const,
+  ["(r) => lodash.times(r.n, f)", false] as const,
   ["(r) => { const all = []; for (let i = 0; i < r.n; i++) all.push(i); }", true] as const,
   ...[
     ...["(r) => (m = r.a)", "(r) => n++", "(r) => seen.add(r.a)", "(r) => f(r.a)"],

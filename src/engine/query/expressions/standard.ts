@@ -148,7 +148,10 @@ define("date", `getTime valueOf ${DATE_PARTS.replace(/\w+/g, "get$& getUTC$&")}`
 define("date", "toISOString", STRING, ([it]) => it?.kind === "date" && !it.mayBeInvalid);
 define("date", "toJSON", orNull(STRING));
 define("date", "toDateString toUTCString toLocaleDateString toLocaleTimeString", STRING, upTo(-1));
-define("decimal", "plus minus times dividedBy round compare equals toNumber", DATA, never);
+/** Packages have functions of these names too, so they count only on the values of a record. */
+export const DECIMAL_METHODS: readonly string[] =
+  "plus minus times dividedBy round compare equals toNumber".split(" ");
+define("decimal", DECIMAL_METHODS.join(" "), DATA, never);
 define("regexp", "test", BOOLEAN, afterReceiver);
 define("regexp", "exec", MATCH, afterReceiver);
 define("array", "includes", BOOLEAN, afterNeedle);

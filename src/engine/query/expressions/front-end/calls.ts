@@ -5,6 +5,7 @@ import { functionOf } from "../compile.ts";
 import { call, callOf, constant, type Expression, operator, UNDEFINED } from "../expression.ts";
 import {
   DATE_SETTERS,
+  DECIMAL_METHODS,
   globalNamed,
   ITERATES,
   isMethod,
@@ -109,7 +110,8 @@ export function callMethod(
     const changed = build.opaque(reason, args);
     return /^(fill|sort|reverse)$/.test(name) ? build.owned(changed) : changed;
   }
-  if (!isMethod(name) && !ITERATES.test(name) && !ONLY_READS.test(name))
+  const isForeign = DECIMAL_METHODS.includes(name) && has(receiver, "opaque", "scope");
+  if (isForeign || (!isMethod(name) && !ITERATES.test(name) && !ONLY_READS.test(name)))
     return build.opaque(reason, args, ANY_EFFECTS);
   if (/^(test|exec)$/.test(name) && !isStateless(receiver))
     return build.opaque(

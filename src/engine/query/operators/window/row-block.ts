@@ -107,7 +107,7 @@ export class RowBlock {
       return column ?? byRow(picked.values[index]!);
     });
     // Once V8 takes this field for a double, Node 20 keeps failing to optimize a block's readers.
-    this.sizeBytes = (2 * this.encoded.position + 8 * this.count * withNested(whole).length) | 0;
+    this.sizeBytes = (this.encoded.position + 8 * this.count * withNested(whole).length) | 0;
   }
 
   #columnOf(decoders: readonly RecordDecoder[]): Column {

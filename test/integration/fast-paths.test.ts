@@ -136,6 +136,19 @@ const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
         .sortBy({ descending: "paid" })
         .window((of) => ({ total: of.running().sum("paid") })),
   ],
+  [
+    "compiled loop",
+    "lists from the table of a join",
+    (rows) =>
+      rows
+        .select("id", "shop")
+        .leftJoin(
+          rows.filter((it) => it.id < 30),
+          "shop",
+          "id",
+        )
+        .map(([{ id }, other]) => ({ id, last: other?.items?.at(-1) })),
+  ],
   ["lazy lists", "structs", (rows) => rows.select("id", "items")],
   [
     "window rows",
@@ -144,8 +157,13 @@ const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
       rows
         .groupBy("shop")
         .sortBy("price")
-        .window((of) => ({ rank: of.rank(), before: of.lag("at"), all: of.sum("price") }))
-        .select("id", "rank", "before", "all"),
+        .window((of) => ({
+          rank: of.rank(),
+          before: of.lag("at"),
+          name: of.lead((it) => (it.price ? `é${it.id}` : undefined)),
+          all: of.sum("price"),
+        }))
+        .select("id", "rank", "before", "name", "all"),
   ],
   [
     "compiled loop",

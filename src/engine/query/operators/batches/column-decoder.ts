@@ -161,7 +161,7 @@ export class ColumnDecoder {
       reader.position = starts[row]!;
       return decoder.read(reader);
     };
-    return { kind: "values", at, isPrimitive };
+    return { kind: "values", at, isPrimitive, isData: true };
   }
 }
 

@@ -197,6 +197,10 @@ export class ColumnWriter extends CellWriter {
 
   #equals(e: Expression, other: Expression): string | undefined {
     const kind = this.slot(e)?.kind;
+    if (kind === "text" && this.slot(other)?.kind === "text") {
+      const order = `${this.constant(compareTexts)}(${this.bytes(e)}, ${this.bytes(other)})`;
+      return this.shared(`${this.length(e)} === ${this.length(other)} && !${order}`);
+    }
     if (other.kind !== "constant" || !kind || kind === "primitives" || kind === "objects")
       return undefined;
     if (other.value === undefined) return this.isMissing(e);

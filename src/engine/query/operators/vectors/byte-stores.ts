@@ -13,6 +13,7 @@ import { ColumnDecoder } from "../batches/column-decoder.ts";
 import { copyTexts, SPARE_BYTES, type Texts } from "../batches/gather.ts";
 import { RecordDecoder } from "../encoding/record-decoder.ts";
 import { RecordEncoder, type Shape } from "../encoding/record-encoder.ts";
+import { TAG } from "../encoding/record-format.ts";
 import {
   type Budget,
   type Layout,
@@ -182,7 +183,11 @@ export class EncodedStore extends ByteStore implements Store {
   }
 
   at(index: number): unknown {
-    this.#reader.reset(this.data.bytes, this.places[2 * index]!, this.data.position);
+    return this.#read(this.places[2 * index]!);
+  }
+
+  #read(start: number): unknown {
+    this.#reader.reset(this.data.bytes, start, this.data.position);
     return this.#decoder.read(this.#reader);
   }
 
@@ -196,6 +201,13 @@ export class EncodedStore extends ByteStore implements Store {
   }
 
   #columnOf(places: Int32Array, indices: Int32Array, rows: Int32Array): Column {
+    // Lists have no columns, so they are not read until a function asks for one.
+    if (
+      !this.#mayBeTuple &&
+      rows.length > 0 &&
+      this.data.bytes[places[2 * indices[rows[0]!]!]!] === TAG.array
+    )
+      return { kind: "values", at: (row) => this.#read(places[2 * indices[row]!]!), isData: true };
     this.#columns ??= new ColumnDecoder();
     const { cursors } = this.#columns;
     for (let i = 0; i < rows.length; i++) cursors[i] = places[2 * indices[rows[i]!]!]!;

@@ -58,24 +58,31 @@ export class TextStore extends ByteStore implements Store {
   }
 
   add(value: unknown, length: number): boolean {
+    if (value === undefined) return this.addBytes(added.bytes, 0, -1, length);
+    if (typeof value !== "string") return false;
+    if (value.length > DICTIONARY_BYTES_MAX) this.#expand(length);
     const to = this.#codes ? added : this.data;
     added.position = 0;
     const start = to.position;
-    if (typeof value === "string") {
-      if (this.#codes && value.length > DICTIONARY_BYTES_MAX)
-        return this.#expand(length).add(value, length);
-      writeWtf8(to, value);
-      if (to.position - start !== value.length && !isWellFormed.call(value)) return false;
-    } else if (value !== undefined) return false;
-    if (this.#codes === undefined) {
-      this.end(length, start, value === undefined);
-      return true;
+    writeWtf8(to, value);
+    if (to.position - start !== value.length && !isWellFormed.call(value)) return false;
+    if (this.#codes) return this.addBytes(to.bytes, 0, to.position, length);
+    this.end(length, start, false);
+    return true;
+  }
+
+  /** As `add`, for a text of a column, which has `size` bytes, or -1 if it is missing. */
+  addBytes(bytes: Uint8Array, start: number, size: number, length: number): true {
+    const code = this.#codes ? this.#codeOf(bytes, start, size) : -1;
+    if (code < 0) {
+      const { position } = this.#expand(length).data;
+      if (size > 0) this.data.writeBytes(bytes, start, start + size);
+      this.end(length, position, size < 0);
+    } else {
+      this.#codes = grown(this.#codes!, length + 1);
+      this.#codes[length] = code;
+      this.#spendRepeated(Math.max(0, size));
     }
-    const code = this.#codeOf(to.bytes, 0, value === undefined ? -1 : to.position);
-    if (code < 0) return this.#expand(length).add(value, length);
-    this.#codes = grown(this.#codes, length + 1);
-    this.#codes[length] = code;
-    this.#spendRepeated(to.position);
     return true;
   }
 

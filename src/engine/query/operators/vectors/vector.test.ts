@@ -124,3 +124,15 @@ it("chunks keep a dictionary of few strings, and have the same bytes if they com
   expect([areCoded[0], areCoded.at(-1)]).toEqual([true, false]);
   expect(again).toEqual(chunks);
 });
+
+it("a vector keeps its strings when they outgrow its dictionary, in a batch or singly", () => {
+  for (const width of [1, 100]) {
+    const texts = Array.from({ length: 5000 }, (_, n) =>
+      n % 9 ? `${n >> 1}`.padEnd(width) : undefined,
+    );
+    const [single, batched] = [vectorOf(texts), new Vector()];
+    batched.append(single.slice(0, texts.length), rowRange(0, texts.length));
+    expect(valuesOf(batched.slice(0, texts.length), texts.length)).toEqual(texts);
+    expect(batched.budget).toEqual(single.budget);
+  }
+});

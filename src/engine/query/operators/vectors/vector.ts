@@ -93,17 +93,17 @@ export class Vector {
     this.length++;
   }
 
-  /** As `add` of a row's value. It makes no date. */
+  /** As `add` of a row's value. It makes no date and no string. */
   addFrom(column: Column, row: number): void {
     const store = this.#store;
-    if (
-      !(store instanceof NumberStore) ||
-      (column.kind !== "number" && column.kind !== "date") ||
-      column.kind !== store.layout
-    )
-      return this.add(valueAt(column, row));
+    const isNumeric = column.kind === "number" || column.kind === "date";
+    if (isNumeric && store instanceof NumberStore && column.kind === store.layout)
+      store.addNumber(column.values[row]!, this.length++);
+    else if (column.kind === "text" && store instanceof TextStore) {
+      const at = 2 * (column.codes?.[row] ?? row);
+      store.addBytes(column.bytes, column.places[at]!, column.places[at + 1]!, this.length++);
+    } else return this.add(valueAt(column, row));
     this.budget.spend(VALUE_BYTES);
-    store.addNumber(column.values[row]!, this.length++);
   }
 
   append(column: Column, rows: Int32Array): void {

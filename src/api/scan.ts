@@ -59,14 +59,10 @@ export interface ScanFilter {
   readonly counts: { skippedRows: number; skippedGroups: number; groups: number };
 }
 
-/** Rules out rows by one field. It has one of the two functions, and never throws. */
+/** Rules out rows by one field. It has a function, which never throws, or a bitmap. */
 export interface ColumnTest {
   readonly field: string;
   readonly passes?: (value: unknown) => boolean;
-  /** Lists the rows that pass in `to`, which may be `rows`. Undefined if it cannot tell. */
-  readonly selectNumbers?: (
-    values: Float64Array,
-    rows: Int32Array,
-    to: Int32Array,
-  ) => number | undefined;
+  /** Has the bit of each number that passes. These are integers from 0 on. */
+  readonly bitmap?: Int32Array;
 }

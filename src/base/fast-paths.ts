@@ -14,6 +14,8 @@ export type FastPath =
   | "key codes"
   | "lazy lists"
   | "merged states"
+  | "repeated rows"
+  | "scanned keys"
   | "sort ranges"
   | "window rows";
 

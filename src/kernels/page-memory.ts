@@ -31,6 +31,14 @@ export interface ParquetKernel {
   gather(entries: number, codes: number, to: number, count: number): void;
   gatherRows(entries: number, codes: number, rows: number, count: number, to: number): void;
   selectCodes(passes: number, codes: number, rows: number, count: number, to: number): number;
+  selectKeys(
+    bitmap: number,
+    size: number,
+    values: number,
+    rows: number,
+    count: number,
+    to: number,
+  ): number;
   fromInt32(at: number, to: number, count: number, isSigned: boolean): number;
   fromInt64(at: number, to: number, count: number, isSigned: boolean): number;
   fromBigEndian(at: number, to: number, count: number, width: number): number;

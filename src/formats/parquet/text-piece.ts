@@ -10,6 +10,8 @@ import type { ByteArrays } from "./pages/decode-values.ts";
 
 /** V8 copies a shorter part of a string. A longer one would keep the whole string in memory. */
 const SLICE_CHARS_MAX = 12;
+/** A call of Node takes about as long as to copy so many bytes into a string. */
+const CALL_BYTES = 512;
 
 export class Texts {
   readonly bytes: Buffer;
@@ -18,6 +20,7 @@ export class Texts {
   readonly #isAscii: boolean;
   /** All bytes as one string. To cut it is several times as fast as to call Node for a text. */
   #all: string | undefined;
+  #calls = 0;
   #strings: (string | undefined)[] | undefined;
 
   constructor(bytes: Buffer, places: Int32Array, areAscii: boolean) {
@@ -37,7 +40,8 @@ export class Texts {
     const length = this.places[2 * index + 1]!;
     if (length < 0) return undefined;
     if (!this.#isAscii) return this.bytes.toString(undefined, start, start + length);
-    if (length > SLICE_CHARS_MAX && !isEntry) {
+    const isRare = this.#all === undefined && this.#calls++ * CALL_BYTES < this.bytes.length;
+    if (isRare || (length > SLICE_CHARS_MAX && !isEntry)) {
       return this.bytes.toString("latin1", start, start + length);
     }
     this.#all ??= this.bytes.toString("latin1");

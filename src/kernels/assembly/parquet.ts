@@ -18,6 +18,6 @@ export {
   scale,
 } from "./parquet/numbers";
 export { decodeRuns } from "./parquet/runs";
-export { gatherRows, selectCodes } from "./parquet/selection";
+export { gatherRows, selectCodes, selectKeys } from "./parquet/selection";
 export { compress, uncompress } from "./parquet/snappy";
 export { structNumbers } from "./parquet/thrift";

@@ -250,7 +250,12 @@ export class Flow {
     if (this.#isCareful && !leavesNoTrace(task.graph, operator))
       return ways.add(push, uses && asRecords);
     const mayPay = operator.kind === "filter" || ways.takerOf(next) !== undefined;
-    const change = mayPay && narrowBatches(task, operator, scope, this.#isLastFunction(operator));
+    const change =
+      mayPay &&
+      narrowBatches(task, operator, scope, {
+        isLast: this.#isLastFunction(operator),
+        arePure: this.#effectsAfter(operator).every((it) => it.isPure && !it.reads),
+      });
     const taker = change ? ways.changing(operator, change, next, asRecords) : uses && asRecords;
     return ways.add(push, taker);
   }

@@ -20,23 +20,31 @@ import { asBatch, columnOf, listOf, NO_COLUMN } from "./batches/columns.ts";
 import { compiledFilter } from "./compiled/compiled-filter.ts";
 import { compiledFlatMap } from "./compiled/compiled-flat-map.ts";
 import { compiledMap } from "./compiled/compiled-map.ts";
+import { compiledUnpivot } from "./compiled/compiled-unpivot.ts";
 import type { FlowTask } from "./flow-task.ts";
 import { settled } from "./narrow.ts";
 
 type Narrow = OperatorOf<"map" | "flatMap" | "filter">;
 
-/** `isLast` says that no function follows in the task, which could see what this one has done. */
+/** The functions that follow in the task, and could see what this one has done. */
+interface Followers {
+  /** Set if there are none. */
+  readonly isLast: boolean;
+  readonly arePure: boolean;
+}
+
 export function narrowBatches(
   task: FlowTask,
   operator: Narrow,
   scope: object,
-  isLast: boolean,
+  { isLast, arePure }: Followers,
 ): ChangeBatch | undefined {
   const asWritten = callingBatches(task, operator, scope, isLast);
   const e = expressionOf(task.graph, operator);
   if (e === undefined || task.graph.isOptimized === false) return asWritten;
   const host = { progress: task.progress, scope };
-  if (operator.kind === "flatMap") return compiledFlatMap(e, host, isLast);
+  if (operator.kind === "flatMap")
+    return (arePure && compiledUnpivot(e, host, isLast)) || compiledFlatMap(e, host, isLast);
   const compiled =
     operator.kind === "filter" ? compiledFilter(e, host) : compiledMap(e, host, isLast);
   return (batch, base) => compiled(batch, base) ?? asWritten?.(batch, base);

@@ -14,6 +14,8 @@ import type { WorkLink } from "./work.ts";
 
 /** To build a key filter for a broadcast join pays for a small side and a large split. */
 const [SPLIT_BYTES_MIN, SPLIT_BYTES_PER_KEY] = [256 * KIB, 256];
+/** A thread keeps the filter, and may read about so much of a large file in its further splits. */
+const THREAD_SHARE = 0.25;
 
 export async function prunedFormat(
   task: FlowTask,
@@ -51,7 +53,8 @@ async function probeOf(
   const [{ fields, recordIndex, casts }, side] = [join.picked[port]!, join.parents[1 - port]!];
   const isColumn = fields[0] !== undefined && recordIndex === undefined && !casts?.[0];
   if (!isColumn || side === parent || keepsUnmatched(join.how, port)) return undefined;
-  const bytes = spec.kind === "map" ? spec.split.sizeBytes : 0;
+  const { sizeBytes = 0, segments = [] } = spec.kind === "map" ? spec.split : {};
+  const bytes = Math.max(sizeBytes, THREAD_SHARE * (segments[0]?.file.sizeBytes ?? 0));
   const hasFilter = work.shuffles.includes(join.id)
     ? isFiltered(work, join, port)
     : join.isRuntimeFilter ||
@@ -60,7 +63,7 @@ async function probeOf(
   const keys = await keyFilterOf(task, join, port);
   return {
     field: fields[0]!,
-    selectNumbers: (values, rows, to) => keys.selectNumbers(values, rows, to),
+    bitmap: keys.bitmap,
     overlaps: (min, max) =>
       !/^(number|bigint)$/.test(typeof min) || keys.mayHaveBetween(Number(min), Number(max)),
   };

@@ -6,15 +6,19 @@
 
 import { BROADCAST_RECORDS_MAX } from "../../../base/limits.ts";
 import { type Expression, INPUT } from "../expressions/expression.ts";
+import { fieldOf, inputUse } from "../expressions/field-uses.ts";
 import { field, pathOf } from "../expressions/tree.ts";
 import { commonKeys, type Domain, product, SELECTIVITY } from "../logical/cardinality.ts";
 import type { PlanNode } from "../logical/plan.ts";
+import { readOf, stringsIn } from "../logical/reads.ts";
 import { isOne, JoinGraph, type KeyClass } from "./join-graph.ts";
 import { filtered } from "./place-predicate.ts";
 import type { Rule, RuleContext } from "./rule.ts";
 
 /** What it costs to store a row and to hash it, if probing with one costs 1. */
 const BUILD_COST = 4;
+/** What each of its strings adds, unless their table is so small that they travel as codes. */
+const [STRING_COST, CODED_ROWS_MAX] = [3, 2048];
 /** The written order stays unless another saves this share of the cost, and this much. */
 const SAVED_SHARE_MIN = 0.1;
 const SAVED_COST_MIN = 50_000;
@@ -34,8 +38,9 @@ export const joinOrder: Rule = {
       return undefined;
     for (const join of graph.joins) done.add(join.node);
     const rows = cardinalities(graph, context);
-    const written = graph.joins.reduce((sum, it) => sum + costOf(rows, it.left, it.right), 0);
-    const { cost, builds } = search(graph, rows);
+    const sizes = { rows, buildCosts: buildCostsOf(node, graph, context) };
+    const written = graph.joins.reduce((sum, it) => sum + costOf(sizes, it.left, it.right), 0);
+    const { cost, builds } = search(graph, sizes);
     if (!(written - cost > Math.max(SAVED_COST_MIN, SAVED_SHARE_MIN * written))) return undefined;
     const tree = treeOf(graph, builds, context, done);
     const f = context.properties.functionOf(within(tree, graph.result, context));
@@ -106,21 +111,43 @@ function cardinalities(graph: JoinGraph, context: RuleContext): number[] {
   return rows;
 }
 
-function costOf(rows: readonly number[], one: number, other: number): number {
-  const [build, probe] = [Math.min(rows[one]!, rows[other]!), Math.max(rows[one]!, rows[other]!)];
-  const isShuffled = build > BROADCAST_RECORDS_MAX;
-  return BUILD_COST * build + probe + (isShuffled ? BUILD_COST : 1) * rows[one | other]!;
+/** By set of relations. */
+interface Sizes {
+  readonly rows: readonly number[];
+  readonly buildCosts: readonly number[];
+}
+
+function buildCostsOf(
+  root: PlanNode,
+  graph: JoinGraph,
+  { nodes, properties, cardinality }: RuleContext,
+): number[] {
+  const read = inputUse(graph.result, readOf(root, nodes, properties));
+  const costs = [BUILD_COST];
+  for (const [index, relation] of graph.relations.entries()) {
+    const strings = stringsIn(properties.typeOf(relation), fieldOf(read, String(index)));
+    const added = cardinality.rowsOf(relation) > CODED_ROWS_MAX ? STRING_COST * strings : 0;
+    costs.push(...costs.map((cost) => cost + added));
+  }
+  return costs;
+}
+
+function costOf({ rows, buildCosts }: Sizes, one: number, other: number): number {
+  const [build, probe] = rows[one]! <= rows[other]! ? [one, other] : [other, one];
+  const resultCost = rows[build]! > BROADCAST_RECORDS_MAX ? BUILD_COST : 1;
+  return buildCosts[build]! * rows[build]! + rows[probe]! + resultCost * rows[one | other]!;
 }
 
 /** `builds` has, for each set, the smaller side of the last join in its cheapest tree. */
-function search({ classes }: JoinGraph, rows: readonly number[]) {
+function search({ classes }: JoinGraph, sizes: Sizes) {
+  const { rows } = sizes;
   const sets = classes.map(relationsOf);
   const costs = rows.map((_, set) => (isOne(set) ? 0 : Number.POSITIVE_INFINITY));
   const builds = rows.map(() => 0);
   for (let set = 3; set < rows.length; set++) {
     for (let build = (set - 1) & set; build > 0; build = (build - 1) & set) {
       const probe = set - build;
-      const cost = costs[build]! + costs[probe]! + costOf(rows, build, probe);
+      const cost = costs[build]! + costs[probe]! + costOf(sizes, build, probe);
       if (!(cost < costs[set]!) || rows[build]! > rows[probe]!) continue;
       const linking = classes.filter((_, at) => sets[at]! & build && sets[at]! & probe);
       if (linking.length === 1 || (linking.length > 1 && linking.every((it) => it.isScalar)))

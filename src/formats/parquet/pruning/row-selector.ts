@@ -6,6 +6,8 @@
 
 import { BATCH_ROWS_MAX, rowRange } from "../../../api/batch.ts";
 import type { ColumnTest } from "../../../api/scan.ts";
+import { bytesOf, copyBytes } from "../../../base/bytes/copy-bytes.ts";
+import { noteFastPath } from "../../../base/fast-paths.ts";
 import { dateAt } from "../../../base/fine-date.ts";
 import { kernelOf } from "../../../kernels/page-memory.ts";
 import { DAY_MS } from "../../../types/times.ts";
@@ -18,6 +20,8 @@ const ENTRIES_MAX = 8192;
 /** The filter sees the rows that pass again. So a test that keeps more rests for some batches. */
 const KEPT_SHARE_MAX = 0.5;
 const REST_BATCHES = 128;
+/** A bitmap is copied for the kernel once a row has come for so many of its bytes. */
+const BITMAP_BYTES_PER_ROW = 128;
 
 class Stage {
   readonly test: ColumnTest;
@@ -25,6 +29,7 @@ class Stage {
   resting = 0;
   #dictionary: object | undefined;
   #passes: Buffer | undefined;
+  #askedRows = 0;
   /** The row groups of a file mostly have the same numbers, in another order. */
   readonly #numbers = new Float64Array(ENTRIES_MAX).fill(Number.NaN);
   readonly #verdicts = new Uint8Array(ENTRIES_MAX);
@@ -48,6 +53,17 @@ class Stage {
       for (let code = 0; code < size; code++)
         passes[code] = Number(test(piece.texts.make(code, true)));
     return passes;
+  }
+
+  /** The test's bitmap and a zero, in the rooms. Undefined until that pays. */
+  bitmapFor(rows: number, rooms: FileRooms, index: number): Buffer | undefined {
+    const { byteLength } = this.test.bitmap!;
+    this.#askedRows += rows;
+    if (this.#passes || byteLength > BITMAP_BYTES_PER_ROW * this.#askedRows) return this.#passes;
+    this.#passes = rooms.at(index).passes.bytes(byteLength + 1);
+    copyBytes(bytesOf(this.test.bitmap!), 0, byteLength, this.#passes, 0);
+    this.#passes[byteLength] = 0;
+    return this.#passes;
   }
 
   #testNumbers({ kind, entries }: CodedNumbers, passes: Buffer): void {
@@ -93,7 +109,12 @@ export class RowSelector {
     for (let index = 0; index < this.#stages.length && rows.length > 0; index++) {
       const stage = this.#stages[index]!;
       if (stage.resting-- > 0) continue;
-      const count = this.#apply(stage, index, pieces[stage.column]!, rows);
+      const piece = pieces[stage.column]!;
+      const bitmap = stage.test.bitmap && stage.bitmapFor(end - start, this.#rooms, index);
+      if (stage.test.bitmap && !bitmap) continue;
+      const count = bitmap
+        ? this.#byKeys(bitmap, piece, rows)
+        : this.#byEntries(stage, index, piece, rows);
       const isWeak = rows.length > 64 && (count ?? rows.length) > KEPT_SHARE_MAX * rows.length;
       stage.resting = isWeak ? REST_BATCHES : 0;
       if (count !== undefined) rows = this.#selected.subarray(0, count);
@@ -102,13 +123,21 @@ export class RowSelector {
     return rows;
   }
 
-  #apply(stage: Stage, index: number, piece: Piece, rows: Int32Array): number | undefined {
-    const { selectNumbers } = stage.test;
-    const to = this.#selected;
-    if (selectNumbers !== undefined) {
-      if (piece instanceof CodedNumbers) piece.decode(rows);
-      return piece.kind === "number" ? selectNumbers(piece.values, rows, to) : undefined;
-    }
+  #byKeys(bitmap: Buffer, piece: Piece, rows: Int32Array): number | undefined {
+    if (piece.kind !== "number" || !kernelOf(piece.values, rows)) return undefined;
+    if (piece instanceof CodedNumbers) piece.decode(rows);
+    noteFastPath("scanned keys", rows.length);
+    return kernelOf(bitmap, rows)?.selectKeys(
+      bitmap.byteOffset,
+      bitmap.length - 1,
+      piece.values.byteOffset,
+      rows.byteOffset,
+      rows.length,
+      this.#selected.byteOffset,
+    );
+  }
+
+  #byEntries(stage: Stage, index: number, piece: Piece, rows: Int32Array): number | undefined {
     if (!(piece instanceof CodedNumbers || piece.kind === "text") || !piece.codes) return undefined;
     const passes = kernelOf(piece.codes, rows) && stage.passesOf(piece, this.#rooms, index);
     return (
@@ -118,7 +147,7 @@ export class RowSelector {
         piece.codes.byteOffset,
         rows.byteOffset,
         rows.length,
-        to.byteOffset,
+        this.#selected.byteOffset,
       )
     );
   }

@@ -18,17 +18,36 @@ export type Taker = (batch: Batch, base: number) => boolean;
 
 /**
  * Gives the batch for the next operator; undefined where records must be made. `left` are the last
- * rows, if it has not come to them.
+ * rows, if it has not come to them. With `origins`, each row stems from that one of the given batch.
  */
 export type ChangeBatch = (
   batch: Batch,
   base: number,
-) => (Batch & { readonly left?: Int32Array }) | undefined;
+) =>
+  | (Batch & { readonly left?: Int32Array | undefined; readonly origins?: Int32Array })
+  | undefined;
 
 /** The result of a map, which may have come only to the first of these rows. */
 export function mappedOf(result: Batch, rows: Int32Array): ReturnType<ChangeBatch> {
   const count = result.rows.length;
   return count === rows.length ? result : { ...result, left: rows.subarray(count) };
+}
+
+/** Hands on rows that stem from the rows `origins`, so that an error names the record there. */
+export function takeRepeated(
+  progress: ProgressCells,
+  take: TakeBatch,
+  batch: Batch,
+  base: number,
+  origins: Int32Array,
+): void {
+  try {
+    progress.blame(base);
+    take(batch, base);
+  } catch (error) {
+    progress.blame(base + origins[progress.read().ordinal - base]!);
+    throw error;
+  }
 }
 
 export class BatchWays {
@@ -87,8 +106,9 @@ export class BatchWays {
           if (this.#eachOf === undefined || !isCausedByRecord(error)) throw error;
         }
         if (result === undefined) return otherwise?.(batch, base) === true;
-        const { left } = result;
-        takeNext(left ? withRows(result, result.rows) : result, base);
+        const { left, origins, rows } = result;
+        if (origins) takeRepeated(this.#progress, takeNext, withRows(result, rows), base, origins);
+        else takeNext(left ? withRows(result, rows) : result, base);
         if (left === undefined) return true;
         batch = withRows(whole, left);
       }

@@ -10,8 +10,8 @@ import {
   resultOf,
   stepsOf,
 } from "../../expressions/expression.ts";
-import { isPrimitive, type ValueType } from "../../expressions/value-type.ts";
-import { field, isSame, nodesOf, sourcesOf } from "../../expressions/walk.ts";
+import { DATA, isPrimitive, type ValueType } from "../../expressions/value-type.ts";
+import { field, has, isSame, nodesOf, sourcesOf } from "../../expressions/walk.ts";
 import { type ChangeBatch, mappedOf } from "../batches/batch-ways.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
 import {
@@ -232,6 +232,9 @@ class MapPlan {
   #encodingOf(e: Expression, type: ValueType, at: number): Encoding {
     if (type.kind === "boolean" && !type.isNullable) return "flags";
     if (type.kind === "date" && this.#writer.isTime(e)) return "times";
+    // What is looked up in a side mostly is one of a few strings.
+    const mayBeLabel = type.kind === DATA.kind && has(e, "scope");
+    if (mayBeLabel && !this.#varied.includes(at)) return "dictionary";
     if (type.kind !== "string") return this.#isLast || isNewDate(e) ? "dates" : "any";
     const isBuilt = this.#writer.isBuilt(e);
     const tried: Encoding[] = isBuilt ? ["texts"] : [];

@@ -3,6 +3,7 @@
 import { type Batch, type Column, withRows } from "../../../../api/batch.ts";
 import { isFilter, type OperatorOf } from "../../physical/operators.ts";
 import { joinProjection } from "../../physical/projections.ts";
+import { takeRepeated } from "../batches/batch-ways.ts";
 import { pickedColumns } from "../batches/columns.ts";
 import { RecordCopier } from "../encoding/record-decoder.ts";
 import type { FlowTask, Push, TakeBatch } from "../flow-task.ts";
@@ -97,13 +98,8 @@ export class BroadcastJoin {
     const isSame = isFilter(how) && picked[this.#port]!.recordIndex === undefined;
     for (const results of isSame ? [withRows(batch, rows)] : probe.results(table, own, rows)) {
       context.task.JOIN_OUTPUT_RECORDS += results.rows.length;
-      try {
-        if (repeats) progress.blame(base);
-        next(results, base);
-      } catch (error) {
-        if (repeats) progress.blame(base + probe.origins[progress.read().ordinal - base]!);
-        throw error;
-      }
+      if (repeats) takeRepeated(progress, next, results, base, probe.origins);
+      else next(results, base);
     }
     return true;
   }

@@ -81,9 +81,14 @@ export class KeyFilter {
     return count;
   }
 
+  /** Undefined unless it has all keys. */
+  get bitmap(): Int32Array | undefined {
+    return this.#bloom === undefined ? this.#bitmap : undefined;
+  }
+
   /** As `select`, without normalizing the keys. Undefined unless the bitmap has all keys. */
   selectNumbers(values: Float64Array, rows: Int32Array, to: Int32Array): number | undefined {
-    return this.#bloom === undefined ? selectByBitmap(this.#bitmap, values, rows, to) : undefined;
+    return this.bitmap && selectByBitmap(this.bitmap, values, rows, to);
   }
 }
 

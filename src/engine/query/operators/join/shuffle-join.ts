@@ -13,7 +13,7 @@ import type { FlowTask } from "../flow-task.ts";
 import type { ChannelReducer, HotKey } from "../shuffle/channel.ts";
 import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
 import { ChunkReader } from "../vectors/chunks.ts";
-import { ReusingBudget } from "../vectors/store.ts";
+import { type Budget, ReusingBudget } from "../vectors/store.ts";
 import { Vector } from "../vectors/vector.ts";
 import { BucketTable, recordsOf } from "./bucket-table.ts";
 import { Probe, pairsOf } from "./join-table.ts";
@@ -21,8 +21,8 @@ import { KeyTypes } from "./key-types.ts";
 import { BUILD_CHUNK, SLICE_CHUNKS } from "./shuffle-join-sink.ts";
 import { SpilledJoin } from "./spilled-join.ts";
 
-/** For the next bucket of each join in this thread, since they have about the same size. */
-const capacities = new WeakMap<object, number>();
+/** For the next bucket of each join in this thread, since they are much alike. */
+const expected = new WeakMap<object, Pick<Budget, "capacity" | "varied">>();
 
 export function shuffleJoinReducer(task: FlowTask, join: OperatorOf<"join">): ChannelReducer {
   const [types, probe] = [new KeyTypes(), new Probe(join.how, 0)];
@@ -38,7 +38,8 @@ export function shuffleJoinReducer(task: FlowTask, join: OperatorOf<"join">): Ch
   };
 
   function* reduce(groups: ShuffleGroups): Generator<Batch> {
-    const budget = new ReusingBudget(capacities.get(join));
+    const { capacity, varied } = expected.get(join) ?? {};
+    const budget = new ReusingBudget(capacity, varied);
     const table = new BucketTable(new Vector(budget));
     const sideOf = () => groups.source.recordKeyBytes[groups.orderStart]!;
     const chunkOf = () =>
@@ -54,7 +55,7 @@ export function shuffleJoinReducer(task: FlowTask, join: OperatorOf<"join">): Ch
       else table.addChunk(chunkOf());
     }
     if (firstSide === SLICE_CHUNKS[0].build && !hasMore) return spilled?.close();
-    capacities.set(join, Math.ceil(1.1 * table.index.count));
+    expected.set(join, { capacity: Math.ceil(1.1 * table.index.count), varied: budget.varied });
     table.finish();
     for (; hasMore; hasMore = groups.next()) {
       const chunk = chunkOf();

@@ -28,6 +28,8 @@ export class RowBuffer {
   readonly #onFull: (vector: Vector) => void;
   /** The length at which the vector is expected to be full. */
   #rows = FIRST_ROWS;
+  /** That of the flushed vectors. One that is given up may have seen later records. */
+  #varied: Budget["varied"] = new Set();
   #vector = new Vector(new Budget(FIRST_ROWS));
 
   /** A vector is valid only while `onFull` runs. */
@@ -82,7 +84,7 @@ export class RowBuffer {
   /** Moves the first values to a vector with this capacity. */
   #restart(length: number, capacity: number): void {
     const old = this.#vector;
-    this.#vector = new Vector(new ReusingBudget(capacity));
+    this.#vector = new Vector(new ReusingBudget(capacity, this.#varied));
     for (let i = 0; i < length; i++) this.#vector.add(old.at(i));
   }
 
@@ -91,7 +93,8 @@ export class RowBuffer {
     if (vector.length === 0) return;
     if (vector.budget.bytes > OVERSHOOT_MAX * this.#size.bytes)
       this.#rows = Math.ceil(vector.length / OVERSHOOT_MAX);
-    this.#vector = new Vector(new ReusingBudget(this.#rows));
+    this.#varied = vector.budget.varied;
+    this.#vector = new Vector(new ReusingBudget(this.#rows, this.#varied));
     this.#onFull(vector);
     if (vector.budget instanceof ReusingBudget) vector.budget.release();
   }

@@ -55,7 +55,11 @@ export class Budget {
   /** Stores reserve room for this many values. */
   readonly capacity: number;
 
-  constructor(capacity = 0) {
+  /** The paths of the vectors whose strings have outgrown a dictionary. Later ones begin none. */
+  readonly varied: Set<string>;
+
+  constructor(capacity = 0, varied: Iterable<string> = []) {
+    this.varied = new Set(varied);
     this.capacity = capacity;
   }
 

@@ -39,6 +39,7 @@ export class TextStore extends ByteStore implements Store {
   readonly layout = "text";
   /** Set while `data` and `places` are a dictionary. The code 0 stands for a missing string. */
   #codes: Int32Array | undefined;
+  readonly #path: string;
   readonly #table = new KeyTable();
   #entryCount = 1;
   /** The dictionary of the latest batch, and the code of each of its entries here, plus 1. */
@@ -51,10 +52,13 @@ export class TextStore extends ByteStore implements Store {
   #narrowed: Uint16Array | undefined;
   #gathered: Int32Array | undefined;
 
-  constructor(budget: Budget) {
+  /** `path` names its vector among those of the budget. */
+  constructor(budget: Budget, path: string) {
     super(budget);
+    this.#path = path;
     this.#codes = budget.takeInts(budget.capacity);
     this.end(0, 0, true);
+    if (budget.varied.has(path)) this.#expand(0);
   }
 
   add(value: unknown, length: number): boolean {
@@ -142,6 +146,7 @@ export class TextStore extends ByteStore implements Store {
   #expand(length: number): this {
     const [codes, entries] = [this.#codes, this.places];
     if (codes === undefined) return this;
+    this.budget.varied.add(this.#path);
     this.places = this.budget.takeInts(2 * Math.max(length, this.budget.capacity));
     for (let first = 0; first < length; first += BATCH_ROWS_MAX) {
       const rows = rowRange(0, Math.min(BATCH_ROWS_MAX, length - first));

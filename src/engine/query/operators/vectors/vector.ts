@@ -52,9 +52,12 @@ export class Vector {
   readonly budget: Budget;
   readonly #mayBeTuple: boolean;
   readonly #nestedMax: number;
+  /** The indices of the fields that lead to it. */
+  readonly #path: string;
   #store = MISSING;
 
-  constructor(budget = new Budget(), mayBeTuple = true, nestedMax = NESTED_VECTORS_MAX) {
+  constructor(budget = new Budget(), mayBeTuple = true, nestedMax = NESTED_VECTORS_MAX, path = "") {
+    this.#path = path;
     this.budget = budget;
     this.#mayBeTuple = mayBeTuple;
     this.#nestedMax = nestedMax;
@@ -129,7 +132,7 @@ export class Vector {
   #storeFor(value: unknown): Store | undefined {
     const [type, { budget }] = [typeof value, this];
     if (type === "number" || type === "bigint") return scalarStore(type, budget);
-    if (type === "string") return scalarStore("text", budget);
+    if (type === "string") return new TextStore(budget, this.#path);
     if (type === "boolean") return scalarStore("flag", budget);
     if (value instanceof Date) return scalarStore("date", budget);
     if (value instanceof Decimal && value.scale < EXACT_POWERS.length)
@@ -142,7 +145,7 @@ export class Vector {
     return new StructStore(
       names,
       isList,
-      names.map(() => new Vector(budget, isList, share)),
+      names.map((_, index) => new Vector(budget, isList, share, `${this.#path}.${index}`)),
     );
   }
 
@@ -191,7 +194,7 @@ function scalarStore(layout: Extract<Layout, string>, budget: Budget): Store {
   if (layout === "number" || layout === "date") return new NumberStore(layout, budget);
   if (layout === "bigint") return new BigintStore(budget);
   if (layout === "flag") return new FlagStore();
-  return layout === "text" ? new TextStore(budget) : MISSING;
+  return layout === "text" ? new TextStore(budget, "") : MISSING;
 }
 
 export function isRecord(value: unknown): value is Record<string, unknown> {

@@ -24,7 +24,7 @@ export function columnTests(predicate: Expression, record: ValueType): ColumnTes
     if (failing !== undefined && (field !== failing || keys)) break;
     if (keys !== undefined) {
       if (part.kind !== "call") break;
-      ofKeys.push({ field: field!, selectNumbers: keys.selectNumbers });
+      if (keys.bitmap) ofKeys.push({ field: field!, bitmap: keys.bitmap });
       continue;
     }
     const isRisky = mayFail(part, record);

@@ -39,10 +39,10 @@ class Unknown {
 /** As the receiver of `has`, it stands for the keys of a join's other side. It never fails. */
 export class KeySet {
   readonly overlaps: (min: Bound, max: Bound) => boolean;
-  readonly selectNumbers: Required<ColumnTest>["selectNumbers"];
+  readonly bitmap: ColumnTest["bitmap"];
 
-  constructor({ overlaps, selectNumbers }: KeySet) {
-    this.selectNumbers = selectNumbers;
+  constructor({ overlaps, bitmap }: KeySet) {
+    this.bitmap = bitmap;
     this.overlaps = overlaps;
   }
 }

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
-import { type Dataset, Decimal, dayIn, from, parquet, run } from "sheaf";
+import { csv, type Dataset, Decimal, dayIn, from, parquet, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
 import type { FastPath } from "../../src/base/fast-paths.ts";
@@ -149,6 +149,46 @@ const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
         )
         .map(([{ id }, other]) => ({ id, last: other?.items?.at(-1) })),
   ],
+  [
+    "repeated rows",
+    "in order, before a join",
+    (rows) =>
+      rows
+        .flatMap((it) => [
+          { key: it.shop, at: it.at, by: "shop" },
+          { key: it.id, at: it.at, by: `${it.price}` },
+        ])
+        .semiJoin(rows.select("shop"), "key", "shop")
+        .groupBy("key")
+        .aggregate((of) => ({ all: of.list("by"), last: of.last("at") })),
+  ],
+  [
+    "compiled loop",
+    "repeated rows that share a date, which is then changed",
+    (rows) =>
+      rows
+        .flatMap((it) => [
+          { id: it.id, at: it.at },
+          { id: -1, at: it.at },
+        ])
+        .map((it) => ({ at: it.at.setTime(+it.at + 1) }))
+        .groupBy("at")
+        .count()
+        .filter((it) => it.count > 0),
+  ],
+  [
+    "key codes",
+    "strings from a side, beside its numbers",
+    (rows) =>
+      rows
+        .using({ all: rows.map((it) => ({ ...it, name: `n${it.id % 7}` })).asMap("id") })
+        .map((it, { all }) => ({
+          name: all.get(2 * it.id)?.name,
+          price: all.get(it.id - 8500)?.price,
+        }))
+        .groupBy("name")
+        .aggregate((of) => ({ sum: of.sum("price") })),
+  ],
   ["lazy lists", "structs", (rows) => rows.select("id", "items")],
   [
     "window rows",
@@ -212,7 +252,8 @@ test.each(QUERIES)("%s: %s", async (path, _, given) => {
       .map((it) => JSON.stringify(it, (_, value) => (value === undefined ? "undefined" : value)))
       .sort()
       .join("\n");
-  expect(lines(found)).toBe(lines((await testDataset(query(from(sales)), {})).output));
+  const copies = sales.map((it) => ({ ...it, at: new Date(it.at) }));
+  expect(lines(found)).toBe(lines((await testDataset(query(from(copies)), {})).output));
 });
 
 test("a sample has the same rows from batches as from single records", async () => {
@@ -229,5 +270,51 @@ test("a sample has the same rows from batches as from single records", async () 
     .toArray(OPTIONS);
   expect(taken).toBe(0);
   expect(await rows.sample(30).toArray(OPTIONS)).toEqual(single);
+  expect(taken).toBeGreaterThan(0);
+});
+
+test("a scan keeps all rows whose keys a join has, whatever the other numbers are", async () => {
+  const odd = fc.constantFrom(
+    undefined,
+    -0,
+    -1,
+    0.5,
+    32_767,
+    32_768,
+    2 ** 32 + 7,
+    2 ** 52,
+    Infinity,
+  );
+  const keys = fc.sample(fc.oneof(odd, fc.noBias(fc.nat(70_000))), 20_000);
+  const all = keys.map((key, id) => ({ key, id, filler: `${Math.sin(id)}${Math.cos(id)}` }));
+  using folder = new RunFolder({});
+  await run(from(all), { output: folder.at("a.parquet"), slots: 1, partitions: 1, mapTasks: 1 });
+  const table = from(parquet({ columns: { key: "number?", id: "int" } }), {
+    path: folder.at("a.parquet"),
+  });
+  const wanted = new Set([0, 7, 32_767, ...fc.sample(fc.noBias(fc.nat(32_767)), 300)]);
+  let taken = 0;
+  onFastPath("scanned keys", () => taken++);
+  const found = await table.semiJoin(from([...wanted]), "key", (it) => it).toArray(OPTIONS);
+  expect(taken).toBeGreaterThan(0);
+  expect(found.map(({ id }) => id)).toEqual(
+    all.flatMap(({ key, id }) => (wanted.has(key!) ? id : [])),
+  );
+});
+
+test("an error in a repeated row names the record that it stems from", async () => {
+  const lines = sales.map(({ id }) => `${id},${id === 6000 ? "" : "x"}\n`);
+  using folder = new RunFolder({ "a.csv": `id,name\n${lines.join("")}` });
+  let taken = 0;
+  onFastPath("repeated rows", () => taken++);
+  const lengths = from(csv({ columns: { id: "int", name: "string?" } }), {
+    path: folder.at("a.csv"),
+  })
+    .flatMap(({ id, name }) => [
+      { id, name: "a" },
+      { id, name },
+    ])
+    .map(({ id, name }) => ({ id, length: name!.length }));
+  await expect(lengths.toArray(OPTIONS)).rejects.toThrow(/6000,/);
   expect(taken).toBeGreaterThan(0);
 });

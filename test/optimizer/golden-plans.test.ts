@@ -10,9 +10,12 @@ const sales = table("sales", { shop: "int", product: "int", amount: "number", no
 const shops = table("shops", { id: "int", town: "int", name: "string" });
 const towns = table("towns", { id: "int", country: "string" });
 const sold = sales.join(shops, "shop", "id");
+const billed = table("shops", { id: "int", street: "string", phone: "string", owner: "string" })
+  .join(table("visits", { visit: "int", shop: "int" }), "id", "shop")
+  .join(table("bills", { visit: "int" }), ([, it]) => it.visit, "visit");
 const totals = () => sales.groupBy("shop").aggregate((of) => ({ total: of.sum("amount") }));
 const isLarge = ({ amount }) => amount > 100;`;
-const ROWS = { sales: 5e6, shops: 1e5, towns: 100 };
+const ROWS = { sales: 5e6, shops: 1e5, towns: 100, visits: 1e5, bills: 15e4 };
 
 const QUERIES = {
   "conjuncts go to their sides, through a spread and a helper": `sold
@@ -36,6 +39,12 @@ const QUERIES = {
   "an aggregate that is spelt twice runs once": `totals().concat(totals().take(1))`,
   "small tables are joined first": `sold
     .join(towns, ([, shop]) => shop.town, "id").filter(([, town]) => town.country === "NO")`,
+  "a table with strings is joined last": "billed",
+  "strings that nothing reads do not count": "billed.count()",
+  "an aggregate gets only its fields of a padded spread": `sales.leftJoin(shops, "shop", "id")
+    .map(([sale, shop]) => ({ ...sale, ...shop })).groupBy("name", "product").count()`,
+  "a key that spreads such a record can tell what it lacks": `sales.leftJoin(shops, "shop", "id")
+    .map(([sale, shop]) => ({ ...sale, ...shop })).groupBy((row) => ({ town: 0, ...row })).count()`,
   "a count runs before the join": `shops.leftJoin(sales, "id", "shop")
     .groupBy(([shop]) => ({ name: shop.name }))
     .aggregate((of) => ({ sales: of.count(([, sale]) => sale !== undefined) }))`,
@@ -45,7 +54,10 @@ const QUERIES = {
 };
 
 test("the rules make the golden plans, and each has one", async () => {
-  const ranges = new Map([["shop", { min: 1, max: ROWS.shops }]]);
+  const ranges = new Map([
+    ["shop", { min: 1, max: ROWS.shops }],
+    ["visit", { min: 1, max: ROWS.visits }],
+  ]);
   const plans = await plansOf(PRELUDE, Object.values(QUERIES), ({ name }) => ({
     rows: ROWS[name as "sales"],
     ranges,

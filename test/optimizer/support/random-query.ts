@@ -150,6 +150,11 @@ export function randomQuery(below: (count: number) => number): string {
     const same = (call: string) => ({ ...query, code: query.code + call });
     const rare = [
       () => same(".distinct()"),
+      () => {
+        const [how, names] = [one(["leftJoin", "fullJoin"]), one(['"id", "t"', '"id", "t", "s"'])];
+        const pairs = `b.select("k", "n", "s").${how}(a.select(${names}), "n", "id")`;
+        return group(flat(`${pairs}.map(([x, y]) => ({ ...x, ...y }))`, "id", "k", "n", "s", "t"));
+      },
       () => flat(`${table().code}.join(${table().code}, "k", "id", { as: "o" })`, "k", "o.n", "s"),
       () =>
         flat(

@@ -12,6 +12,7 @@ import { predicatePushdown } from "./predicate-pushdown.ts";
 import type { Rule } from "./rule.ts";
 import { runtimeFilters } from "./runtime-filters.ts";
 import { separateScans } from "./separate-scans.ts";
+import { spreadPruning } from "./spread-pruning.ts";
 import { subplanReuse } from "./subplan-reuse.ts";
 
 /** These always pay. They run first, and so decide which statistics are needed. */
@@ -22,6 +23,7 @@ export const HEURISTIC_RULES: readonly Rule[] = [
   disjunctionPushdown,
   limitPushdown,
   subplanReuse,
+  spreadPruning,
 ];
 
 export const COST_BASED_RULES: readonly Rule[] = [joinOrder, partialAggregation, runtimeFilters];

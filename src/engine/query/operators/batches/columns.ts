@@ -205,40 +205,53 @@ function hasAllTexts(places: Int32Array, codes: Int32Array | undefined, rows: In
   return true;
 }
 
+/** Gives at least so many bytes, which may hold anything. */
+interface Buffers {
+  takeBuffer(bytes: number): ArrayBuffer;
+}
+
+const NEW_BUFFERS: Buffers = { takeBuffer: (bytes) => new ArrayBuffer(bytes) };
+
 /** The column whose row `i` is the row `from[i]` of this one. It shares the objects of `at`. */
-export function gathered(column: Column, from: Int32Array): Column {
+export function gathered(column: Column, from: Int32Array, buffers: Buffers = NEW_BUFFERS): Column {
   const { length } = from;
   if (column.kind === "values") {
     const { inner, isPrimitive, isData, flags, decimals } = column;
     if (decimals !== undefined)
-      return columnOfDecimals(gathered(decimals.unscaled, from) as NumberColumn, decimals.scale);
-    if (flags !== undefined) return columnOfFlags(intsAt(flags, from));
+      return columnOfDecimals(
+        gathered(decimals.unscaled, from, buffers) as NumberColumn,
+        decimals.scale,
+      );
+    if (flags !== undefined) return columnOfFlags(intsAt(flags, from, buffers));
     if (inner === undefined)
       return { kind: "values", at: (i) => column.at(from[i]!), isPrimitive, isData };
-    const columns = inner.columns.map((each) => gathered(each, from));
+    const columns = inner.columns.map((each) => gathered(each, from, buffers));
     const { names, isList, present } = inner;
-    return columnOf({ names, columns, isList, present: present && intsAt(present, from) });
+    return columnOf({ names, columns, isList, present: present && intsAt(present, from, buffers) });
   }
   if (column.kind === "text") {
     const { bytes, places, codes } = column;
     const at = (i: number) => column.at(from[i]!);
-    if (codes) return { kind: "text", bytes, places, codes: intsAt(codes, from), at };
-    const own = new Int32Array(2 * length);
-    gatherPlaces(places, from, rowRange(0, length), own);
-    return { kind: "text", bytes, places: own, codes: undefined, at };
+    if (codes) return { kind: "text", bytes, places, codes: intsAt(codes, from, buffers), at };
+    return { kind: "text", bytes, places: pairsAt(places, from, buffers), codes: undefined, at };
   }
   if (column.kind === "bigint") {
-    const words = new Int32Array(2 * length);
-    gatherPlaces(wordsOf(column.values), from, rowRange(0, length), words);
-    return { kind: "bigint", values: new BigInt64Array(words.buffer) };
+    const { buffer } = pairsAt(wordsOf(column.values), from, buffers);
+    return { kind: "bigint", values: new BigInt64Array(buffer, 0, length) };
   }
-  const values = new Float64Array(length);
+  const values = new Float64Array(buffers.takeBuffer(8 * length), 0, length);
   gatherDoubles(column.values, from, rowRange(0, length), values);
   return { kind: column.kind, values, mayLack: column.mayLack };
 }
 
-function intsAt(all: Int32Array, from: Int32Array): Int32Array {
-  const ints = new Int32Array(from.length);
+function intsAt(all: Int32Array, from: Int32Array, buffers: Buffers): Int32Array {
+  const ints = new Int32Array(buffers.takeBuffer(4 * from.length), 0, from.length);
   gatherInts(all, from, rowRange(0, from.length), ints);
   return ints;
+}
+
+function pairsAt(all: Int32Array, from: Int32Array, buffers: Buffers): Int32Array {
+  const pairs = new Int32Array(buffers.takeBuffer(8 * from.length), 0, 2 * from.length);
+  gatherPlaces(all, from, rowRange(0, from.length), pairs);
+  return pairs;
 }

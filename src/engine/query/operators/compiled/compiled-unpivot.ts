@@ -25,6 +25,7 @@ import {
 } from "../../expressions/walk.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
 import { asBatch, asColumn, columnOf, gathered, isWhole, listOf } from "../batches/columns.ts";
+import { ReusingBudget } from "../vectors/store.ts";
 import { compiledMap } from "./compiled-map.ts";
 import type { LoopHost } from "./row-loop.ts";
 
@@ -55,12 +56,14 @@ export function compiledUnpivot(
   const from = new Int32Array(BATCH_ROWS_USUAL);
   const values = new Float64Array(BATCH_ROWS_USUAL).map((_, row) => row % times);
   const repetitions: Column = { kind: "number", values, mayLack: false };
+  const buffers = new ReusingBudget();
   let isRefused = false;
   return (batch, base) => {
     if (isRefused || !isWhole(batch)) return undefined;
     const count = Math.min(batch.rows.length, Math.floor(BATCH_ROWS_USUAL / times));
     const origins = repeat(batch.rows, times, from.subarray(0, count * times));
-    const pairs = columnOf(listOf([gathered(asColumn(batch), origins), repetitions]));
+    buffers.release();
+    const pairs = columnOf(listOf([gathered(asColumn(batch), origins, buffers), repetitions]));
     const result = map(asBatch(pairs, rowRange(0, origins.length)), base);
     isRefused = result === undefined || result.left !== undefined;
     if (isRefused) return undefined;

@@ -18,11 +18,12 @@ import { isMovable, isReadOnly, simplify, substitute } from "../../expressions/t
 import { infer } from "../../expressions/typing.ts";
 import type { FieldUse } from "../../expressions/uses.ts";
 import { formOf, mayBeNull, type ValueType } from "../../expressions/value-type.ts";
-import { has } from "../../expressions/walk.ts";
+import { field, has } from "../../expressions/walk.ts";
 import { asBatch, asColumn, columnOf, columnOfDecimals, listOf } from "../batches/columns.ts";
 import { compiledFilter } from "./compiled-filter.ts";
 import { compiledFlatMap } from "./compiled-flat-map.ts";
 import { compiledMap } from "./compiled-map.ts";
+import { compiledUnpivot } from "./compiled-unpivot.ts";
 import { Layout } from "./layout.ts";
 
 const ROUNDS = Number(process.env.SHEAF_TEST_TABLES ?? 1) * 6;
@@ -127,7 +128,16 @@ function fits(value: unknown, type: ValueType): boolean {
   );
 }
 
-const seen = { exact: 0, opaque: 0, total: 0, filtered: 0, mapped: 0, flattened: 0, loops: 0 };
+const seen = {
+  exact: 0,
+  opaque: 0,
+  total: 0,
+  filtered: 0,
+  mapped: 0,
+  flattened: 0,
+  unpivoted: 0,
+  loops: 0,
+};
 onFastPath("compiled loop", () => seen.loops++);
 
 function check(f: UserFunction, e: Expression, records: Column): void {
@@ -197,6 +207,7 @@ function check(f: UserFunction, e: Expression, records: Column): void {
       outcome((scope) => [...ROWS].flatMap((row) => f(valueAt(records, row), scope))).text,
     );
   }
+  checkUnpivot(f, e, records, good);
   const simple = simplify(e, type);
   if (!isMovable(simple, type)) return;
   const kept = compiledFilter(orTrue(simple), { progress, scope: {} })(asBatch(records, ROWS), 0);
@@ -205,6 +216,32 @@ function check(f: UserFunction, e: Expression, records: Column): void {
     String(kept?.rows),
     String(ROWS.filter((row) => !good.includes(row) || f(valueAt(records, row), {}))),
   );
+}
+
+/** The function is one field in the second of three records. */
+function checkUnpivot(f: UserFunction, e: Expression, records: Column, good: Int32Array): void {
+  const args = [field(INPUT, "c"), e, field(INPUT, "m")].map(
+    (value): Expression => ({
+      kind: "object",
+      parts: [
+        { name: "value", value },
+        { name: "s", value: field(INPUT, "s") },
+      ],
+    }),
+  );
+  const host = { progress: new ProgressCells(), scope: {} };
+  const unpivot = compiledUnpivot({ kind: "array", args }, host, false);
+  const batch = unpivot?.(asBatch(records, good), 0);
+  if (batch === undefined) return;
+  seen.unpivoted++;
+  const expected = [...good].flatMap((row) => {
+    const record = valueAt(records, row) as Record<string, unknown>;
+    return [record.c, f(record, {}), record.m].map((value) => ({ value, s: record.s }));
+  });
+  expect(shown(Array.from(batch.rows, (row) => valueAt(asColumn(batch), row))), `${f}`).toBe(
+    shown(expected),
+  );
+  if (good.length < ROWS.length) expect(unpivot!(asBatch(records, ROWS), 0)).toBeUndefined();
 }
 
 test("expressions, types, used fields and compiled loops agree with the function", async () => {

@@ -25,6 +25,7 @@ import {
   withNested,
 } from "../batches/columns.ts";
 import type { Layout } from "../vectors/store.ts";
+import { ReusingBudget } from "../vectors/store.ts";
 import { Vector } from "../vectors/vector.ts";
 import { CodedMatches } from "./coded-matches.ts";
 import type { JoinKeys } from "./join-keys.ts";
@@ -107,6 +108,8 @@ export class Probe {
   readonly origins: Int32Array = new Int32Array(BATCH_ROWS_MAX);
   readonly #matches = new Int32Array(BATCH_ROWS_MAX);
   readonly #kept = new Int32Array(BATCH_ROWS_MAX);
+  /** Those of the latest pairs. */
+  readonly #buffers = new ReusingBudget();
   #keptCount = 0;
   #coded: CodedMatches | undefined;
   readonly #how: JoinKind;
@@ -160,7 +163,8 @@ export class Probe {
     for (this.#next = 0, this.#nextMatch = -1; this.#next < rows.length; ) {
       const all = rowRange(0, this.#expand(rows, nexts));
       const matched = this.#how === "join" ? all : select(all, this.#matches, true, this.#kept);
-      const repeated = gathered(own, this.origins.subarray(0, all.length));
+      this.#buffers.release();
+      const repeated = gathered(own, this.origins.subarray(0, all.length), this.#buffers);
       yield this.#pairs(table, repeated, all, this.#matches, matched);
     }
   }

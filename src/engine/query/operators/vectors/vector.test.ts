@@ -5,7 +5,7 @@ import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { FineDate } from "../../../../base/fine-date.ts";
 import { Decimal } from "../../../../types/decimal.ts";
 import type { Projection } from "../../physical/projections.ts";
-import { ChunkReader, writeChunk } from "./chunks.ts";
+import { batchOf, ChunkReader, writeChunk } from "./chunks.ts";
 import { Projector } from "./projector.ts";
 import { RowBuffer } from "./row-buffer.ts";
 import { Vector } from "./vector.ts";
@@ -48,9 +48,12 @@ function valuesOf(column: Column, count: number): unknown[] {
   return Array.from({ length: count }, (_, row) => valueAt(column, row));
 }
 
-function chunksOf(fill: (buffer: RowBuffer) => void): Buffer[] {
+function chunksOf(
+  fill: (buffer: RowBuffer) => void,
+  size = { rowsMax: 300, bytes: 4000 },
+): Buffer[] {
   const chunks: Buffer[] = [];
-  const buffer = new RowBuffer({ rowsMax: 300, bytes: 4000 }, (vector) => {
+  const buffer = new RowBuffer(size, (vector) => {
     const to = new ByteWriter();
     writeChunk(to, vector);
     chunks.push(Buffer.from(to.written()));
@@ -135,4 +138,35 @@ it("a vector keeps its strings when they outgrow its dictionary, in a batch or s
     expect(valuesOf(batched.slice(0, texts.length), texts.length)).toEqual(texts);
     expect(batched.budget).toEqual(single.budget);
   }
+});
+
+it("a column that has outgrown a dictionary begins no other, whatever the batches are", () => {
+  const size = { rowsMax: 1000, bytes: 50_000 };
+  // The long values end a chunk early, so a batch sees the names of the next one.
+  const all = Array.from({ length: 4000 }, (_, n) => ({
+    name: n >= 1700 && n < 1800 ? `${n}`.padEnd(2000) : "a",
+    kind: n >= 1500 && n < 1600 ? "k".repeat(1000) : "k",
+  }));
+  const chunks = chunksOf((buffer) => {
+    for (const each of all) buffer.add(each, {});
+  }, size);
+  const coded = chunks.map((bytes) =>
+    batchOf(new ChunkReader().read(bytes, 0)).columns.map((it) => "codes" in it && !!it.codes),
+  );
+  expect([coded[0], coded.at(-2)]).toEqual([
+    [true, true],
+    [false, true],
+  ]);
+  const column = vectorOf(all).slice(0, all.length);
+  fc.assert(
+    fc.property(fc.integer({ min: 1, max: all.length }), (step) => {
+      const again = chunksOf((buffer) => {
+        for (let at = 0; at < all.length; at += step)
+          for (const row of buffer.append(column, rowRange(at, Math.min(all.length, at + step))))
+            buffer.add(all[row], {});
+      }, size);
+      expect(again).toEqual(chunks);
+    }),
+    { numRuns: 20 },
+  );
 });

@@ -29,7 +29,8 @@ class Stage {
   resting = 0;
   #dictionary: object | undefined;
   #passes: Buffer | undefined;
-  #askedRows = 0;
+  /** It begins with a full batch, so that a small bitmap is used from the first row. */
+  #askedRows = BATCH_ROWS_MAX;
   /** The row groups of a file mostly have the same numbers, in another order. */
   readonly #numbers = new Float64Array(ENTRIES_MAX).fill(Number.NaN);
   readonly #verdicts = new Uint8Array(ENTRIES_MAX);

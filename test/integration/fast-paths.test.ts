@@ -189,6 +189,16 @@ const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
         .groupBy("name")
         .aggregate((of) => ({ sum: of.sum("price") })),
   ],
+  [
+    "key codes",
+    "measures of what a side never has",
+    (rows) =>
+      rows
+        .using({ all: rows.asMap("id") })
+        .map((it, { all }) => ({ size: it.id % 7 ? "s" : "l", price: all.get(-1 - it.id)?.price }))
+        .groupBy("size")
+        .aggregate((of) => ({ sum: of.sum("price"), least: of.min("price") })),
+  ],
   ["lazy lists", "structs", (rows) => rows.select("id", "items")],
   [
     "window rows",

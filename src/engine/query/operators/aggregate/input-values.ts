@@ -29,10 +29,13 @@ export function accumulatorTakes({ kind, key }: MeasureNode, column: Column): bo
 
 /**
  * For a measure that skips missing values: numbers among which some are null, as a column in the
- * array that `to` gives. Any other column itself.
+ * array that `to` gives. So is a dictionary of only the missing value, which a lookup gives until
+ * it finds its first number. Any other column itself.
  */
 export function withoutNulls(column: Column, rows: Int32Array, to: () => Float64Array): Column {
-  if (column.kind !== "values" || column.inner || column.flags || column.decimals) return column;
+  const hasOneEntry = column.kind === "text" && column.codes && column.places.length === 2;
+  if (column.kind !== "values" && !hasOneEntry) return column;
+  if (column.kind === "values" && (column.inner || column.flags || column.decimals)) return column;
   const values = to();
   for (let i = 0; i < rows.length; i++) {
     const value = column.at(rows[i]!);

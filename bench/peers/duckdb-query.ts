@@ -4,6 +4,8 @@
  * that time.
  */
 
+import { createRequire } from "node:module";
+
 /**
  * The part of DuckDB's package that is used. The package is not installed when types are checked.
  */
@@ -17,8 +19,8 @@ interface Instance {
   connect(): Promise<{ run(sql: string): Promise<unknown> }>;
 }
 
-const PACKAGE: string = "@duckdb/node-api";
-const duckdb = (await import(PACKAGE)) as DuckdbModule;
+// For `import`, Node 20 scans the package for its exports, which adds a third to DuckDB's start.
+const duckdb = createRequire(import.meta.url)("@duckdb/node-api") as DuckdbModule;
 const [threads, scratch, ...statements] = process.argv.slice(2);
 
 if (threads === "--version" || threads === undefined || scratch === undefined) {

@@ -25,6 +25,7 @@ import {
 } from "./json-cells.ts";
 import type { InFolder, JsonColumns } from "./json-columns.ts";
 import { LineColumns } from "./line-columns.ts";
+import { NestedValues } from "./nested-values.ts";
 
 const CELLS_OF: Partial<Record<TypeName, readonly number[]>> = {
   ...{
@@ -41,6 +42,8 @@ const WHOLE = 1 << 16;
 /** Shorter batches between the lines that are parsed cost more than they save. */
 const BATCH_ROWS_MIN = 8;
 const NEWLINE = 0x0a;
+/** A longer line mostly has long strings, which `JSON.parse` reads faster. */
+const WHOLE_BYTES_MAX = 1024;
 
 /** What the reader does for the kernel. */
 export interface LineParser {
@@ -66,6 +69,7 @@ export class JsonBatches {
   readonly #accepted: readonly number[];
   #scratch: JsonCells | undefined;
   #batched: LineColumns | undefined;
+  #lines: NestedValues | undefined;
   /** The values of those columns of the latest batch that some of its lines leave to a folder. */
   readonly #inFolders = new Map<number, unknown>();
   readonly #rows: BatchRows;
@@ -112,6 +116,16 @@ export class JsonBatches {
   valueOf(line: number): object | undefined {
     if (line >= this.#rowsEnd && !this.#beginRows(line)) return undefined;
     return this.#rows.at(line - this.#rowsStart);
+  }
+
+  /** What `JSON.parse` gives for a line; undefined if the line has to be parsed. */
+  wholeOf(line: number): unknown {
+    const { words, starts, bytes } = this.#scratch!;
+    const start = starts[line]!;
+    if (words[4 * line * this.#width] === UNSURE || starts[line + 1]! - start > WHOLE_BYTES_MAX)
+      return undefined;
+    this.#lines ??= new NestedValues(bytes);
+    return this.#lines.read(start);
   }
 
   #beginRows(first: number): boolean {

@@ -64,13 +64,15 @@ export class JsonReader implements RecordReader<Position, unknown> {
   readonly batches: BatchReader | undefined;
   readonly #lines: TextReader;
   readonly #settings: JsonSettings;
-  readonly #batches: JsonBatches | undefined;
+  readonly #batches: JsonBatches;
+  /** Whether records are just the columns of `#batches`. */
+  readonly #hasColumns: boolean;
   /** The index of the next line among those that the kernel (`#batches`) has read. */
   #line = 0;
   /** That of the latest batch's first row. */
   #batchLine = 0;
-  /** Grows with each line that has columns, and shrinks with each other one. */
-  #credit = 10_000;
+  /** Grows with each line that needs no parsing, and shrinks with each other one. */
+  #credit: number;
   /** Whether the current lines may have integers that a number would round; found on first use. */
   #mayRound: boolean | undefined;
   /** An error at the end of a file. `next` throws it after the last record of the file. */
@@ -92,11 +94,13 @@ export class JsonReader implements RecordReader<Position, unknown> {
       ? { parse, whole: { lookedAt, recordAt: this.#recordAt } }
       : { parse, inFolder: this.#inFolder };
     const read = columns?.hasOthers ? undefined : (columns ?? (lookedAt && anyColumns(lookedAt)));
-    this.#batches = read && new JsonBatches(read, text.lineBytesMax, parser);
+    this.#batches = new JsonBatches(read ?? noColumns(), text.lineBytesMax, parser);
+    this.#hasColumns = read !== undefined && read === columns;
     this.#lines = new TextReader(split, text, files);
-    this.batches = this.#batches && this;
-    this.#lines.taker = columns && this.#batches;
+    this.batches = read && this;
+    this.#lines.taker = this.#batches;
     this.#settings = settings;
+    this.#credit = read ? 10_000 : 100;
     this.key = this.#lines.key;
     this.position = this.#lines.position;
     this.#lines.key.corrected = (offset) => {
@@ -109,7 +113,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
 
   readonly #recordAt = (row: number): unknown => {
     this.showRow(row);
-    this.#read(this.#lines.decodeTaken());
+    this.#readTaken(this.#batchLine + row);
     return this.value;
   };
 
@@ -120,25 +124,38 @@ export class JsonReader implements RecordReader<Position, unknown> {
   next(): boolean {
     if (this.#joined !== undefined && this.#nextJoined(this.#joined)) return true;
     const known = this.#batches;
-    while (known !== undefined && this.#line < known.count) {
+    while (this.#line < known.count) {
       const line = this.#line++;
       this.#lines.moveToTaken(known.startOf(line));
-      const value = this.#settings.columns && known.valueOf(line);
+      const value = this.#hasColumns ? known.valueOf(line) : undefined;
       if (value !== undefined) {
         this.#lines.pieceBytesMax = BATCH_PIECE_BYTES;
         this.value = value;
         return true;
       }
-      if (this.#read(this.#lines.decodeTaken())) return true;
+      if (this.#readTaken(line)) return true;
     }
     return this.#nextDecoded();
   }
 
+  /** As `#read`, for the current one of the kernel's lines. */
+  #readTaken(line: number): boolean {
+    const value = this.#hasColumns ? undefined : this.#batches.wholeOf(line);
+    if (this.batches === undefined) this.#earn(value === undefined ? -1 : 1);
+    if (value === undefined) return this.#read(this.#lines.decodeTaken());
+    this.value = this.#checked(value, this.#settings.columns ? this.#lines.decodeTaken() : "");
+    return true;
+  }
+
+  /** Where most whole values have to be parsed, the kernel would only add its time. */
+  #earn(lines: number): void {
+    this.#credit += lines;
+    if (!this.#hasColumns) this.#lines.taker = this.#credit > 0 ? this.#batches : undefined;
+  }
+
   nextBatch(rowsMax: number): Batch | undefined {
-    const batch = this.#joined ? undefined : this.#batches!.batchFrom(this.#line, rowsMax);
-    this.#credit += batch?.rows.length ?? -1;
-    // Where most whole values have to be parsed, the kernel would only add its time.
-    if (this.#settings.lookedAt) this.#lines.taker = this.#credit > 0 ? this.#batches : undefined;
+    const batch = this.#joined ? undefined : this.#batches.batchFrom(this.#line, rowsMax);
+    this.#earn(batch?.rows.length ?? -1);
     this.#lines.pieceBytesMax = this.#credit > 0 ? BATCH_PIECE_BYTES : PIECE_BYTES;
     if (batch === undefined) return undefined;
     this.#batchLine = this.#line;
@@ -148,7 +165,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
   }
 
   showRow(row: number): void {
-    this.#lines.moveToTaken(this.#batches!.startOf(this.#batchLine + row));
+    this.#lines.moveToTaken(this.#batches.startOf(this.#batchLine + row));
   }
 
   #nextDecoded(): boolean {
@@ -220,7 +237,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
     this.#mayRound = undefined;
     this.#joined = undefined;
     this.#line = 0;
-    if (this.#batches !== undefined) this.#batches.count = 0;
+    this.#batches.count = 0;
   }
 
   get #hasBigIntegers(): boolean {
@@ -316,6 +333,11 @@ export class JsonReader implements RecordReader<Position, unknown> {
   #invalid(why: string, advice: string): SheafError {
     return recordInvalid(this.#lines.file!, this.#what, this.position.offset, why, advice);
   }
+}
+
+/** With these, the kernel only validates lines. */
+function noColumns(): JsonColumns {
+  return new JsonColumns({ any: "json?" }, []);
 }
 
 function anyColumns(lookedAt: LookedAt): JsonColumns {

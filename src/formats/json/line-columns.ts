@@ -27,7 +27,7 @@ import {
   TEXT,
   TRUE,
 } from "./json-cells.ts";
-import { shortList } from "./short-list.ts";
+import { NestedValues } from "./nested-values.ts";
 
 type Functions = Record<
   "countKnown" | "kindsOf" | "toNumbers" | "toBigints" | "toPlaces",
@@ -52,6 +52,7 @@ export class LineColumns {
   readonly #functions: Functions;
   readonly #parse: (text: string) => unknown;
   readonly #keepsNull: boolean;
+  readonly #nested: NestedValues;
   readonly #inner = new Map<LookedAt, { names: string[]; encoded: Buffer | undefined }>();
   #end = COLUMNS;
 
@@ -61,6 +62,7 @@ export class LineColumns {
     this.#functions = cells.memory.kernel<Functions>(code)!;
     this.#parse = parse;
     this.#keepsNull = keepsNull;
+    this.#nested = new NestedValues(cells.bytes);
   }
 
   /** Begins a batch. Returns how many of the lines have only the kinds that `masks` accept. */
@@ -112,7 +114,7 @@ export class LineColumns {
 
   #valuesOf({ first, stride }: CellRange): JsonValues {
     const { all, doubles, bytes } = this.#cells;
-    const [parse, keepsNull] = [this.#parse, this.#keepsNull];
+    const [parse, keepsNull, nested] = [this.#parse, this.#keepsNull, this.#nested];
     const at = (row: number): unknown => {
       const word = (first + row * stride) >> 2;
       const kind = all[word];
@@ -121,7 +123,7 @@ export class LineColumns {
       if (kind === ABSENT || kind === NULL) return kind === NULL && keepsNull ? null : undefined;
       const [start, end] = [all[word + 1]!, all[word + 2]!];
       if (kind === TEXT) return bytes.toString("utf8", start + 1, end - 1);
-      return shortList(bytes, start, end) ?? parse(bytes.toString("utf8", start, end));
+      return nested.read(start) ?? parse(bytes.toString("utf8", start, end));
     };
     return Object.assign(at, { json: { first: first + 4, stride } });
   }

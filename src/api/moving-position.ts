@@ -56,6 +56,8 @@ export class MovingPosition implements Position {
   get byte(): number {
     const lines = this.#lines;
     if (lines === undefined) return this.#base + this.at;
+    // A batch may go back to one of its lines.
+    if (this.#knownUnit > this.at) this.#knownUnit = this.#knownByte = 0;
     // Text and bytes have the same lines. Moving by one line in both takes 40 ns. Before Node 24,
     // counting the bytes of the line's text takes ten times as long.
     while (this.#knownUnit < this.at) {

@@ -9,6 +9,7 @@ export type FastPath =
   | "batch"
   | "beaten rows"
   | "candidates"
+  | "collected probes"
   | "compiled loop"
   | "hash shuffle"
   | "key codes"
@@ -16,6 +17,7 @@ export type FastPath =
   | "merged states"
   | "repeated rows"
   | "scanned keys"
+  | "side lookups"
   | "sort ranges"
   | "window rows";
 

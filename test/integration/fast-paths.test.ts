@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
-import { csv, type Dataset, Decimal, dayIn, from, parquet, run } from "sheaf";
+import { csv, type Dataset, Decimal, dayIn, from, parquet, run, text } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
 import type { FastPath } from "../../src/base/fast-paths.ts";
@@ -199,6 +199,37 @@ const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
         .groupBy("size")
         .aggregate((of) => ({ sum: of.sum("price"), least: of.min("price") })),
   ],
+  [
+    "side lookups",
+    "by numbers and by computed strings, in a filter, a flatMap and a map",
+    (rows) => {
+      const named = rows.map((it) => ({ ...it, name: `é${it.id}` })).filter((it) => it.id % 3 > 0);
+      return rows
+        .using({ byId: named.asMap("id"), byName: named.asMap("name") })
+        .filter((it, { byId }) => byId.has(it.shop!) || byId.get(it.id / 2)?.price !== undefined)
+        .flatMap((it, { byName }) => {
+          const other = byName.get(`é${it.id + 1}`);
+          return other ? [{ ...it, next: other.name, day: other.at.getUTCDay() }] : [];
+        })
+        .map((it, { byId }) => ({ ...it, shop: byId.get(it.id)?.shop ?? byId.get(-0)?.name }));
+    },
+  ],
+  [
+    "collected probes",
+    "after a flatMap, with records of other layouts",
+    (rows) =>
+      rows
+        .flatMap(function* ({ id, at, items }) {
+          for (const it of items ?? []) yield id % 500 ? { id, at, units: it?.units } : { id, it };
+        })
+        .leftJoin(rows.filter((it) => it.id < 200).select("id", "shop"), (it) => it.id % 300, "id")
+        .flatMap(function* ([it, other]) {
+          if (other?.shop !== 7) yield { ...it, shop: other?.shop };
+        })
+        .join(rows.filter((it) => it.id < 90).select("shop", "price"), "shop", "shop")
+        .groupBy(([, other]) => ({ price: other.price }))
+        .aggregate((of) => ({ n: of.count(), ids: of.sum(([it]) => it.id) })),
+  ],
   ["lazy lists", "structs", (rows) => rows.select("id", "items")],
   [
     "window rows",
@@ -327,4 +358,64 @@ test("an error in a repeated row names the record that it stems from", async () 
     .map(({ id, name }) => ({ id, length: name!.length }));
   await expect(lengths.toArray(OPTIONS)).rejects.toThrow(/6000,/);
   expect(taken).toBeGreaterThan(0);
+});
+
+test("an error after a join names the line that a collected record stems from", async () => {
+  const lines = sales.map(({ id }) => `é${id} ${id % 5} ${id === 6000 ? "bad" : 1}\r\n`);
+  using folder = new RunFolder({ "a.log": lines.join("") });
+  let taken = 0;
+  onFastPath("collected probes", () => taken++);
+  const lengths = from(text(), { path: folder.at("a.log") })
+    .flatMap(function* (line) {
+      for (const key of line.split(" ").slice(1)) yield { key };
+    })
+    .leftJoin(from([0, 1, 2, 3, 4].map((n) => ({ key: `${n}`, name: "x" }))), "key", "key")
+    .map(([, found]) => ({ length: found!.name.length }));
+  const offset = Buffer.byteLength(lines.slice(0, 6000).join(""));
+  const failure = await lengths.toArray(OPTIONS).catch((error: Error) => error.message);
+  expect(failure).toContain("é6000 0 bad");
+  expect(failure).toContain(`at byte ${offset}`);
+  expect(taken).toBeGreaterThan(0);
+});
+
+test("lines are the same in batches, whatever their letters, lengths and ends", async () => {
+  const line = fc.oneof(
+    { arbitrary: fc.stringMatching(/^[ab ]{0,30}$/), weight: 20 },
+    { arbitrary: fc.stringMatching(/^[aé😀 ]{0,9}$/u), weight: 1 },
+  );
+  const end = fc.constantFrom("\n", "\r\n");
+  const drawn = fc.sample(fc.noBias(fc.tuple(line, end)), 3000);
+  const ascii = drawn.filter(([it]) => Buffer.byteLength(it) === it.length);
+  const all = [...ascii, ...ascii, ["a ".repeat(3000), "\n"], ...drawn, ...drawn, ["a last", ""]];
+  using folder = new RunFolder({ "a.log": all.flat().join("") });
+  let taken = 0;
+  onFastPath("compiled loop", (rows) => {
+    taken += rows;
+  });
+  const wanted = (it: string) => !it.endsWith("b") && it.length !== 3;
+  const parts = (it: string) => ({ it, second: it.split(" ")[1], has: it.includes("é") });
+  const found = await from(text(), { path: folder.at("a.log") })
+    .filter(wanted)
+    .map(parts)
+    .toArray(OPTIONS);
+  expect(found).toEqual(
+    all
+      .map(([it]) => it!)
+      .filter(wanted)
+      .map(parts),
+  );
+  expect(taken).toBeGreaterThan(all.length / 2);
+});
+
+test("a function that changes a date of a side fails, also where lookups are joins", async () => {
+  written ??= parquetOfSales();
+  using folder = new RunFolder({ "a.parquet": await written });
+  const rows = from(parquet({ columns: { id: "int", at: "date" } }), {
+    path: folder.at("a.parquet"),
+  });
+  const changed = rows
+    .using({ all: rows.asMap("id") })
+    .map((it, { all }) => ({ id: it.id, at: all.get(it.id)!.at }))
+    .map((it) => ({ time: it.id === 6000 ? it.at.setTime(0) : 0 }));
+  await expect(changed.toArray(OPTIONS)).rejects.toThrow(/frozen/);
 });

@@ -10,10 +10,13 @@ import { sharedCopy } from "./cross-thread.ts";
 import { hashView } from "./hash.ts";
 
 const SLOTS_INITIAL = 256;
-/** A table with more keys does not stay in the processor's caches. */
-const CACHED_KEYS = 8192;
 const BLOCK_KEYS = 256;
-const [hashes, likely] = [new Int32Array(BLOCK_KEYS), new Int32Array(BLOCK_KEYS)];
+/** For each key of a block: its hash, the first number with that hash plus 1, and its start. */
+const hashes = new Int32Array(BLOCK_KEYS);
+const likely = new Int32Array(BLOCK_KEYS);
+const keyStarts = new Int32Array(BLOCK_KEYS);
+/** The indices of those that are new, missing, or have the hash of another key. */
+const unsure = new Int32Array(BLOCK_KEYS);
 
 export interface SharedKeys {
   readonly count: number;
@@ -85,14 +88,16 @@ export class KeyTable {
     const view = this.#givenViews.of(bytes);
     for (let first = 0; first < rows.length; first += BLOCK_KEYS) {
       const count = Math.min(BLOCK_KEYS, rows.length - first);
-      for (let i = 0; i < count; i++)
-        hashes[i] = hashView(view, starts[rows[first + i]!]!, ends[rows[first + i]!]!);
-      if (this.count > CACHED_KEYS) readAhead(this.#slots, this.#starts, this.keys.bytes, count);
-      for (let i = 0; i < count; i++) {
+      const own = this.#ownViews.of(this.keys.bytes);
+      hashAll(view, starts, ends, rows, first, count);
+      findHashes(this.#slots, count);
+      findStarts(this.#starts, this.keys.bytes, count);
+      const others = compareAll(view, starts, ends, rows, first, count, own, this.#starts, to);
+      for (let at = 0; at < others; at++) {
+        const i = unsure[at]!;
         const row = rows[first + i]!;
-        to[row] = adds
-          ? this.#add(bytes, starts[row]!, ends[row]!, hashes[i]!)
-          : this.#slots[this.#slotOf(view, starts[row]!, ends[row]!, hashes[i]!) + 1]! - 1;
+        if (adds) to[row] = this.#add(bytes, starts[row]!, ends[row]!, hashes[i]!);
+        else to[row] = likely[i] === 0 ? -1 : this.find(bytes, starts[row]!, ends[row]!);
       }
     }
   }
@@ -177,18 +182,73 @@ export class KeyTable {
   }
 }
 
-/**
- * Reads the likely slot, start and key of each hash. The results are stored, or V8 would drop them.
- */
-function readAhead(slots: Int32Array, starts: Int32Array, keys: Uint8Array, count: number): void {
-  const mask = slots.length - 2;
+function hashAll(
+  view: DataView,
+  starts: Int32Array,
+  ends: Int32Array,
+  rows: Int32Array,
+  first: number,
+  count: number,
+): void {
   for (let i = 0; i < count; i++) {
-    const slot = hashes[i]! & mask;
-    const isOther = Number(slots[slot] !== hashes[i]);
-    likely[i] = slots[((slot + 2 * isOther) & mask) + 1]!;
+    const row = rows[first + i]!;
+    hashes[i] = hashView(view, starts[row]!, ends[row]!);
   }
-  for (let i = 0; i < count; i++) likely[i] = starts[Math.max(0, likely[i]! - 1)]!;
-  for (let i = 0; i < count; i++) likely[i] = keys[likely[i]!]!;
+}
+
+/** The first loop only fills the caches. It stores what it reads, or V8 would drop it. */
+function findHashes(slots: Int32Array, count: number): void {
+  const mask = slots.length - 2;
+  for (let i = 0; i < count; i++) likely[i] = slots[hashes[i]! & mask]!;
+  for (let i = 0; i < count; i++) {
+    const hash = hashes[i]!;
+    let slot = hash & mask;
+    // Most keys are in one of two slots, and a branch between these would be mispredicted.
+    slot = (slot + 2 * (Number(slots[slot] !== hash) & Number(slots[slot + 1] !== 0))) & mask;
+    while (slots[slot] !== hash && slots[slot + 1] !== 0) slot = (slot + 2) & mask;
+    likely[i] = slots[slot + 1]!;
+  }
+}
+
+function findStarts(starts: Int32Array, keys: Uint8Array, count: number): void {
+  for (let i = 0; i < count; i++) keyStarts[i] = starts[Math.max(0, likely[i]! - 1)]!;
+  const last = keys.length - 1;
+  for (let i = 0; i < count; i++) unsure[i] = keys[Math.min(keyStarts[i]!, last)]!;
+}
+
+/** Sets `to` where the likely key is the right one. Lists the others, and returns their number. */
+function compareAll(
+  view: DataView,
+  starts: Int32Array,
+  ends: Int32Array,
+  rows: Int32Array,
+  first: number,
+  count: number,
+  keys: DataView,
+  keyEnds: Int32Array,
+  to: Int32Array,
+): number {
+  let others = 0;
+  for (let i = 0; i < count; i++) {
+    const row = rows[first + i]!;
+    const found = likely[i]!;
+    const from = starts[row]!;
+    const start = keyStarts[i]!;
+    const last = ends[row]! - from - 4;
+    let differs = found === 0 ? 1 : (keyEnds[found]! - start - 4) ^ last;
+    if (differs === 0 && last >= 0) {
+      for (let at = 0; at < last; at += 4)
+        differs |= view.getInt32(from + at, true) ^ keys.getInt32(start + at, true);
+      differs |= view.getInt32(from + last, true) ^ keys.getInt32(start + last, true);
+    } else if (differs === 0)
+      for (let at = 0; at < last + 4; at++)
+        differs |= view.getInt8(from + at) ^ keys.getInt8(start + at);
+    // `to` may be `starts`, which the caller still needs for the others.
+    to[row] = differs === 0 ? found - 1 : from;
+    unsure[others] = i;
+    others += Number(differs !== 0);
+  }
+  return others;
 }
 
 /** The array itself if it has this length, or else a longer copy. */

@@ -4,9 +4,8 @@
  */
 
 import type { Expression, ExpressionOf } from "./expression.ts";
-import { fixedString } from "./fixed-string.ts";
 import { check } from "./interpret.ts";
-import { isoString } from "./iso-string.ts";
+import { quickCall } from "./quick/quick-calls.ts";
 import { givesPrimitive, isMethod, OWN_FUNCTIONS, SELECTS } from "./standard.ts";
 
 /** A variable that has its value wherever these conditions hold. */
@@ -14,12 +13,6 @@ interface Computed {
   readonly name: string;
   readonly conditions: readonly string[];
 }
-
-/** Functions that stand for methods, whose receiver they get first. */
-const QUICKER = new Map<string, unknown>([
-  ["toISOString", isoString],
-  ["toFixed", fixedString],
-]);
 
 export class CodeWriter {
   /** The code knows them as k0, k1 and so on. */
@@ -97,7 +90,7 @@ export class CodeWriter {
         return SELECTS.test(e.name) ? this.#selection(e) : this.shared(this.#operation(e));
       case "call": {
         const args = all(e.args);
-        const own = QUICKER.get(e.name) ?? OWN_FUNCTIONS.get(e.name);
+        const own = quickCall(e.name, args.length) ?? OWN_FUNCTIONS.get(e.name);
         const code =
           isMethod(e.name) && !own
             ? `${args[0]}.${e.name}(${args.slice(1)})`

@@ -25,6 +25,7 @@ import type {
   ReduceTaskSpec,
 } from "../../task/task-spec.ts";
 import type { WholeGraph } from "../physical/add-writers.ts";
+import { asBatch } from "./batches/columns.ts";
 import { channelReducer, channelSink } from "./channels.ts";
 import { Flow } from "./flow.ts";
 import { FlowLoop } from "./flow-loop.ts";
@@ -75,6 +76,12 @@ export async function entryOf(
   if ((isNew || source.format.lookingAt !== undefined) && source?.withKeys !== true) {
     const takeBatch = flow.batchesInto(push, graph.operators[root]!);
     return Object.assign((_: unknown, value: unknown) => push(value), { takeBatch });
+  }
+  if (source!.format.guarantee === "string" && !source!.withKeys) {
+    const take = flow.batchesInto(push, graph.operators[root]!);
+    const takeBatch: TakeBatch | undefined =
+      take && (({ columns, rows }, base) => take(asBatch(columns[0]!, rows), base));
+    return Object.assign((_: unknown, line: unknown) => push(line), { takeBatch });
   }
   // A reader may use one object for all its keys, and one buffer for all its values.
   if (!source!.withKeys) return (_: unknown, value: unknown) => push(keepRecord(value));

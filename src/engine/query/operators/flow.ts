@@ -10,9 +10,10 @@ import { STORE_ID } from "../../task/attempt-metrics.ts";
 import type { TaskFiles } from "../../task/task-files.ts";
 import { ANY_EFFECTS, type Effects, interfere } from "../expressions/uses.ts";
 import { functionsAt, type Operator, type OperatorOf } from "../physical/operators.ts";
-import { BatchWays } from "./batches/batch-ways.ts";
+import { BatchWays, type Collector, type Taker } from "./batches/batch-ways.ts";
 import { checkedTaker, leavesNoTrace } from "./batches/careful-batches.ts";
 import { Calls } from "./calls.ts";
+import { CollectedProbes } from "./collect/collected-probes.ts";
 import { CollectingSink, takesBatches } from "./collect/collecting-sink.ts";
 import { drawSink } from "./draw.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
@@ -60,6 +61,10 @@ export class Flow {
   readonly #ways: BatchWays;
   /** See `batches/careful-batches.ts`. */
   readonly #isCareful: boolean;
+  /** Those that have no other one before them, among the operators that are connected so far. */
+  readonly #collectors: Collector[] = [];
+  /** The one that was connected last. */
+  #collecting: CollectingSink | undefined;
   #hasBranches = false;
   #paced: PacedResults | undefined;
 
@@ -79,6 +84,7 @@ export class Flow {
   async from(operator: Operator, isStored = false): Promise<Push> {
     const { task, links, files } = this.#parts;
     const pushes: Push[] = [];
+    const known = this.#collectors.length;
     const output = isStored ? -1 : task.work.outputs.findIndex(({ id }) => id === operator.id);
     if (output !== -1 && files !== undefined) {
       const open = () => files.open(output, task.work.outputs[output]!.location);
@@ -90,6 +96,7 @@ export class Flow {
       const connect = (edge: Edge) => this.#into(task.graph.operators[to]!, port, edge);
       if (from === operator.id) pushes.push(await this.#measured(from, to, connect));
     }
+    this.#ways.collectors.set(operator.id, this.#collectors.slice(known));
     if (pushes.length === 1) return pushes[0]!;
     this.#hasBranches = true;
     // An audit gives each branch a record of its own. If a function changes a record that another
@@ -175,14 +182,9 @@ export class Flow {
         return this.#entryOf(
           new Calls(task, operator, await sideValues(task, operator.sides), units, next),
         );
-      case "join": {
+      case "join":
         if (operator.isRuntimeFilter) return await this.#filterPush(operator, port, next);
-        const join = await BroadcastJoin.open(task, operator, port);
-        const takeNext = this.#ways.into(next, operator);
-        this.#endings.push(join);
-        if (this.#isCareful && join.repeats) return join.joining(next);
-        return this.#ways.add(join.joining(next), (it, base) => join.joinBatch(it, base, takeNext));
-      }
+        return await this.#joinPush(operator, port, next);
       case "draw": {
         const { drawAll, ...sink } = drawSink(task, operator.seed, next);
         const taker = this.#isCareful ? undefined : this.#ways.changing(operator, drawAll, next);
@@ -203,15 +205,33 @@ export class Flow {
     }
   }
 
+  async #joinPush(operator: OperatorOf<"join">, port: number, next: Push): Promise<Push> {
+    const [{ task }, ways] = [this.#parts, this.#ways];
+    const join = await BroadcastJoin.open(task, operator, port);
+    const [push, takeNext] = [join.joining(next), ways.into(next, operator)];
+    this.#endings.push(join);
+    if (this.#isCareful && join.repeats) return push;
+    const taker: Taker = (batch, base) => join.joinBatch(batch, base, takeNext);
+    ways.add(push, taker);
+    if (this.#isCareful || !this.#allowsBatches) return push;
+    const to = { push, taker, take: ways.into(push, operator) };
+    const probes = new CollectedProbes(task.progress, operator, port, to);
+    this.#collectors.length -= ways.collectors.get(operator.id)!.length;
+    this.#collectors.push(probes);
+    this.#collecting = probes.sink;
+    return ways.add(probes.sink.push, (batch, base) => probes.sink.takeBatch(batch, base));
+  }
+
   async #shufflePush(operator: Operator, port: number, edge: Edge): Promise<Push> {
     const { task, shuffleSink } = this.#parts;
     const sink = shuffleSink!(operator, port);
     // An aggregate takes no batches without WebAssembly, or without room for its table.
     const mayCollect = task.spec.kind === "map" && this.#allowsBatches && "picked" in operator;
     const collects = mayCollect && takesBatches(sink);
-    const next = this.#entryOf(
-      collects ? new CollectingSink(this.profile.sink(edge, sink), operator, port) : sink,
-    );
+    this.#collecting = collects
+      ? new CollectingSink(this.profile.sink(edge, sink), operator, port)
+      : undefined;
+    const next = this.#entryOf(this.#collecting ?? sink);
     const hasFilter = operator.kind === "join" && isFiltered(task.work, operator, port);
     edge.isCounted = collects && !hasFilter;
     return hasFilter ? await this.#filterPush(operator, port, next) : next;
@@ -229,8 +249,7 @@ export class Flow {
   ): Promise<Push> {
     const [{ task }, ways] = [this.#parts, this.#ways];
     const scope = { ...scopeOf(task, operator.site), ...(await sideValues(task, operator.sides)) };
-    const last = this.#endings.at(-1);
-    const sink = last instanceof CollectingSink ? last : undefined;
+    const sink = this.#collecting;
     const takeWords =
       sink && sink.entry === (this.#unmeasured.get(next) ?? next) ? sink.takeWords : undefined;
     const { pacer } = task.progress;

@@ -22,6 +22,7 @@ import { compiledFlatMap } from "./compiled/compiled-flat-map.ts";
 import { compiledMap } from "./compiled/compiled-map.ts";
 import { compiledUnpivot } from "./compiled/compiled-unpivot.ts";
 import type { FlowTask } from "./flow-task.ts";
+import { withSideLookups } from "./join/side-lookups.ts";
 import { settled } from "./narrow.ts";
 
 type Narrow = OperatorOf<"map" | "flatMap" | "filter">;
@@ -42,12 +43,16 @@ export function narrowBatches(
   const asWritten = callingBatches(task, operator, scope, isLast);
   const e = expressionOf(task.graph, operator);
   if (e === undefined || task.graph.isOptimized === false) return asWritten;
-  const host = { progress: task.progress, scope };
-  if (operator.kind === "flatMap")
-    return (arePure && compiledUnpivot(e, host, isLast)) || compiledFlatMap(e, host, isLast);
-  const compiled =
-    operator.kind === "filter" ? compiledFilter(e, host) : compiledMap(e, host, isLast);
-  return (batch, base) => compiled(batch, base) ?? asWritten?.(batch, base);
+  const host = { progress: task.progress, scope, memoryBytes: task.spec.memoryBytes };
+  const compile = (it: Expression): ChangeBatch | undefined => {
+    if (operator.kind === "flatMap")
+      return (arePure && compiledUnpivot(it, host, isLast)) || compiledFlatMap(it, host, isLast);
+    return operator.kind === "filter" ? compiledFilter(it, host) : compiledMap(it, host, isLast);
+  };
+  const [joining, compiled] = [withSideLookups(e, operator, host, compile), compile(e)];
+  if (compiled === undefined) return undefined;
+  return (batch, base) =>
+    joining?.(batch, base) ?? compiled(batch, base) ?? asWritten?.(batch, base);
 }
 
 /** Compiled loops are kept by expression, so all tasks of a thread must get the same one. */

@@ -8,6 +8,7 @@
  */
 
 import { isAscii, isUtf8 } from "node:buffer";
+import type { Batch, BatchReader } from "../../../api/batch.ts";
 import type { InputFile, Position, RecordReader, Split } from "../../../api/input.ts";
 import { type DecodedLines, MovingPosition } from "../../../api/moving-position.ts";
 import { forgetTexts, type KnownText, noteLine } from "../../../api/words/known-text.ts";
@@ -17,6 +18,7 @@ import { recordTooLarge } from "../../../files/input-error.ts";
 import type { Reading } from "../../../files/read/byte-source.ts";
 import { contentOf } from "../../../files/read/record-content.ts";
 import { invalidText } from "./invalid-text.ts";
+import { LineBatches } from "./line-batches.ts";
 import { beforeNewline, LineBlocks, lineEnd } from "./line-blocks.ts";
 import { type LineDecoder, lineDecoder, UTF8 } from "./line-decoder.ts";
 import { LineFilter } from "./line-filter.ts";
@@ -27,7 +29,8 @@ import type { LineTaker, TextSettings } from "./text-settings.ts";
 /** How much of a line that cannot be decoded is kept, for messages. */
 const BAD_LINE_BYTES_MAX = 4096;
 
-export class TextReader implements RecordReader<Position, string>, KnownText {
+export class TextReader implements RecordReader<Position, string>, BatchReader, KnownText {
+  readonly batches: BatchReader = this;
   readonly key = new MovingPosition();
   readonly position = this.key;
   value = "";
@@ -51,6 +54,9 @@ export class TextReader implements RecordReader<Position, string>, KnownText {
   #next = 0;
   /** The start of the piece in the block. */
   #pieceStart = 0;
+  /** Whether `pieceBytes` are the UTF-8 of `#text`. */
+  #isUtf8 = false;
+  #batches: LineBatches | undefined;
   /** A line of at most this many UTF-16 units cannot be above the limit. */
   #safeUnits = 0;
   /** A line of at most this many UTF-16 units is not checked at all. */
@@ -133,6 +139,33 @@ export class TextReader implements RecordReader<Position, string>, KnownText {
     return true;
   }
 
+  nextBatch(rowsMax: number): Batch | undefined {
+    if (!this.#isUtf8 || this.#filter !== undefined) return undefined;
+    const [text, bytes] = [this.#text, this.pieceBytes];
+    const piece = { text, bytes, dropped: this.#dropped, unitsMax: this.#uncheckedUnits };
+    this.#batches ??= new LineBatches((row) => this.#lineAt(row));
+    const batch = this.#batches.take(piece, this.#next, rowsMax);
+    this.#next = this.#batches.end;
+    if (batch !== undefined) this.showRow(batch.rows.length - 1);
+    return batch;
+  }
+
+  showRow(row: number): void {
+    this.key.at = this.#batches!.units[2 * row]!;
+    this.#lineAt(row);
+  }
+
+  /** It becomes the known text, so that `words` finds its bytes. */
+  #lineAt(row: number): string {
+    const { units } = this.#batches!;
+    const from = units[2 * row]!;
+    const to = from + units[2 * row + 1]!;
+    this.value = this.#text.slice(from, to);
+    this.start = this.#pieceStart + from;
+    this.end = this.#pieceStart + to;
+    return this.value;
+  }
+
   /** Moves to the taken line that begins at this offset in the memory of the block. */
   moveToTaken(start: number): void {
     this.key.at = start - this.#takenStart;
@@ -152,6 +185,7 @@ export class TextReader implements RecordReader<Position, string>, KnownText {
   fill(): boolean | Promise<boolean> {
     forgetTexts();
     this.#takenStart = -1;
+    this.#isUtf8 = false;
     if (this.#loading !== undefined) {
       return this.#loading.then((decoder) => {
         this.#decoder = decoder;
@@ -233,8 +267,9 @@ export class TextReader implements RecordReader<Position, string>, KnownText {
     } else if (isAscii(bytes)) {
       this.#setPiece(from, bytes.toString("latin1"), lineBytesMax);
       this.#noteAsciiPiece(buffer, from);
+      this.#isUtf8 = true;
     } else if (this.#setDecodedPiece(from, bytes)) {
-      // Most pieces are valid.
+      this.#isUtf8 = this.#decoder === UTF8;
     } else if (!isMixed) {
       this.#undecoded = from;
       this.#mixedUntil = to;

@@ -27,9 +27,12 @@ export type ChangeBatch = (
   | (Batch & { readonly left?: Int32Array | undefined; readonly origins?: Int32Array })
   | undefined;
 
-/** The result of a map, which may have come only to the first of these rows. */
-export function mappedOf(result: Batch, rows: Int32Array): ReturnType<ChangeBatch> {
-  const count = result.rows.length;
+/** The result of a map, which may have come only to the first `count` of these rows. */
+export function mappedOf(
+  result: Batch,
+  rows: Int32Array,
+  count: number = result.rows.length,
+): ReturnType<ChangeBatch> {
   return count === rows.length ? result : { ...result, left: rows.subarray(count) };
 }
 
@@ -50,7 +53,15 @@ export function takeRepeated(
   }
 }
 
+/** Holds single records while it is open, and passes them on as batches. */
+export interface Collector {
+  open(): void;
+  close(): void;
+}
+
 export class BatchWays {
+  /** By operator: the nearest collectors after the one that was connected last. */
+  readonly collectors: Map<number, readonly Collector[]> = new Map();
   readonly #progress: ProgressCells;
   readonly #takers = new Map<Push, Taker>();
 
@@ -77,7 +88,15 @@ export class BatchWays {
 
   /** Gives the rows of batches to `push` one by one. With `uses`, they may have only these fields. */
   asRecords(id: number, push: Push, uses?: FieldUses): Taker {
-    return recordsLoop(this.#progress, id, this.#eachOf?.(push) ?? push, uses);
+    const loop = recordsLoop(this.#progress, id, this.#eachOf?.(push) ?? push, uses);
+    const collectors = this.collectors.get(id) ?? [];
+    if (collectors.length === 0) return loop;
+    return (batch, base) => {
+      for (const it of collectors) it.open();
+      loop(batch, base);
+      for (const it of collectors) it.close();
+      return true;
+    };
   }
 
   /** The way of an operator's batches into `push`. */

@@ -35,6 +35,9 @@ export interface Picking {
   readonly other: Push;
 }
 
+/** Where the current record's ordinal is, at the index 0, and where it is kept for each row. */
+export type NotedOrdinals = Readonly<Record<"ordinal" | "ordinals", Float64Array>>;
+
 export class CollectedRows {
   readonly layout: Layout;
   /** False if the record has another layout; then it has taken nothing. */
@@ -51,11 +54,18 @@ export class CollectedRows {
   readonly #onFull: () => void;
 
   /** `onFull` has to call `take`. The id gives the code feedback of its own in V8. */
-  constructor(layout: Layout, id: number, onFull: () => void, picking: Picking | undefined) {
+  constructor(
+    layout: Layout,
+    id: number,
+    onFull: () => void,
+    picking: Picking | undefined,
+    noted: NotedOrdinals | undefined,
+  ) {
     const { getters = [], areLiterals, other } = picking ?? {};
     const values = getters.map((_, index) => `record_${index}`);
     const picks = values.map((it, index) => `const ${it} = get${index}(record);`);
-    const picked = picking && codeOf(layout, `return other([${values}]);`, areLiterals);
+    const note = noted ? "ordinals[row] = ordinal[0];" : "";
+    const picked = picking && codeOf(layout, `return other([${values}]);`, note, areLiterals);
     this.layout = layout;
     this.#cells = checksOf(layout, "").leaves.map(([leaf]) => cellsOf(leaf));
     this.#texts = this.#cells.filter((cells) => cells instanceof JoinedTexts);
@@ -68,12 +78,13 @@ export class CollectedRows {
           "isOfDate",
           "fieldsOfArray",
           "other",
+          "{ ordinal, ordinals }",
           ...getters.map((_, index) => `get${index}`),
         ],
         ...this.#cells.map((_, index) => `c${index}`),
       ],
       `return [
-        function collect${id}(record) { ${codeOf(layout, "return false;")} return true; },
+        function collect${id}(record) { ${codeOf(layout, "return false;", note)} return true; },
         function pick${id}(record) { ${picks.join(" ")} ${picked ?? ""} },
       ];`,
     )!;
@@ -83,6 +94,7 @@ export class CollectedRows {
       isOfDate,
       fieldsOfArray,
       other,
+      noted ?? {},
       ...getters,
       ...this.#cells,
     );
@@ -133,13 +145,19 @@ export class CollectedRows {
   }
 }
 
-function codeOf(layout: Layout, refusal: string, areLiterals?: readonly boolean[]): string {
+function codeOf(
+  layout: Layout,
+  refusal: string,
+  note: string,
+  areLiterals?: readonly boolean[],
+): string {
   const { code, leaves } = checksOf(layout, refusal, areLiterals);
   const lengths = leaves.flatMap(([leaf, it]) => (leaf === "text" ? `(${it}?.length ?? 0)` : []));
   return `${code}
     const chars = ${[0, ...lengths].join(" + ")};
     if (chars > ${ROW_CHARS_MAX}) ${refusal}
     const row = held.count++;
+    ${note}
     ${leaves.map(([leaf, it], index) => storeOf(leaf, it, `c${index}`)).join("\n")}
     if ((held.chars += chars) > ${BATCH_CHARS_MAX} || row === ${BATCH_ROWS_USUAL - 1}) onFull();
     else if (chars >= ${SLICED_CHARS_MIN} && ++held.slicedRows === ${SLICED_ROWS_MAX})

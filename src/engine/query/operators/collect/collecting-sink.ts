@@ -1,10 +1,10 @@
 /**
- * Stands before the sink of a shuffle, and makes batches of the records that come one by one: from
+ * Stands before a shuffle or a broadcast join, and makes batches of the records that come one by one: from
  * lines of text, a `flatMap`, a function of groups. A record of another layout goes to the sink as
  * it is, after those that were collected.
  *
  * What always holds: the sink cannot refuse a collected record, which no message could name any
- * more. A sink refuses a value for its type or its size, and it has taken each type as a record.
+ * more without `NotedOrdinals`. A sink refuses a value for its type or its size, and it has taken each type as a record.
  */
 
 import { type Batch, valueAt } from "../../../../api/batch.ts";
@@ -15,7 +15,7 @@ import type { Returned } from "../../expressions/uses.ts";
 import type { Graph, Operator, OperatorOf, Picked } from "../../physical/operators.ts";
 import { asColumn } from "../batches/columns.ts";
 import type { Push, Sink } from "../flow-task.ts";
-import { CollectedRows, type Picking } from "./collected-rows.ts";
+import { CollectedRows, type NotedOrdinals, type Picking } from "./collected-rows.ts";
 import { layoutOf } from "./layout.ts";
 
 /** With more, the records have no common layout. */
@@ -36,8 +36,11 @@ export class CollectingSink implements Sink {
   readonly push: Push;
   /** What takes the records of the operator before: `push`, or the result of `picking`. */
   entry: Push;
-  /** Undefined before the first layout, and after it has stopped. */
+  /** Undefined before the first layout, during a pause, and after it has stopped. */
   rows: CollectedRows | undefined;
+  /** Set during a pause. */
+  #paused: { readonly rows: CollectedRows | undefined } | undefined;
+  readonly #noted: NotedOrdinals | undefined;
   readonly #sink: BatchSink;
   readonly #id: number;
   /** The fields that the sink reads by name, and whether it reads nothing else. */
@@ -55,10 +58,12 @@ export class CollectingSink implements Sink {
     sink: BatchSink,
     operator: Operator & { picked: Picked | readonly Picked[] },
     port: number,
+    noted?: NotedOrdinals,
   ) {
     const { fields, others } = operator.reads[port]!;
     const { recordIndex } = [operator.picked].flat()[port]!;
     this.#sink = sink;
+    this.#noted = noted;
     this.#id = operator.id;
     this.#fields = [...new Set(fields)];
     this.#isNarrow = others === "none" && recordIndex === undefined;
@@ -92,9 +97,21 @@ export class CollectingSink implements Sink {
     this.#sink.check(record);
   }
 
+  /** Sends what it has, and lets records pass until `resume`. */
+  pause(): void {
+    this.#send();
+    this.#paused ??= { rows: this.rows };
+    this.rows = undefined;
+  }
+
+  resume(): void {
+    this.rows ??= this.#paused?.rows;
+    this.#paused = undefined;
+  }
+
   /** Takes a record that `rows` has not taken. False if it has stopped collecting. */
   takeOther(record: unknown): boolean {
-    if (this.#loss > LOSS_MAX) return false;
+    if (this.#loss > LOSS_MAX || this.#paused) return false;
     this.#send();
     this.#sink.push(record);
     this.#loss += BATCH_COST;
@@ -113,8 +130,9 @@ export class CollectingSink implements Sink {
     const text = JSON.stringify(layout);
     if (text.length > LAYOUT_CHARS_MAX || text === JSON.stringify(before)) return;
     this.#layouts++;
-    this.#takesWords = text === JSON.stringify(layoutOf(this.#textRow, only, undefined));
-    this.rows = new CollectedRows(layout, this.#id, () => this.#send(), this.#picking);
+    this.#takesWords =
+      !this.#noted && text === JSON.stringify(layoutOf(this.#textRow, only, undefined));
+    this.rows = new CollectedRows(layout, this.#id, () => this.#send(), this.#picking, this.#noted);
   }
 
   #send(): void {

@@ -16,7 +16,7 @@ import {
   type ExpressionOf,
   operator,
 } from "../../expressions/expression.ts";
-import { fixedNumber } from "../../expressions/fixed-string.ts";
+import { fixedNumber } from "../../expressions/quick/fixed-string.ts";
 import { isPrimitive, NUMBER, type ValueType } from "../../expressions/value-type.ts";
 import { childrenOf, isMissing, sharedObjects } from "../../expressions/walk.ts";
 import { type Bound, CellWriter } from "./cell-writer.ts";

@@ -11,7 +11,7 @@ import {
   stepsOf,
 } from "../../expressions/expression.ts";
 import { DATA, isPrimitive, type ValueType } from "../../expressions/value-type.ts";
-import { field, has, isSame, nodesOf, sourcesOf } from "../../expressions/walk.ts";
+import { childrenOf, field, has, isSame, nodesOf, sourcesOf } from "../../expressions/walk.ts";
 import { type ChangeBatch, mappedOf } from "../batches/batch-ways.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
 import {
@@ -42,11 +42,18 @@ const variedByExpression = new WeakMap<Expression, number[]>();
 
 /**
  * `isLast` says that no function gets the results in this task, and could tell objects from copies.
+ * With `isGuarded`, `e` is `test && value`, and a row that fails the test has no result.
  */
-export function compiledMap(e: Expression, host: LoopHost, isLast: boolean): ChangeBatch {
+export function compiledMap(
+  e: Expression,
+  host: LoopHost,
+  isLast: boolean,
+  isGuarded = false,
+): ChangeBatch {
   const plans = plansByExpression.get(e) ?? [];
   plansByExpression.set(e, plans);
   const held: HeldResults = { bytes: 0, hasChangeable: false };
+  const passed = isGuarded ? { count: 0, rows: new Int32Array(BATCH_ROWS_MAX) } : undefined;
   const buffers = new Map<number, Result>();
   const varied = variedByExpression.get(e) ?? [];
   variedByExpression.set(e, varied);
@@ -59,7 +66,7 @@ export function compiledMap(e: Expression, host: LoopHost, isLast: boolean): Cha
     const layout = new Layout(batch, 2 * varied.length + Number(isLast));
     const plan = layout.planIn(plans, (input) => {
       const bound = bind(e, input);
-      return bound && new MapPlan(bound, isLast, varied);
+      return bound && new MapPlan(bound, { isLast, isGuarded, varied });
     });
     if (!plan?.isPossible) return undefined;
     const { columns } = layout;
@@ -68,6 +75,7 @@ export function compiledMap(e: Expression, host: LoopHost, isLast: boolean): Cha
     if (held.bytes > 0)
       for (const it of buffers.values()) if (it instanceof ResultColumn) it.clear();
     held.bytes = 0;
+    if (passed) passed.count = 0;
     const arrays = results.map((it) =>
       ArrayBuffer.isView(it)
         ? it
@@ -78,7 +86,7 @@ export function compiledMap(e: Expression, host: LoopHost, isLast: boolean): Cha
             : it.numbers,
     );
     const count = plan.loop
-      ? plan.loop.run(host, columns, batch.rows, base, [held, ...results, ...arrays])
+      ? plan.loop.run(host, columns, batch.rows, base, [held, passed, ...results, ...arrays])
       : batch.rows.length;
     if (count === undefined) {
       buffers.clear();
@@ -87,12 +95,12 @@ export function compiledMap(e: Expression, host: LoopHost, isLast: boolean): Cha
       varied.push(full);
       return change(batch, base);
     }
-    const rows = batch.rows.subarray(0, count);
+    const rows = passed?.rows.subarray(0, passed.count) ?? batch.rows.subarray(0, count);
     const computed = results.map((it): Column => {
       if (it instanceof Float64Array) return { kind: "date", values: it, mayLack: true };
       return it instanceof Int32Array ? columnOfFlags(it) : it.take(rows);
     });
-    return mappedOf(asBatch(plan.assemble(columns, computed), rows), batch.rows);
+    return mappedOf(asBatch(plan.assemble(columns, computed), rows), batch.rows, count);
   };
   return change;
 }
@@ -104,6 +112,12 @@ function resultFor(encoding: Encoding, held: HeldResults): Result {
   return encoding === "dictionary"
     ? new ResultDictionary()
     : new ResultColumn(encoding === "dates", held);
+}
+
+interface PlanOptions {
+  readonly isLast: boolean;
+  readonly isGuarded: boolean;
+  readonly varied: readonly number[];
 }
 
 class MapPlan {
@@ -122,21 +136,26 @@ class MapPlan {
   /** The new objects that are in the result. */
   readonly #placed = new Set<Expression>();
 
-  constructor(bound: Bound, isLast: boolean, varied: readonly number[]) {
+  constructor(bound: Bound, { isLast, isGuarded, varied }: PlanOptions) {
     const writer = new ResultWriter(bound);
     this.#bound = bound;
     this.#writer = writer;
     this.#isLast = isLast;
     this.#varied = varied;
     this.isPossible = true;
-    this.assemble = this.#place(bound.e);
+    const value = isGuarded ? childrenOf(bound.e)[1]! : bound.e;
+    if (isGuarded) {
+      writer.line(`if (!${writer.truth(childrenOf(bound.e)[0]!)}) { kept++; continue; }`);
+      writer.line("passed.rows[passed.count++] = row;");
+    }
+    this.assemble = this.#place(value);
     // Whole records gain nothing from waiting in a column.
-    if (this.#computed.includes(resultOf(bound.e)) && !isPrimitive(bound.inference.type))
+    if (this.#computed.includes(resultOf(value)) && !isPrimitive(bound.inference.types.get(value)!))
       this.isPossible = false;
     if (writer.statements === "") return;
     writer.line(`kept++; if (held.bytes > ${HELD_BYTES_MAX}) break;`);
     const names = ["result", "out"].flatMap((stem) => this.encodings.map((_, at) => stem + at));
-    this.loop = new RowLoop(writer, ["held", ...names]);
+    this.loop = new RowLoop(writer, ["held", "passed", ...names]);
   }
 
   /** Whether two columns of the result would stand for the same objects. */

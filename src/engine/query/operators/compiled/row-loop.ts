@@ -10,6 +10,7 @@ import { compiled } from "../../../../base/compiled.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
 import type { Expression } from "../../expressions/expression.ts";
+import { quickSplit } from "../../expressions/quick/parts.ts";
 import { simplify } from "../../expressions/tree.ts";
 import { infer } from "../../expressions/typing.ts";
 import { DATA } from "../../expressions/value-type.ts";
@@ -49,9 +50,9 @@ export class RowLoop {
     this.#counters = writer.counters;
     this.#counts = new Float64Array(2 * writer.counters.length);
     // A watcher names the record at which a regular expression hangs.
-    const mayHang = /\.(test|exec|match|search|replace|replaceAll|split|fill)\(/.test(
-      writer.statements,
-    );
+    const mayHang =
+      /\.(test|exec|match|search|replace|replaceAll|split|fill)\(/.test(writer.statements) ||
+      writer.constants.includes(quickSplit);
     const make = compiled<(...constants: unknown[]) => Run>(
       ["counts", ...writer.constants.map((_, index) => `k${index}`)],
       `return function compiledLoop(first, end, kept, rows, base, ordinal, scope, ${[...outputs, ...writer.cells.keys()]}) {

@@ -3,6 +3,7 @@
 import { zoneNamed } from "../../../../types/time-zones.ts";
 import { DAY_MS } from "../../../../types/times.ts";
 import type { Expression, ExpressionOf } from "../../expressions/expression.ts";
+import { quickTime } from "../../expressions/quick/parsers.ts";
 
 const TIME_MAX = 8.64e15;
 /** So many days are remembered, each in the place that its number gives. */
@@ -10,6 +11,7 @@ const DAYS = 8192;
 
 /** That of `new Date(value)`. */
 export function timeOfValue(value: unknown): number {
+  if (typeof value === "string") return quickTime(value);
   if (typeof value !== "number") return new Date(value as string).getTime();
   return Math.abs(value) <= TIME_MAX ? Math.trunc(value) + 0 : Number.NaN;
 }

@@ -1,6 +1,6 @@
 /** `number.toFixed(digits)` without V8's exact arithmetic, where the rounding is not in doubt. */
 
-import { EXACT_POWERS } from "../../../types/decimal.ts";
+import { EXACT_POWERS } from "../../../../types/decimal.ts";
 
 const DIGITS_MAX = 3;
 /** Below this, the error of a product is far smaller than the margin around a half. */

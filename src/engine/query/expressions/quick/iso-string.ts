@@ -1,6 +1,6 @@
 /** `date.toISOString()` without V8's formatting, which takes over a microsecond. */
 
-import { DAY_MS } from "../../../types/times.ts";
+import { DAY_MS } from "../../../../types/times.ts";
 
 const { toISOString } = Date.prototype;
 const [COLON, POINT, Z] = [58, 46, 90];

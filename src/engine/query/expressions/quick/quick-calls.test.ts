@@ -1,0 +1,49 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { call, constant } from "../expression.ts";
+import { interpret } from "../interpret.ts";
+import { quickCall } from "./quick-calls.ts";
+
+const other = fc.constantFrom(undefined, null, 7, -0, 2n, true, "", new Date(5), ["1"], {});
+const orOther = (usual: fc.Arbitrary<unknown>) =>
+  fc.oneof({ arbitrary: usual, weight: 9 }, { arbitrary: other, weight: 1 });
+const numeral = orOther(fc.stringMatching(/^[- ]?(0x?)?\d{0,17}(\.\d{0,5})?(e1|ms|\.)?$/));
+const valid = fc.date({ min: new Date("0000"), max: new Date("9999"), noInvalidDate: true });
+const time = orOther(
+  fc.oneof(
+    fc.noBias(valid).map((it) => it.toISOString()),
+    fc.stringMatching(
+      /^(0000|1900|2000|\d{4})-[01]\d-[0-3]\d([T ][0-2]\d:[0-6]\d:[0-6]\d([.,]\d\d[\dx])?[Zz]?)?$/,
+    ),
+  ),
+);
+const text = fc.stringMatching(/^[a,é]{0,20}$/);
+const separator = orOther(fc.constantFrom(",", ",,", "a", "é"));
+
+function outcome(run: () => unknown): unknown {
+  try {
+    return run();
+  } catch {
+    return "fails";
+  }
+}
+
+test.each([
+  ["Number", [numeral]],
+  ["parseFloat", [numeral]],
+  ["parseInt", [numeral]],
+  ["parseInt", [numeral, orOther(fc.constantFrom(10, 16))]],
+  ["Date.parse", [time]],
+  ["new Date", [time]],
+  ["split", [orOther(text), separator]],
+  ["join", [orOther(fc.array(orOther(text), { maxLength: 18 })), separator]],
+] as const)("the quick %s gives what the standard one gives", (name, args) => {
+  const quick = quickCall(name, args.length) as (...all: unknown[]) => unknown;
+  fc.assert(
+    fc.property(fc.tuple(...args), (values) => {
+      const expected = outcome(() => interpret(call(name, ...values.map(constant))));
+      expect(outcome(() => quick(...values))).toEqual(expected);
+    }),
+    { numRuns: 2000 },
+  );
+});

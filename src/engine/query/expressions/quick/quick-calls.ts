@@ -1,0 +1,27 @@
+/**
+ * The functions that generated code calls in the place of standard ones. Each gives the same value,
+ * and leaves all but the usual arguments to the standard one. A method's receiver comes first.
+ */
+
+import { fixedString } from "./fixed-string.ts";
+import { isoString } from "./iso-string.ts";
+import { quickDate, quickFloat, quickInteger, quickNumber, quickTime } from "./parsers.ts";
+import { quickJoin, quickSplit } from "./parts.ts";
+
+/** Each with the numbers of arguments that it takes. */
+const QUICK_CALLS = new Map<string, readonly [f: unknown, ...counts: number[]]>([
+  ["toISOString", [isoString, 1]],
+  ["toFixed", [fixedString, 1, 2]],
+  ["Number", [quickNumber, 1]],
+  ["parseFloat", [quickFloat, 1]],
+  ["parseInt", [quickInteger, 1, 2]],
+  ["Date.parse", [quickTime, 1]],
+  ["new Date", [quickDate, 1]],
+  ["split", [quickSplit, 2]],
+  ["join", [quickJoin, 2]],
+]);
+
+export function quickCall(name: string, argumentCount: number): unknown {
+  const [f, ...counts] = QUICK_CALLS.get(name) ?? [undefined, -1];
+  return counts.includes(argumentCount) ? f : undefined;
+}

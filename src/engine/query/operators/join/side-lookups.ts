@@ -1,0 +1,166 @@
+/**
+ * Runs `side.get(key)` and `side.has(key)` of an expression as left joins. A `Map` needs a string
+ * for each key, and has its records all over the heap. A join's table has them as columns.
+ *
+ * What always holds: the expression reads only values of which it cannot tell a copy from the
+ * frozen original, and the keys of the map and of the batch are all strings, or all numbers.
+ */
+
+import {
+  BATCH_ROWS_USUAL,
+  type Batch,
+  type Column,
+  rowRange,
+  withRows,
+} from "../../../../api/batch.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { type Expression, INPUT, operator, UNDEFINED } from "../../expressions/expression.ts";
+import { fieldUsesOf } from "../../expressions/field-uses.ts";
+import { type FieldUses, NO_USES } from "../../expressions/uses.ts";
+import { field, has, isSame, nodesOf, transform } from "../../expressions/walk.ts";
+import type { OperatorOf } from "../../physical/operators.ts";
+import { changeableColumns, hasAll } from "../batches/batch-loops.ts";
+import type { ChangeBatch } from "../batches/batch-ways.ts";
+import { asBatch, asColumn, columnOf, isWhole, listOf, NO_COLUMN } from "../batches/columns.ts";
+import { compiledMap } from "../compiled/compiled-map.ts";
+import type { LoopHost } from "../compiled/row-loop.ts";
+import { Budget } from "../vectors/store.ts";
+import { isRecord, Vector } from "../vectors/vector.ts";
+import { joinKeys } from "./join-keys.ts";
+import { JoinTable, Probe } from "./join-table.ts";
+
+type Narrow = OperatorOf<"map" | "flatMap" | "filter">;
+type Side = ReadonlyMap<unknown, unknown>;
+
+/** The tables of one expression take at most this share of the slot's memory. */
+const TABLES_SHARE = 1 / 8;
+
+interface Lookup {
+  readonly name: string;
+  readonly key: Expression;
+  /** Null for a side that cannot be one. */
+  readonly tables: WeakMap<Side, SideTable | null>;
+}
+
+interface SideTable {
+  readonly table: JoinTable;
+  readonly keyKind: "text" | "number";
+}
+
+/** `e` reads a list of the record, and of what each lookup has found. */
+interface Rewritten {
+  readonly e: Expression;
+  readonly lookups: readonly Lookup[];
+  readonly uses: FieldUses;
+}
+
+/** Compiled loops and tables are kept by expression, so all tasks of a thread must get the same. */
+const rewritten = new WeakMap<Expression, Rewritten | undefined>();
+
+/** Undefined if `given` has no such lookup. The result leaves other batches to the caller. */
+export function withSideLookups(
+  given: Expression,
+  { kind, sides }: Narrow,
+  host: LoopHost & { readonly memoryBytes: number },
+  compile: (e: Expression) => ChangeBatch | undefined,
+): ChangeBatch | undefined {
+  const names = sides.flatMap(({ name, node }) => (node.kind === "map" ? name : []));
+  if (names.length === 0) return undefined;
+  if (!rewritten.has(given)) rewritten.set(given, rewrite(given, names));
+  const { e, lookups = [], uses = NO_USES } = rewritten.get(given) ?? {};
+  const change = e && compile(e);
+  if (change === undefined) return undefined;
+  const bytesMax = (TABLES_SHARE * host.memoryBytes) / lookups.length;
+  const finders = lookups.map((it, at) =>
+    finderOf(it, (uses.get(String(at + 1)) ?? NO_USES) as FieldUses, host, bytesMax),
+  );
+  const own = uses.get("0") ?? NO_USES;
+  const ofFound = new Map([...uses].filter(([name]) => name !== "0"));
+  let isRefused = false;
+  return (batch, base) => {
+    if (isRefused) return undefined;
+    const found = finders.map((find) => find(batch, base));
+    const asFields = !isWhole(batch) && typeof own === "object" && hasAll(batch, own);
+    const joined = listOf([asFields ? columnOf(batch) : asColumn(batch), ...(found as Column[])]);
+    if (found.includes(NO_COLUMN)) return undefined;
+    isRefused = found.includes(undefined) || changeableColumns(joined, ofFound).length > 0;
+    const result = isRefused ? undefined : change(asBatch(columnOf(joined), batch.rows), base);
+    if (result === undefined) return undefined;
+    noteFastPath("side lookups", batch.rows.length);
+    return kind === "filter" ? withRows(batch, result.rows) : result;
+  };
+}
+
+function rewrite(given: Expression, names: readonly string[]): Rewritten | undefined {
+  const lookups: Lookup[] = [];
+  const record = field(INPUT, "0");
+  const e = transform(given, (it, original) => {
+    if (it.kind === "input") return record;
+    if (original.kind !== "call" || !/^(get|has)$/.test(original.name)) return it;
+    const [side, key, other] = original.args;
+    if (side?.kind !== "field" || side.of.kind !== "scope" || !names.includes(side.name)) return it;
+    if (key === undefined || other !== undefined || has(key, "scope", "count")) return it;
+    let at = lookups.findIndex((each) => each.name === side.name && isSame(each.key, key));
+    if (at < 0) at = lookups.push({ name: side.name, key, tables: new WeakMap() }) - 1;
+    const found = field(INPUT, String(at + 1));
+    return original.name === "get" ? found : operator("!==", found, UNDEFINED);
+  });
+  const uses = fieldUsesOf(e);
+  const readsFields = lookups.every((_, at) => typeof uses?.get(String(at + 1)) !== "string");
+  // A spread tells a field that a record lacks from one that is undefined, and columns do not.
+  const spreadsColumns = nodesOf(e)
+    .flatMap((it) => (it.kind === "object" ? it.parts : []))
+    .some(
+      ({ name, value }) => name === undefined && (uses?.get("0") !== "kept" || value !== record),
+    );
+  const isJoin = readsFields && !spreadsColumns && lookups.length > 0;
+  return uses && isJoin ? { e, lookups, uses } : undefined;
+}
+
+/** Gives the records that a batch finds: `NO_COLUMN` for none, undefined if it cannot be joined. */
+function finderOf(
+  { name, key, tables }: Lookup,
+  uses: FieldUses,
+  host: LoopHost,
+  bytesMax: number,
+): (batch: Batch, base: number) => Column | undefined {
+  const side = Reflect.get(host.scope, name) as Side;
+  const [keysOf, probe] = [compiledMap(key, host, false), new Probe("leftJoin", 0)];
+  return (batch, base) => {
+    const result = keysOf(batch, base);
+    const keys = result && !result.left ? asColumn(result) : undefined;
+    if (keys === undefined) return undefined;
+    if (!tables.has(side)) tables.set(side, tableOf(side, [...uses.keys()], bytesMax));
+    const { table, keyKind } = tables.get(side) ?? {};
+    if (table === undefined || keys.kind !== keyKind) return undefined;
+    const rows =
+      keys.kind === "text" && keys.codes
+        ? probe.findCoded(table, keys, batch.rows)
+        : probe.find(table, joinKeys.ofColumn(keys, batch.rows), batch.rows);
+    const [pairs] = probe.results(table, NO_COLUMN, rows);
+    const found = pairs?.columns[1];
+    return found?.kind === "values" && found.inner ? found : NO_COLUMN;
+  };
+}
+
+function tableOf(side: Side, names: readonly string[], bytesMax: number): SideTable | null {
+  const [keys, records] = [[...side.keys()], [...side.values()]];
+  const isText = keys.every((it) => typeof it === "string");
+  const isNumber = keys.every((it) => typeof it === "number" && !Number.isNaN(it));
+  if (!(isText || isNumber) || !records.every(isRecord)) return null;
+  if (names.some((name) => name in Object.prototype)) return null;
+  const table = new JoinTable(new Vector(new Budget(side.size)));
+  for (let first = 0; first < side.size; first += BATCH_ROWS_USUAL) {
+    const rows = rowRange(0, Math.min(BATCH_ROWS_USUAL, side.size - first));
+    const columnWith = (at: (index: number) => unknown): Column => ({
+      kind: "values",
+      at: (row) => at(first + row),
+    });
+    const columns = names.map((name) => columnWith((index) => records[index]![name]));
+    const keyColumn = columnWith((index) => keys[index]);
+    table.add(joinKeys.ofColumn(keyColumn, rows), columnOf({ names, columns }), rows);
+    if (table.sizeBytes > bytesMax) return null;
+  }
+  table.index.finish();
+  return { table, keyKind: isText ? "text" : "number" };
+}

@@ -25,20 +25,24 @@ export function compileInPlace(): void {
 let ownsProcess = false;
 
 /**
- * Node 20 has no middle tier, and would optimise code that runs once for each batch, which never
- * pays. With seven times its usual budget, grouping 500 MB of CSV takes a fifth less CPU time. Each
- * module of Node that is loaded later must be compiled, so call it late, and only for much work.
+ * For Node 20. Each module of Node that is loaded later must be compiled, so call it late, and only
+ * for much work.
+ *
+ * - It has no middle tier, and would optimise code that runs once for each batch, which never
+ *   pays. With seven times its usual budget, grouping 500 MB of CSV takes a fifth less CPU time.
+ * - It would begin to mark each thread's heap well before its limit, which most queries never
+ *   reach. That collection finds nothing but code, and takes a twentieth of a short query.
  */
 export function optimiseLater(): void {
-  if (ownsProcess && HAS_BUDGET) change(BUDGET);
+  if (ownsProcess && IS_NODE_20) change(LATE);
 }
 
 /** Like `saveCodeCache`, but also for the files that were loaded before `optimiseLater`. */
 export function saveAllCode(): void {
-  if (saveCodeCache() || !HAS_BUDGET) return;
-  setFlagsFromString(BUDGET.usual);
+  if (saveCodeCache() || !IS_NODE_20) return;
+  setFlagsFromString(LATE.usual);
   saveCodeCache();
-  setFlagsFromString(BUDGET.ours);
+  setFlagsFromString(LATE.ours);
 }
 
 const TAG_AT_START = cachedDataVersionTag();
@@ -85,8 +89,11 @@ const PRETENURING: Flag = {
   usual: "--allocation-site-pretenuring",
   ours: "--no-allocation-site-pretenuring",
 };
-const BUDGET: Flag = { usual: "--interrupt-budget=67584", ours: "--interrupt-budget=500000" };
-const HAS_BUDGET = process.versions.v8.startsWith("11.3.");
+const IS_NODE_20 = process.versions.v8.startsWith("11.3.");
+const LATE: Flag = {
+  usual: "--interrupt-budget=67584 --incremental-marking-hard-trigger=0",
+  ours: "--interrupt-budget=500000 --incremental-marking-hard-trigger=100",
+};
 
 const changed = new Set<Flag>();
 let startingThreads = 0;

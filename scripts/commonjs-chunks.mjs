@@ -9,6 +9,8 @@ const STATIC_REQUIRE = /(?<![\w$.])require\(("[\w:/]+")\)/g;
 const STATIC_IMPORT = /(?<![\w$.`])import\(("[^"]+")\)/g;
 const EXPORT =
   /^Object\.defineProperty\(exports, ["']([\w$]+)["'], \{[^{]+\{\s+return ([\w$]+);\s+\}\s+\}\);$/gm;
+const BUILT_IN = /^let ([\w$]+) = globalThis\.process\.getBuiltinModule\(/gm;
+const AS_MODULE = /(?<= = )require_rolldown_runtime\.__toESM\(([\w$]+)(?:, 1)?\);$/gm;
 const CONSTANT = /^(?:const |(?:async )?function\*? |var (?=[\w$]+ = class))([\w$]+)/gm;
 /** A program that bundles Sheaf as an ES module has no `__filename`. */
 const OWN_URL =
@@ -34,8 +36,13 @@ export const commonJsPlugin = {
       .replace(STATIC_REQUIRE, (call, name) =>
         isBuiltin(JSON.parse(name)) ? `globalThis.process.getBuiltinModule(${name})` : call,
       );
+    const builtIn = [...replaced.matchAll(BUILT_IN)].map(([, name]) => name);
+    // `__toESM` defines a getter for each export, which takes a thread 3 ms for Node's modules.
+    const wrapped = replaced.replace(AS_MODULE, (call, name) =>
+      builtIn.includes(name) ? `{ __proto__: ${name}, default: ${name} };` : call,
+    );
     // The exports are at the end, and all other lines stay where they are. So no source map is needed.
-    return { code: replaced, map: null };
+    return { code: wrapped, map: null };
   },
   // V8 decodes ASCII at once. One other character costs each thread 8 ms for a large chunk. rolldown
   // prints the code once more after `renderChunk`, and would write the characters again.

@@ -37,7 +37,9 @@ const BRANCHES: Record<string, string> = {
   S: `<S> + <A> § \`\${<A>}-\${<N>}\` § <S>.slice(0, 2) § <S>?.slice(1, 3) § <S>.toUpperCase() § <S> || <S> § <S> ?? <S> §
     <B> ? <S> : <S> § <D>.toISOString().slice(0, 7) § <D>.toISOString().slice(5, 13) § <D>?.toISOString().split("T")[0] §
     <S>?.trim().toLowerCase() § <S>.slice(-3) § <S>.slice(1, -1) § <S> + <S> § <S> + <N> § <B> ? <S> : null §
-    <D>.toJSON() § typeof <A> § String(<A>) § <N>.toFixed(1) § NAMES.get(<A>) § tier(<N>) § <S>.replace(ALL, "b") §
+    <D>.toLocaleDateString("en-US", { weekday: "long" }) § <D>.toLocaleDateString() § <S>.split("a").join(<S>) §
+    <D>.toLocaleString("de", { day: "numeric", hour: "2-digit", timeZone: "Asia/Kathmandu" }) §
+    <D>.toLocaleTimeString("en", { hour: "numeric", minute: "numeric" }) § <D>.toJSON() § typeof <A> § String(<A>) § <N>.toFixed(1) § NAMES.get(<A>) § tier(<N>) § <S>.replace(ALL, "b") §
     <S>.split("a")[1] § <S>.split("é😀")[0] § (([a, , b]) => b ?? a)(<S>.split(".")) §
     <S>[0] § <S>.match(/(a)|(b)/)?.[2] § ({ a: "x" })[<S>] § TIERS.find((t) => r.n >= t.from)?.name`,
   D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D> § <B> ? <D> : void 0 § <D> || <D> § new Date(r.e.getFullYear(), r.e.getMonth()) § new Date(r.c) § new Date(<A>) § new Date(<D>) § new Date(<D> - <N> * 4e7) § monday(<D>)",

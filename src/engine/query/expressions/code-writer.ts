@@ -90,7 +90,7 @@ export class CodeWriter {
         return SELECTS.test(e.name) ? this.#selection(e) : this.shared(this.#operation(e));
       case "call": {
         const args = all(e.args);
-        const own = quickCall(e.name, args.length) ?? OWN_FUNCTIONS.get(e.name);
+        const own = quickCall(e) ?? OWN_FUNCTIONS.get(e.name);
         const code =
           isMethod(e.name) && !own
             ? `${args[0]}.${e.name}(${args.slice(1)})`

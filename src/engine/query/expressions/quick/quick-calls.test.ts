@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { call, constant } from "../expression.ts";
+import { call, constant, type ExpressionOf } from "../expression.ts";
 import { interpret } from "../interpret.ts";
 import { quickCall } from "./quick-calls.ts";
 
@@ -20,6 +20,16 @@ const time = orOther(
 const text = fc.stringMatching(/^[a,é]{0,20}$/);
 const separator = orOther(fc.constantFrom(",", ",,", "a", "é"));
 
+const locale = fc.constantFrom(undefined, "en-US", "de", "ja-JP-u-ca-japanese", "no locale");
+const optionsOf = (all: object) =>
+  orOther(fc.subarray(Object.entries(all), { maxLength: 3 }).map(Object.fromEntries));
+const ofDates = optionsOf({
+  ...{ weekday: "long", month: "short", era: "short", dateStyle: "medium", timeStyle: "short" },
+  ...{ hour: "numeric", second: "2-digit", timeZone: "Asia/Kathmandu", timeZoneName: "short" },
+});
+const ofNumbers = optionsOf({ style: "currency", currency: "EUR", maximumFractionDigits: 1 });
+const ofTexts = optionsOf({ sensitivity: "base", numeric: true, ignorePunctuation: true });
+
 function outcome(run: () => unknown): unknown {
   try {
     return run();
@@ -35,15 +45,21 @@ test.each([
   ["parseInt", [numeral, orOther(fc.constantFrom(10, 16))]],
   ["Date.parse", [time]],
   ["new Date", [time]],
+  ["toLocaleDateString", [orOther(fc.date()), locale, ofDates]],
+  ["toLocaleTimeString", [orOther(fc.date()), locale, ofDates]],
+  ["toLocaleString", [orOther(fc.date()), locale, ofDates]],
+  ["toLocaleString", [orOther(fc.double()), locale, ofNumbers]],
+  ["localeCompare", [orOther(text), orOther(text), locale, ofTexts]],
   ["split", [orOther(text), separator]],
   ["join", [orOther(fc.array(orOther(text), { maxLength: 18 })), separator]],
 ] as const)("the quick %s gives what the standard one gives", (name, args) => {
-  const quick = quickCall(name, args.length) as (...all: unknown[]) => unknown;
   fc.assert(
     fc.property(fc.tuple(...args), (values) => {
-      const expected = outcome(() => interpret(call(name, ...values.map(constant))));
-      expect(outcome(() => quick(...values))).toEqual(expected);
+      const e = call(name, ...values.map(constant)) as ExpressionOf<"call">;
+      const quick = quickCall(e) as (...all: unknown[]) => unknown;
+      expect(quick).toBeDefined();
+      expect(outcome(() => quick(...values))).toEqual(outcome(() => interpret(e)));
     }),
-    { numRuns: 2000 },
+    { numRuns: /locale/i.test(name) ? 400 : 2000 },
   );
 });

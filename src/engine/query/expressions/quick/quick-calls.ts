@@ -3,8 +3,10 @@
  * and leaves all but the usual arguments to the standard one. A method's receiver comes first.
  */
 
+import type { ExpressionOf } from "../expression.ts";
 import { fixedString } from "./fixed-string.ts";
 import { isoString } from "./iso-string.ts";
+import { withFormatter } from "./locales.ts";
 import { quickDate, quickFloat, quickInteger, quickNumber, quickTime } from "./parsers.ts";
 import { quickJoin, quickSplit } from "./parts.ts";
 
@@ -21,7 +23,12 @@ const QUICK_CALLS = new Map<string, readonly [f: unknown, ...counts: number[]]>(
   ["join", [quickJoin, 2]],
 ]);
 
-export function quickCall(name: string, argumentCount: number): unknown {
+/** Undefined if the standard function must be called. */
+export function quickCall({ name, args }: ExpressionOf<"call">): unknown {
   const [f, ...counts] = QUICK_CALLS.get(name) ?? [undefined, -1];
-  return counts.includes(argumentCount) ? f : undefined;
+  if (counts.includes(args.length)) return f;
+  if (!/^(toLocale(Date|Time)?String|localeCompare)$/.test(name)) return undefined;
+  const given = args.slice(name === "localeCompare" ? 2 : 1);
+  const values = given.flatMap((it) => (it.kind === "constant" ? [it.value] : []));
+  return given.length === 2 && values.length === 2 ? withFormatter(name, values) : undefined;
 }

@@ -8,7 +8,8 @@ import type { TextColumn } from "../../../../api/batch.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
 import { DAY_MS } from "../../../../types/times.ts";
 import { functionOf } from "../../expressions/compile.ts";
-import { type Expression, INPUT } from "../../expressions/expression.ts";
+import { type Expression, type ExpressionOf, INPUT } from "../../expressions/expression.ts";
+import { periodOfFormat } from "../../expressions/quick/locales.ts";
 import { childrenOf, has, isSame, nodesOf, pathOf, transform } from "../../expressions/walk.ts";
 import { type Slot, slotOf } from "./layout.ts";
 import { interned } from "./result-dictionary.ts";
@@ -74,6 +75,12 @@ function periodOfCall(e: Expression, path: Expression): Dependency | undefined {
     return { path, key: DAY_MS, zone: first.value };
   if (first !== path || !/^(get|to)[A-Z]/.test(name) || name === "getTime" || clockOf(name))
     return undefined;
+  if (name.startsWith("toLocale") && e.args.slice(1).every((it) => it.kind === "constant")) {
+    const options = (e.args[2] as ExpressionOf<"constant"> | undefined)?.value;
+    const { timeZone = zoneOfGetter(name) } = Object(options) as { timeZone?: unknown };
+    const key = typeof timeZone === "string" ? periodOfFormat(name, Object(options)) : 0;
+    if (key > 0) return { path, key, zone: timeZone as string };
+  }
   const isOfDay = /^(get(UTC)?(FullYear|Month|Date|Day)|toDateString)$/.test(name);
   return isOfDay ? { path, key: DAY_MS, zone: zoneOfGetter(name) } : { path, key: 0 };
 }

@@ -83,6 +83,20 @@ test("a scan drops rows by their dictionary codes and by the keys of a join", as
   expect(joined.stderr).toMatch(/scan t.parquet +1 .* skipped 1 of 2 row groups/);
 });
 
+test("a join skips the right row groups for keys that no double equals", async () => {
+  const flakes = rows.map(({ id }) => ({ id: 2n ** 60n + 2n * BigInt(id) ** 3n + 1n }));
+  const { id } = flakes[110_001]!;
+  using folder = new RunFolder({
+    "t.parquet": await tableOf({ id: "bigint" }, flakes),
+    "job.js": `import { from, parquet } from "sheaf";
+      export default from(parquet(), { path: "t.parquet" })
+        .semiJoin(from([{ k: ${id}n }]), "id", "k");`,
+  });
+  const { stdout, stderr } = await analyzed(folder, "--map-tasks", "1");
+  expect(stdout).toBe(`id\n${id}\n`);
+  expect(stderr).toMatch(/skipped 1 of 2 row groups/);
+});
+
 test("only the used fields of a struct are read, also after an edit with a cache", async () => {
   const job = (...functions: string[]) => `import { from, parquet } from "sheaf";
     export default from(parquet(), { path: "t.parquet" }).sortBy("id").map((row) => ({ ${functions} }));`;

@@ -12,11 +12,14 @@ import { KeyFilter } from "./key-filter.ts";
 import { KeyIndex } from "./key-index.ts";
 
 const small = fc.integer({ min: -2, max: 40 });
+const FINE_DECIMAL = new Decimal(10n ** 20n + 1n, 20);
 const scalars: fc.Arbitrary<unknown>[] = [
   small,
   fc.nat(3),
   fc.constantFrom(undefined, -0, 1, 1.5, 2 ** 31 - 1, -(2 ** 31), 2 ** 31, 2 ** 60, 1e6),
   fc.constantFrom(0n, 1n, 2n ** 31n, 2n ** 60n, 2n ** 60n + 1n),
+  fc.constantFrom(2n ** 53n + 1n, -(2n ** 53n) - 1n, 2n ** 63n - 1n, -(2n ** 63n), 2n ** 60n + 1n),
+  fc.constantFrom<unknown>(2n ** 64n + 1n, new Decimal(10n * 2n ** 60n + 10n, 1), FINE_DECIMAL),
   fc.constantFrom<unknown>(new Decimal(150n, 2), new Decimal(10n, 1), Number.NaN, null, true),
   fc.constantFrom("", "1", "é", undefined),
   fc.constantFrom(new Date(0), new Date(1), new FineDate(1, 0), new FineDate(1, 2000)),
@@ -56,7 +59,8 @@ it("an index finds exactly the equal keys, and a filter passes them, as rows and
         const passes = filter.mayHave(joinKeys.ofValue(key), 0);
         expect([passes, joinKeys.hashAt(0)]).toEqual([passed.includes(row), hashes[row]]);
         expect(passes || found.length === 0).toBe(true);
-        if (passes && typeof key === "number") expect(filter.mayHaveBetween(key, key)).toBe(true);
+        if (passes && /^(number|bigint)$/.test(typeof key))
+          expect(filter.mayHaveBetween(Number(key), Number(key))).toBe(true);
         matches += found.length;
         dropped += Number(!passes);
       }

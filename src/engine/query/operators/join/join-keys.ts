@@ -27,13 +27,16 @@ export const INTEGER = 2;
 const PAIR = 3;
 const DOUBLE = 4;
 const DATE = 5;
+/** The words of an int64 that no double equals. */
+const LONG = 6;
 /** The words are a start and an end in `bytes`: of a string, or of any other key's encoding. */
-export const TEXT = 6;
-const ENCODED = 7;
+export const TEXT = 7;
+const ENCODED = 8;
 const NINE = 0x39;
 
 const views = new ByteViews();
 const double = new Float64Array(1);
+const long = new BigInt64Array(double.buffer);
 const doubleWords = new Int32Array(double.buffer);
 
 class JoinKeys {
@@ -78,9 +81,11 @@ class JoinKeys {
     return this;
   }
 
-  /** NaN unless the key equals a number. */
+  /** The double that is nearest to the key. NaN unless that is a double or an int64. */
   numberAt(row: number): number {
-    if (this.forms[row] !== DOUBLE) return this.forms[row] === INTEGER ? this.lows[row]! : NaN;
+    const form = this.forms[row];
+    if (form === LONG) return this.highs[row]! * 2 ** 32 + (this.lows[row]! >>> 0);
+    if (form !== DOUBLE) return form === INTEGER ? this.lows[row]! : NaN;
     doubleWords[0] = this.lows[row]!;
     doubleWords[1] = this.highs[row]!;
     return double[0]!;
@@ -138,10 +143,14 @@ class JoinKeys {
     const words = wordsOf(values);
     for (let i = 0; i < rows.length; i++) {
       const row = rows[i]!;
-      const near = words[2 * row + 1]! * 2 ** 32 + (words[2 * row]! >>> 0);
-      if (Math.abs(near) <= Number.MAX_SAFE_INTEGER) this.#setNumber(row, near);
-      else this.#setValue(row, values[row]);
+      this.#setLong(row, words[2 * row]!, words[2 * row + 1]!);
     }
+  }
+
+  #setLong(row: number, low: number, high: number): void {
+    const near = high * 2 ** 32 + (low >>> 0);
+    if (near - high * 2 ** 32 === low >>> 0) this.#setNumber(row, near);
+    else this.#set(row, LONG, KEY_TYPE.number, low, high);
   }
 
   #setAll(rows: Int32Array, form: number, types: number): void {
@@ -247,6 +256,11 @@ class JoinKeys {
     }
     const number = numberOf(key);
     if (!Number.isNaN(number)) return this.#setNumber(row, number);
+    const integer = integerOf(key);
+    if (integer !== undefined && BigInt.asIntN(64, integer) === integer) {
+      long[0] = integer;
+      return this.#setLong(row, doubleWords[0]!, doubleWords[1]!);
+    }
     if (key instanceof Date && restNanos(key) === 0 && !Number.isNaN(key.getTime()))
       return this.#setTime(row, timeValue(key));
     if (Array.isArray(key) && key.length === 2 && this.#setPair(row, key[0], key[1])) return;
@@ -287,12 +301,16 @@ function toIntegers(values: Float64Array, rows: Int32Array, to: Int32Array): boo
 /** The number that equals a key; NaN if there is none. */
 function numberOf(key: unknown): number {
   if (typeof key === "number") return key;
-  if (typeof key === "bigint") {
-    const near = Number(key);
-    const isExact = Number.isSafeInteger(near) || (Number.isFinite(near) && BigInt(near) === key);
-    return isExact ? near : Number.NaN;
-  }
-  if (!(key instanceof Decimal)) return Number.NaN;
+  const integer = integerOf(key);
+  if (integer === undefined) return key instanceof Decimal ? (exactNumber(key) ?? NaN) : NaN;
+  const near = Number(integer);
+  const isExact = Number.isSafeInteger(near) || (Number.isFinite(near) && BigInt(near) === integer);
+  return isExact ? near : Number.NaN;
+}
+
+/** The value of a bigint, or of a decimal without a fraction. */
+function integerOf(key: unknown): bigint | undefined {
+  if (!(key instanceof Decimal)) return typeof key === "bigint" ? key : undefined;
   const one = powerOfTen(key.scale);
-  return key.unscaled % one === 0n ? numberOf(key.unscaled / one) : (exactNumber(key) ?? NaN);
+  return key.unscaled % one === 0n ? key.unscaled / one : undefined;
 }

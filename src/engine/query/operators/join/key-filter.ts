@@ -19,7 +19,7 @@ export class KeyFilter {
   #bitmap = new Int32Array(1024);
   #bloom: Int32Array | undefined;
   #types = 0;
-  /** The range of the numbers in the Bloom filter. */
+  /** The range of the numbers in the Bloom filter, unbounded if `numberAt` lacks one of them. */
   #min = Number.POSITIVE_INFINITY;
   #max = Number.NEGATIVE_INFINITY;
 
@@ -44,6 +44,10 @@ export class KeyFilter {
         const number = keys.numberAt(row);
         if (number < this.#min) this.#min = number;
         if (number > this.#max) this.#max = number;
+        if (Number.isNaN(number) && keys.types[row] === KEY_TYPE.number) {
+          this.#min = Number.NEGATIVE_INFINITY;
+          this.#max = Number.POSITIVE_INFINITY;
+        }
         this.#bloom ??= new Int32Array(this.#bloomWords);
         this.#bloom[hash & (this.#bloomWords - 1)]! |= maskOf(hash);
       }

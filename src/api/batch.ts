@@ -8,6 +8,7 @@
 
 import { dateAt } from "../base/fine-date.ts";
 import type { NodeBuffer } from "../base/platform-types.ts";
+import { Decimal } from "../types/decimal.ts";
 
 /** The most rows that the columns of a batch have. */
 export const BATCH_ROWS_MAX = 32_768;
@@ -78,6 +79,13 @@ export const FLAGS: readonly (boolean | undefined)[] = [false, true, undefined];
 export interface Decimals {
   readonly unscaled: NumberColumn;
   readonly scale: number;
+}
+
+export function columnOfDecimals(unscaled: NumberColumn, scale: number): Column {
+  const { values } = unscaled;
+  const at = (row: number) =>
+    Number.isNaN(values[row]) ? undefined : new Decimal(BigInt(values[row]!), scale);
+  return { kind: "values", at, decimals: { unscaled, scale } };
 }
 
 /** The fields of records. Those of lists are named "0", "1" and so on. */

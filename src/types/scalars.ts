@@ -200,7 +200,7 @@ function dates(store: Conversion): Omit<Scalar, "name" | "words"> {
     family: "date",
     isMutable: true,
     store,
-    parse: (value) => (store(value) === undefined ? undefined : dateOf(value)),
+    parse: chain(dateOf, (date) => (store(date) === undefined ? undefined : date)),
     // Infinity, and years beyond those of a Date, come first or last.
     order: (text) =>
       dateOf(text) ?? (store(text) && new Date(Math.sign(Number(store(text))) * DATE_MS_MAX)),

@@ -7,8 +7,8 @@ export const DAY_MS = 86_400_000;
 export const TICKS_PER_MS: Readonly<Record<TimeUnit, number>> = { ms: 1, us: 1000, ns: 1_000_000 };
 export const UNIT_NAMES = { ms: "milliseconds", us: "microseconds", ns: "nanoseconds" } as const;
 const NANOS_PER_MS = 1_000_000n;
-/** The calendar repeats itself after 400 years, which have this many days. */
-const CYCLE_DAYS = 146_097n;
+/** The calendar repeats itself after 400 years. */
+const CYCLE_MS = 146_097 * DAY_MS;
 
 const TIMESTAMP =
   /^(\d{4}|[-+]\d{6,12})-(\d\d)-(\d\d)(?:[T ]([\d:.]+) ?(?:(Z|UTC)|([-+])(\d\d):?([0-5]\d)?)?)?$/;
@@ -43,27 +43,35 @@ export function epochNanos(value: unknown): bigint | undefined {
     const ms = value.getTime();
     return Number.isNaN(ms) ? undefined : BigInt(ms) * NANOS_PER_MS + BigInt(nanosOf(value));
   }
-  const match = typeof value === "string" ? TIMESTAMP.exec(value) : null;
+  const parts = partsOf(value);
+  if (parts === undefined) return undefined;
+  const ms = BigInt(parts.ms) + BigInt(parts.cycles) * BigInt(CYCLE_MS);
+  return ms * NANOS_PER_MS + BigInt(parts.nanos);
+}
+
+/** The Date of a Date or a string, with all of its digits. */
+export function dateOf(value: unknown): Date | undefined {
+  const parts =
+    value instanceof Date
+      ? { cycles: 0, ms: value.getTime(), nanos: nanosOf(value) }
+      : partsOf(value);
+  if (parts === undefined) return undefined;
+  const ms = parts.ms + parts.cycles * CYCLE_MS;
+  const date = parts.nanos === 0 ? new Date(ms) : new FineDate(ms, parts.nanos);
+  return Number.isNaN(date.getTime()) ? undefined : date;
+}
+
+/** A year may be beyond those of a Date, so whole cycles of the calendar stand apart. */
+function partsOf(text: unknown): { cycles: number; ms: number; nanos: number } | undefined {
+  const match = typeof text === "string" ? TIMESTAMP.exec(text) : null;
   if (match === null) return undefined;
   const [, year, month, day, clock = "00:00", , sign, hours = "0", minutes = "0"] = match;
-  // The year may be beyond those of a Date.
   const cycles = Math.floor((Number(year) - 2000) / 400);
   const date = new Date(Date.UTC(Number(year) - 400 * cycles, Number(month) - 1, Number(day)));
   const nanos = clockNanos(clock);
   if (nanos === undefined || date.getUTCMonth() !== Number(month) - 1) return undefined;
   const eastMs = (sign === "-" ? -60_000 : 60_000) * (Number(hours) * 60 + Number(minutes));
-  const ms = BigInt(date.getTime() - eastMs) + BigInt(cycles) * CYCLE_DAYS * BigInt(DAY_MS);
-  return ms * NANOS_PER_MS + BigInt(nanos);
-}
-
-/** The Date of a Date or a string, with all of its digits. */
-export function dateOf(value: unknown): Date | undefined {
-  const nanos = epochNanos(value);
-  if (nanos === undefined) return undefined;
-  const rest = ((nanos % NANOS_PER_MS) + NANOS_PER_MS) % NANOS_PER_MS;
-  const ms = Number((nanos - rest) / NANOS_PER_MS);
-  const date = rest === 0n ? new Date(ms) : new FineDate(ms, Number(rest));
-  return Number.isNaN(date.getTime()) ? undefined : date;
+  return { cycles, ms: date.getTime() - eastMs + Math.floor(nanos / 1e6), nanos: nanos % 1e6 };
 }
 
 /**

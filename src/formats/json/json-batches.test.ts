@@ -2,6 +2,7 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { EXACT_TEXTS, misspelt } from "../../../test/support/exact-texts.ts";
 import { inputFile, readingOf, splitOf } from "../../../test/support/input-bytes.ts";
 import { placedColumns } from "../../../test/support/placed-columns.ts";
 import { type Batch, type LookedAt, valueAt } from "../../api/batch.ts";
@@ -289,6 +290,35 @@ describe("ndjson({ columns }) in a slot", () => {
       { numRuns: 100 },
     );
     if (process.env.SHEAF_KERNELS !== "off") expect(rows).toBeGreaterThan(400);
+  });
+
+  test.each(EXACT_TEXTS)("gives a column of %s the values of its lines", (type, text, usual) => {
+    let byKernel = 0;
+    const take = ({ rows, columns: [a] }: Batch) => {
+      if (a!.kind !== "values" || a!.decimals) byKernel++;
+      return Array.from(rows, (row) => ({ a: valueAt(a!, row) }));
+    };
+    const texts = fc.array(fc.option(misspelt(text), { freq: 20 }), { maxLength: 4 });
+    const zone = rarely(fc.constant("Europe/Oslo"));
+    fc.assert(
+      fc.property(texts, fc.boolean(), zone, (some, isQuoted, timeZone) => {
+        const content = [...Array(9).fill(usual), ...some]
+          .map((it) => (isQuoted || !/^[\d.]+$/.test(usual) ? JSON.stringify(it) : it))
+          .map((it) => `{"a":${it}}\n`)
+          .join("");
+        const columns = new JsonColumns({ a: type }, undefined, { timeZone });
+        const expected = recordsOf(open(content, { columns }));
+        const memory = borrowSlotMemory(16 * MIB);
+        const found = [take, undefined].map((it) => recordsOf(open(content, { columns }), it));
+        returnSlotMemory(memory);
+        expect(found).toEqual([expected, expected]);
+        // `toEqual` does not see the digits after a millisecond.
+        expect(recordJson(found)).toBe(recordJson([expected, expected]));
+      }),
+      { numRuns: 120 },
+    );
+    if (process.env.SHEAF_KERNELS !== "off" && !/38,18|uint64/.test(type))
+      expect(byKernel).toBeGreaterThan(10);
   });
 
   const many = Array.from({ length: 200 }, (_, index) => `"p${index}":${index},`).join("");

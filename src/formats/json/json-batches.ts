@@ -4,9 +4,16 @@
  */
 
 import { isUtf8 } from "node:buffer";
-import { type Batch, type Column, type LookedAt, rowRange, valueAt } from "../../api/batch.ts";
+import {
+  type Batch,
+  type Column,
+  type JsonValues,
+  type LookedAt,
+  rowRange,
+  valueAt,
+} from "../../api/batch.ts";
 import { copyDate } from "../../base/fine-date.ts";
-import type { TypeName } from "../../types/type-names.ts";
+import { isInstant, type TypeName, typeNamed } from "../../types/type-names.ts";
 import { BatchRows } from "../rows/batch-rows.ts";
 import {
   ABSENT,
@@ -23,16 +30,24 @@ import {
   TRUE,
   UNSURE,
 } from "./json-cells.ts";
-import type { InFolder, JsonColumns } from "./json-columns.ts";
-import { LineColumns } from "./line-columns.ts";
+import {
+  type InFolder,
+  type JsonColumns,
+  PropertyFault,
+  parsedValue,
+  type WantedProperty,
+} from "./json-columns.ts";
+import { type CellRange, LineColumns } from "./line-columns.ts";
 import { NestedValues } from "./nested-values.ts";
 
+/** The types whose values are those of their cells. */
 const CELLS_OF: Partial<Record<TypeName, readonly number[]>> = {
   ...{
     int: [NUMBER],
     number: [NUMBER],
     float: [NUMBER],
     bigint: [NUMBER, OTHER],
+    int64: [NUMBER, OTHER],
     boolean: [FALSE, TRUE],
   },
   ...{ string: [TEXT, ESCAPED], json: [NUMBER, TEXT, ESCAPED, FALSE, TRUE, OTHER, OBJECT] },
@@ -65,7 +80,6 @@ export class JsonBatches {
   readonly #width: number;
   readonly #parser: LineParser;
   readonly #fields: readonly string[];
-  /** For each property, a bit for each kind of cell that needs no parsing. */
   readonly #accepted: readonly number[];
   #scratch: JsonCells | undefined;
   #batched: LineColumns | undefined;
@@ -76,6 +90,8 @@ export class JsonBatches {
   /** The lines that `#rows` has. */
   #rowsStart = 0;
   #rowsEnd = 0;
+  /** A value that does not fit its type cuts a batch short, so the next ones begin small. */
+  #rowsMax = Number.POSITIVE_INFINITY;
 
   constructor(columns: JsonColumns, lineBytesMax: number, parser: LineParser) {
     const { wanted } = columns;
@@ -85,12 +101,7 @@ export class JsonBatches {
     this.#lineBytesMax = lineBytesMax;
     this.#names = encodedNames(names, (index) => columns.looseIndexOf(names[index]!) === index);
     this.#fields = wanted.map(({ name }) => name);
-    this.#accepted = wanted.map(({ kind, isOptional }) =>
-      [...(CELLS_OF[kind] ?? []), ...(isOptional ? [ABSENT, NULL] : [])].reduce(
-        (bits, it) => bits | (1 << it),
-        kind === "int" || kind === "bigint" ? WHOLE : 0,
-      ),
-    );
+    this.#accepted = wanted.map(maskOf);
     this.#width = names.length;
     this.#rows = new BatchRows(wanted);
   }
@@ -139,7 +150,7 @@ export class JsonBatches {
 
   /** The lines from `first` on as a batch, up to one that has to be parsed. Its rows begin at 0. */
   batchFrom(first: number, rowsMax: number): Batch | undefined {
-    const limit = Math.min(this.count, first + rowsMax);
+    const limit = Math.min(this.count, first + Math.min(rowsMax, this.#rowsMax));
     if (first >= limit) return undefined;
     this.#rowsEnd = 0;
     const { parse, whole } = this.#parser;
@@ -148,18 +159,34 @@ export class JsonBatches {
     const batched = this.#batched;
     const end = this.#knownEnd(first, limit);
     if (end === first || (end < limit && end - first < BATCH_ROWS_MIN)) return undefined;
-    const [stride, rows] = [CELL_BYTES * this.#width, end - first];
-    const columns = this.#fields.map((name, index) => {
+    const stride = CELL_BYTES * this.#width;
+    let rows = end - first;
+    const columns = this.#columns.wanted.map((property, index) => {
       const range = { first: words.byteOffset + first * stride + CELL_BYTES * index, stride, rows };
-      const isBigint = this.#columns.wanted[index]!.kind === "bigint";
-      const own = isBigint
-        ? batched.bigintsOf(range)
-        : batched.columnOf(range, whole?.lookedAt.get(name));
+      let own = this.#columnOf(range, property);
+      if (own === undefined) {
+        const held = hasAllDigits(property)
+          ? batched.numeralsOf(range, property.kind === "uint64")
+          : batched.valuesOf(range);
+        const values = parsedValues(held, rows, property);
+        rows = values.length;
+        own = { kind: "values", at: (row) => freshValue(values[row]), isData: true };
+      }
       return this.#inFolders.has(index) ? this.#orFolder(own, first, index) : own;
     });
+    this.#rowsMax = 2 * (rows < end - first ? Math.max(rows, BATCH_ROWS_MIN) : this.#rowsMax);
+    if (rows === 0) return undefined;
     const json = { first: starts.byteOffset + 4 * first, stride: 4 };
     const recordAt = whole && Object.assign((row: number) => whole.recordAt(row), { json });
     return { names: this.#fields, columns, rows: rowRange(0, rows), recordAt };
+  }
+
+  /** Undefined if the values must be converted one by one. */
+  #columnOf(range: CellRange, { name, kind, timeZone }: WantedProperty): Column | undefined {
+    const batched = this.#batched!;
+    if (kind === "bigint" || kind === "int64") return batched.bigintsOf(range);
+    if (kind in CELLS_OF) return batched.columnOf(range, this.#parser.whole?.lookedAt.get(name));
+    return timeZone !== undefined && isInstant(kind) ? undefined : batched.exactOf(range, kind);
   }
 
   /** The first line that has to be parsed, or `limit`. */
@@ -198,10 +225,39 @@ export class JsonBatches {
   /** The column with the folder's value in the lines that lack it. Row 0 is the line `first`. */
   #orFolder(own: Column, first: number, index: number): Column {
     const [{ words }, width, value] = [this.#scratch!, this.#width, this.#inFolders.get(index)];
-    const at = (row: number): unknown => {
-      if (words[4 * ((first + row) * width + index)] !== ABSENT) return valueAt(own, row);
-      return value instanceof Date ? copyDate(value) : value;
-    };
+    const at = (row: number): unknown =>
+      words[4 * ((first + row) * width + index)] === ABSENT ? freshValue(value) : valueAt(own, row);
     return { kind: "values", at };
   }
+}
+
+/** A bit for each kind of cell that needs no parsing of its line. */
+function maskOf(property: WantedProperty): number {
+  const { kind, isOptional } = property;
+  const { type, family } = typeNamed(kind);
+  const usual = family === "number" ? [NUMBER, TEXT] : type.kind === "bytes" ? [] : [TEXT];
+  const cells = [...(CELLS_OF[kind] ?? usual), ...(isOptional ? [ABSENT, NULL] : [])];
+  const more = hasAllDigits(property) ? 1 << OTHER : type.kind === "int" ? WHOLE : 0;
+  return cells.reduce((bits, it) => bits | (1 << it), more);
+}
+
+/** Whether its values may have more digits than the kernel reads. */
+function hasAllDigits({ kind }: WantedProperty): boolean {
+  return kind === "uint64" || kind.startsWith("decimal");
+}
+
+/** The values of the first rows, up to one that does not fit the type. */
+function parsedValues(at: JsonValues, rows: number, property: WantedProperty): unknown[] {
+  const values: unknown[] = [];
+  while (values.length < rows) {
+    const held = at(values.length);
+    const value = held === undefined ? undefined : parsedValue(held, property);
+    if (value instanceof PropertyFault) break;
+    values.push(value);
+  }
+  return values;
+}
+
+function freshValue(value: unknown): unknown {
+  return value instanceof Date ? copyDate(value) : value;
 }

@@ -282,7 +282,7 @@ function converted(held: unknown, kind: TypeName): unknown {
 }
 
 /** The value of a type that JSON does not have, from a string or a number. */
-function parsedValue(held: unknown, { column, kind, timeZone }: WantedProperty): unknown {
+export function parsedValue(held: unknown, { column, kind, timeZone }: WantedProperty): unknown {
   const { parse, words, family } = typeNamed(kind);
   const inner = unwrapped(unwrapped(held, "string"), "number");
   const value = typeof inner === "object" ? undefined : parse(inner);

@@ -9,8 +9,11 @@
 import { type Column, type JsonValues, type LookedAt, valueAt } from "../../api/batch.ts";
 import { code } from "../../kernels/generated/json-columns.ts";
 import { JSON_COLUMNS_SCRATCH as SCRATCH } from "../../kernels/scratch.ts";
+import type { TypeName } from "../../types/type-names.ts";
 import { bigintColumn } from "../rows/bigint-column.ts";
 import { textColumn } from "../rows/column-texts.ts";
+import { exactColumn, plainKindOf } from "../rows/exact-columns.ts";
+import { plainNumber } from "../rows/plain-cells.ts";
 import {
   ABSENT,
   CELL_BYTES,
@@ -30,7 +33,7 @@ import {
 import { NestedValues } from "./nested-values.ts";
 
 type Functions = Record<
-  "countKnown" | "kindsOf" | "toNumbers" | "toBigints" | "toPlaces",
+  "countKnown" | "hasLongNumber" | "kindsOf" | "toNumbers" | "toBigints" | "toPlaces" | "toTimes",
   (...numbers: number[]) => number
 >;
 
@@ -42,6 +45,7 @@ export interface CellRange {
   readonly rows: number;
 }
 
+const [MINUS, POINT, ZERO, NINE, LETTER_E] = [0x2d, 0x2e, 0x30, 0x39, 0x65];
 const MASKS = SCRATCH.offset;
 const COLUMNS = MASKS + 4 * NAMES_MAX;
 /** Columns of bigints have no other way, so there is room for them beyond it. */
@@ -81,6 +85,55 @@ export class LineColumns {
     return bigintColumn(values, (kinds & ((1 << ABSENT) | (1 << NULL))) !== 0);
   }
 
+  /** For a type that JSON does not have. Undefined if its values must be converted one by one. */
+  exactOf(range: CellRange, type: TypeName): Column | undefined {
+    const { first, stride, rows } = range;
+    const [kind, at] = [plainKindOf(type), this.#end];
+    const kinds = this.#functions.kindsOf(first, stride, rows);
+    if (type.startsWith("decimal") && this.#functions.hasLongNumber(first, stride, rows))
+      return undefined;
+    if (kind === "text" || (kind === "number" && (kinds & (1 << TEXT)) === 0))
+      return exactColumn(this.columnOf(range), type);
+    if (kind === undefined || at + 8 * rows >= LIMIT || kinds & (1 << NUMBER)) return undefined;
+    const values = new Float64Array(this.#cells.bytes.buffer, at, rows);
+    this.#end += 8 * rows;
+    const areRead =
+      kind === "date"
+        ? this.#functions.toTimes(first, stride, rows, at) === 1
+        : this.#readNumerals(range, values);
+    const plain = { kind, values, mayLack: kinds !== 1 << TEXT };
+    return areRead ? exactColumn(plain, type) : undefined;
+  }
+
+  /** As `valuesOf`, with numbers as strings. A list, or a number of another form, is null. */
+  numeralsOf(range: CellRange, areWhole: boolean): JsonValues {
+    const [{ all, bytes }, values] = [this.#cells, this.valuesOf(range)];
+    return (row) => {
+      const word = (range.first + row * range.stride) >> 2;
+      if (all[word] !== NUMBER && all[word] !== OTHER) return values(row);
+      const start = all[word + 1]!;
+      let end = start + 1;
+      while (bytes[end]! >= (areWhole ? ZERO : POINT) && bytes[end]! <= NINE) end++;
+      const goesOn = bytes[end] === POINT || (bytes[end]! | 0x20) === LETTER_E;
+      if (bytes[start]! > NINE || goesOn) return null;
+      return bytes.toString("latin1", start, end);
+    };
+  }
+
+  /** Reads strings such as `"12.50"`. */
+  #readNumerals({ first, stride }: CellRange, values: Float64Array): boolean {
+    const { all, bytes } = this.#cells;
+    values.fill(Number.NaN);
+    for (let row = 0, word = first >> 2; row < values.length; row++, word += stride >> 2) {
+      if (all[word] !== TEXT) continue;
+      values[row] = plainNumber(bytes, all[word + 1]! + 1, all[word + 2]! - 1, POINT);
+      if (Number.isNaN(values[row])) return false;
+      // A float keeps the sign of a zero, which `plainNumber` drops.
+      if (values[row] === 0 && bytes[all[word + 1]! + 1] === MINUS) return false;
+    }
+    return true;
+  }
+
   /** With `lookedAt`, nobody reads other properties of an object. */
   columnOf(range: CellRange, lookedAt?: LookedAt | string): Column {
     const { first, stride, rows } = range;
@@ -106,13 +159,13 @@ export class LineColumns {
     return (
       (hasFields && this.#fieldsOf(range, lookedAt)) || {
         kind: "values",
-        at: this.#valuesOf(range),
+        at: this.valuesOf(range),
         isPrimitive,
       }
     );
   }
 
-  #valuesOf({ first, stride }: CellRange): JsonValues {
+  valuesOf({ first, stride }: CellRange): JsonValues {
     const { all, doubles, bytes } = this.#cells;
     const [parse, keepsNull, nested] = [this.#parse, this.#keepsNull, this.#nested];
     const at = (row: number): unknown => {

@@ -7,6 +7,7 @@
 import { FLAGS, type NumberColumn } from "../../api/batch.ts";
 import { kernelOf } from "../../kernels/page-memory.ts";
 import type { TypeName } from "../../types/type-names.ts";
+import { exactColumn } from "../rows/exact-columns.ts";
 import {
   CodedNumbers,
   DecimalPiece,
@@ -25,9 +26,9 @@ import { countOf } from "./pages/data-page.ts";
 import { ByteArrays, FixedValues, type StoredValues } from "./pages/decode-values.ts";
 import type { Rooms } from "./pages/rooms.ts";
 import { spread, spreadCodes, spreadPlaces } from "./pages/spread-values.ts";
-import { TextPiece, textsOf } from "./text-piece.ts";
+import { TextPiece, type Texts, textsOf, uuidTextsOf } from "./text-piece.ts";
 import { type NumberRule, numberRuleOf } from "./values/number-rules.ts";
-import { textOf } from "./values/texts.ts";
+import { textOf, uuidOf } from "./values/texts.ts";
 import { type Convert, UnfitValue } from "./values/unfit-value.ts";
 import { textType } from "./values/value-types.ts";
 
@@ -76,7 +77,9 @@ export class FlatColumn implements GroupColumn {
     this.#rule = isZoned ? undefined : numberRuleOf(pages.leaf, isFine ? undefined : kind);
     this.#isText = convert === textOf || convert === textType.usual;
     this.#isBigint =
-      kind === "bigint" && element.type === "INT64" && type!.meaning?.name === "signed";
+      (kind === "bigint" || kind === "int64") &&
+      element.type === "INT64" &&
+      type!.meaning?.name === "signed";
   }
 
   load(row: number): number | Promise<number> {
@@ -147,6 +150,14 @@ export class FlatColumn implements GroupColumn {
   }
 
   /** The piece with `count` values of the page. `levels` is set if there are nulls between them. */
+  #textsOf(from: number, to: number, places: Int32Array): Texts | undefined {
+    const stored = this.#stored;
+    if (stored instanceof ByteArrays)
+      return this.#isText ? textsOf(stored, from, to, places) : undefined;
+    const areUuids = stored instanceof FixedValues && this.#convert === uuidOf;
+    return areUuids ? uuidTextsOf(stored.bytes.subarray(16 * from, 16 * to), places) : undefined;
+  }
+
   #plainPiece(from: number, count: number, levels: Int32Array | undefined): Piece {
     const stored = this.#stored;
     const room = this.#rooms.values;
@@ -168,8 +179,8 @@ export class FlatColumn implements GroupColumn {
       return new FlagPiece(flags.subarray(rows), true);
     } else if (stored instanceof FixedValues && this.#isBigint && !mayLack) {
       return bigintsOf(room.copyOf(stored.bytes.subarray(8 * from, 8 * (from + rows))));
-    } else if (stored instanceof ByteArrays && this.#isText) {
-      const texts = textsOf(stored, from, from + count, room.int32s(2 * rows));
+    } else if (this.#isText || this.#convert === uuidOf) {
+      const texts = this.#textsOf(from, from + count, room.int32s(2 * rows));
       if (texts !== undefined) {
         if (mayLack) spreadPlaces(texts.places, count, levels);
         return new TextPiece(texts, undefined, mayLack);
@@ -191,7 +202,10 @@ export class FlatColumn implements GroupColumn {
   #fill({ bytes, width }: FixedValues, from: number, count: number, to: Float64Array): boolean {
     const kernel = kernelOf(bytes, to);
     const at = bytes.byteOffset + from * width;
-    return kernel !== undefined && this.#rule!.fill(kernel, at, to.byteOffset, count) !== 0;
+    const { kind, fill, exact } = this.#rule!;
+    if (kernel === undefined || fill(kernel, at, to.byteOffset, count) === 0) return false;
+    const numbers = { kind, values: to.subarray(0, count), mayLack: false };
+    return exact === undefined || exactColumn(numbers, exact) !== undefined;
   }
 
   #dictionaryOf(stored: StoredValues): ColumnDictionary {

@@ -33,13 +33,23 @@ const int64 = {
   usual: fc.bigInt(-(10n ** 14n), 10n ** 14n),
   rare: near(10n ** 15n, 2n ** 53n, 864n * 10n ** 13n, 2n ** 63n - 3n),
 };
-const NUMBERS = ["int", "number", "float", "bigint"] as const;
+const NUMBERS = [
+  "int",
+  "number",
+  "float",
+  "bigint",
+  "int32",
+  "uint32",
+  "int64",
+  "float32",
+] as const;
+const DATES = ["date", "day", "timestamp(ms)", "timestamp(us,UTC)", "timestamp(ns)"] as const;
 const DECIMAL = { converted_type: "DECIMAL", precision: 18, scale: 2 } as const;
 
 function time(unit: "MILLIS" | "MICROS" | "NANOS", perMs: bigint): Sample {
   const logical_type = { type: "TIMESTAMP", unit, isAdjustedToUTC: true } as const;
   const usual = fc.bigInt(-(9n * 10n ** 12n), 9n * 10n ** 12n).map((ms) => ms * perMs);
-  return { element: { type: "INT64", logical_type }, kinds: ["date"], usual, rare: int64.rare };
+  return { element: { type: "INT64", logical_type }, kinds: DATES, usual, rare: int64.rare };
 }
 
 function longDecimal(width: number): Sample {
@@ -61,7 +71,7 @@ function longDecimal(width: number): Sample {
 const SAMPLES: readonly Sample[] = [
   { element: { type: "INT32" }, kinds: NUMBERS, ...int32 },
   { element: { type: "INT32", converted_type: "UINT_32" }, kinds: NUMBERS, ...int32 },
-  { element: { type: "INT32", converted_type: "DATE" }, kinds: ["date"], ...int32 },
+  { element: { type: "INT32", converted_type: "DATE" }, kinds: DATES, ...int32 },
   { element: { type: "INT32", ...DECIMAL, scale: 0 }, kinds: NUMBERS, ...int32 },
   { element: { type: "INT64" }, kinds: NUMBERS, ...int64 },
   ...new Array<Sample>(3).fill({ element: { type: "INT64" }, kinds: ["bigint"], ...int64 }),
@@ -84,6 +94,12 @@ const SAMPLES: readonly Sample[] = [
       .tuple(fc.constantFrom("", "a", "é", "𝄞b"), fc.constantFrom(0, 1, 5, 13, 200))
       .map(([text, times]) => Buffer.from(text.repeat(times))),
     rare: fc.constantFrom(Buffer.of(0xc3), Buffer.of(0xa9), Buffer.from("\ufffd")),
+  },
+  {
+    element: { type: "FIXED_LEN_BYTE_ARRAY", type_length: 16, logical_type: { type: "UUID" } },
+    kinds: ["string", "uuid"],
+    usual: fc.uint8Array({ minLength: 16, maxLength: 16 }),
+    rare: fc.constant(new Uint8Array(16)),
   },
   { element: { type: "BOOLEAN" }, kinds: ["boolean"], usual: fc.boolean(), rare: fc.boolean() },
 ];
@@ -211,7 +227,7 @@ test("batches have the records of next(), with and without kernels", async () =>
       deepStrictEqual(await read(table, file, "on", rowsMax), plain);
       deepStrictEqual(await read(table, file, "off", rowsMax), plain);
     }),
-    { numRuns: 120 },
+    { numRuns: 160 },
   );
   for (const kind of ["number", "date", "bigint", "text", "codes", "values"]) {
     expect(seen.get(kind), kind).toBeGreaterThan(0);

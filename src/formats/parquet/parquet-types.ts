@@ -85,7 +85,7 @@ export function typeOfLeaf(element: SchemaElement): ScalarType {
     case "JSON":
       return { kind: "json" };
     case "UUID":
-      return { kind: "uuid" };
+      return element.type_length === 16 ? { kind: "uuid" } : { kind: "bytes" };
     case "NULL":
       return { kind: "null" };
     case "INTERVAL":

@@ -12,6 +12,8 @@ import { plannedFields } from "./column-types.ts";
 import { type Destination, isTyped } from "./destination.ts";
 import type { RecordEncoder } from "./record-encoder.ts";
 
+const DAYS_MAX = 50_000;
+
 /** Without `usesTwins`, the twins are only left out. */
 export function projected<Encoded>(
   encoder: RecordEncoder<Encoded>,
@@ -68,6 +70,8 @@ function renamed(names: readonly string[], sources: readonly string[]): Change {
 }
 
 function printed(printers: ReadonlyMap<string, Conversion>): Change {
+  // Days are the only dates that have a printer, and they repeat.
+  const days = new Map<number, unknown>();
   return {
     record(row) {
       const copy = { ...row };
@@ -78,7 +82,15 @@ function printed(printers: ReadonlyMap<string, Conversion>): Change {
     batch(batch) {
       const columns = batch.columns.map((column, index): Column => {
         const print = printers.get(batch.names[index]!);
-        return print ? { kind: "values", at: (row) => print(valueAt(column, row)) } : column;
+        if (print === undefined) return column;
+        if (column.kind !== "date")
+          return { kind: "values", at: (row) => print(valueAt(column, row)) };
+        const at = (row: number): unknown => {
+          const time = column.values[row]!;
+          if (days.size > DAYS_MAX) days.clear();
+          return days.get(time) ?? days.set(time, print(valueAt(column, row))).get(time);
+        };
+        return { kind: "values", at, isPrimitive: true };
       });
       return { ...batch, columns };
     },

@@ -6,6 +6,7 @@
 import { integerIn, NO_INTEGER } from "./parts/decimal";
 import { ESCAPED, NUMBER, OTHER, TEXT } from "./parts/json-cells";
 import { BACKSLASH, LETTER_U, plainEnd } from "./parts/json-values";
+import { timeIn } from "./parts/time";
 
 /** In a mask of kinds, asks for integers: safe ones as numbers, and others of 64 bits. */
 const WHOLE: u32 = 1 << 16;
@@ -28,6 +29,17 @@ export function countKnown(cells: usize, width: u32, lines: u32, masks: usize): 
   return lines;
 }
 
+/** Whether a number has 16 digits and points, so that its double may not stand for its text. */
+export function hasLongNumber(cells: usize, stride: usize, rows: u32): bool {
+  for (const stop = cells + rows * stride; cells < stop; cells += stride) {
+    if (load<u32>(cells) !== NUMBER) continue;
+    const start = load<u32>(cells, 4);
+    const bytes = i8x16.sub(v128.load(start + u32(load<u8>(start) === 0x2d)), i8x16.splat(0x2e));
+    if (i8x16.all_true(i8x16.lt_u(bytes, i8x16.splat(12)))) return true;
+  }
+  return false;
+}
+
 /** A bit for each kind that the cells have. */
 export function kindsOf(cells: usize, stride: usize, rows: u32): u32 {
   let kinds: u32 = 0;
@@ -39,6 +51,18 @@ export function kindsOf(cells: usize, stride: usize, rows: u32): u32 {
 export function toNumbers(cells: usize, stride: usize, rows: u32, values: usize): void {
   for (const stop = cells + rows * stride; cells < stop; cells += stride, values += 8)
     store<f64>(values, load<u32>(cells) === NUMBER ? load<f64>(cells, 8) : NaN);
+}
+
+/** False unless `timeIn` reads each text. The other cells stand for missing values. */
+export function toTimes(cells: usize, stride: usize, rows: u32, values: usize): bool {
+  for (const stop = cells + rows * stride; cells < stop; cells += stride, values += 8) {
+    const start = load<u32>(cells, 4) + 1;
+    const isText = load<u32>(cells) === TEXT;
+    const time = isText ? timeIn(start, load<u32>(cells, 8) - 1 - start) : NaN;
+    if (isText && Number.isNaN(time)) return false;
+    store<f64>(values, time);
+  }
+  return true;
 }
 
 function bigintAt(cell: usize): i64 {

@@ -4,9 +4,10 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { misspelt } from "../../../../test/support/exact-texts.ts";
 import type { TypeName } from "../../../types/type-names.ts";
+import { plainNumber, plainTime } from "../../rows/plain-cells.ts";
 import { BadCell, cellValue, NO, type Spelling, YES } from "./cell-values.ts";
-import { plainNumber, plainTime } from "./plain-cells.ts";
 
 const SPELLING: Spelling = {
   decimal: undefined,
@@ -135,17 +136,41 @@ describe("a date", () => {
     const date = fc
       .date({ noInvalidDate: true, min: new Date("0001-01-01"), max: new Date("9999-12-31") })
       .map((value) => value.toISOString());
+    const form = fc.constantFrom("$1-$2-$3", "$3.$2.$1", "$2/$3/$1", "$3-$2-$1");
     const text = fc
-      .tuple(date, fc.constantFrom(10, 13, 16, 19, 23, 24), fc.constantFrom("T", " "))
-      .map(([iso, length, sign]) => iso.slice(0, length).replace("T", sign));
+      .tuple(date, fc.constantFrom(10, 13, 16, 19, 23, 24), fc.constantFrom("T", " "), form)
+      .map(([iso, length, sign, form]) =>
+        iso
+          .slice(0, length)
+          .replace("T", sign)
+          .replace(/(\d+)-(\d+)-(\d+)/, form),
+      )
+      .chain((it) => fc.constantFrom(it, it.replace(/\b0(?=\d\b)/g, ""), it.replace(/\b0/, "")));
+    const order = fc.constantFrom(undefined, "dmy", "mdy", "ymd");
+    let reads = 0;
     fc.assert(
-      fc.property(text, (spelled) => {
-        const fast = plainTime(Buffer.from(spelled), 0, spelled.length);
-        if (!Number.isNaN(fast)) expect(new Date(fast).toISOString()).toBe(read(spelled, "date"));
+      fc.property(misspelt(text), order, (spelled, dates) => {
+        // The next cell must not count.
+        const fast = plainTime(Buffer.from(`${spelled}0:00:00`), 0, spelled.length, dates, true);
+        if (Number.isNaN(fast)) return;
+        expect(new Date(fast).toISOString()).toBe(read(spelled, "date", { dates }));
+        reads++;
       }),
-      { numRuns: 1000 },
+      { numRuns: 5000 },
     );
+    expect(reads).toBeGreaterThan(700);
   });
+});
+
+test("a usual number has the value that its parts give", () => {
+  const text = fc.stringMatching(/^-?\d{1,4}([.,]\d{3}){0,5}([.,]\d{1,3})?$/);
+  const kind = fc.constantFrom("number", "float", "uint64", "int16", "decimal(20,3)");
+  fc.assert(
+    fc.property(text, kind, fc.constantFrom(undefined, ".", ","), (spelled, kind, decimal) => {
+      expect(read(spelled, kind, { decimal })).toEqual(read(` ${spelled}`, kind, { decimal }));
+    }),
+    { numRuns: 2000 },
+  );
 });
 
 test("a boolean is a word of several languages", () => {

@@ -10,7 +10,13 @@ import { isInstant, type TypeName, typeNamed } from "../../../types/type-names.t
 import { parseExactly } from "../../json/exact-integers.ts";
 import type { TableFormat } from "../unreadable-csv.ts";
 import { type DateOrder, finerNanos, timeOf } from "./date-cells.ts";
-import { type DecimalSign, decimalSignIn, type NumberParts, numberParts } from "./number-cells.ts";
+import {
+  type DecimalSign,
+  decimalSignIn,
+  type NumberParts,
+  numberParts,
+  plainDigits,
+} from "./number-cells.ts";
 
 /** How a file spells its values. */
 export interface Spelling {
@@ -149,7 +155,11 @@ export function isDateKind(kind: TypeName | "text"): boolean {
 }
 
 function numberValue(text: string, kind: TypeName, spelling: Spelling): unknown {
-  const { type } = typeNamed(kind);
+  const { type, isGeneral } = typeNamed(kind);
+  const plain = plainDigits(text, spelling.decimal);
+  if (plain !== undefined && !isGeneral && type.kind !== "float") return parsed(plain, text, kind);
+  if (plain !== undefined && plain.length <= EXACT_DIGITS && type.kind === "float" && isGeneral)
+    return Number(plain) + 0;
   const shown = spelling.decimal ?? decimalSignIn(text) ?? ".";
   const sign = shown === "either" ? likelySign(text, kind, spelling) : shown;
   if (sign === undefined) return ambiguousNumber(text, spelling);

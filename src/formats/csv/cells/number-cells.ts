@@ -29,6 +29,18 @@ const POINT = /^([1-9]\d{0,2}(?:,\d{2,3})*,\d{3}|\d*)(?:\.(\d*))?(?:e([-+]?\d{1,
 /** With a decimal comma. */
 const COMMA = /^([1-9]\d{0,2}(?:\.\d{3})+|\d*)(?:,(\d*))?(?:e([-+]?\d{1,4}))?$/i;
 
+/** Without an exponent, and with a plain minus sign if any. */
+const USUAL = {
+  ".": /^-?(?:\d+|[1-9]\d{0,2}(?:,\d{3})+)(?:\.\d+)?$/,
+  ",": /^-?(?:\d+|[1-9]\d{0,2}(?:\.\d{3})+)(?:,\d+)?$/,
+} as const;
+
+/** A usual number as JavaScript spells it; undefined for any other. It is quicker than its parts. */
+export function plainDigits(text: string, decimal: DecimalSign | undefined): string | undefined {
+  if (!(decimal === undefined ? /^-?\d+$/ : USUAL[decimal]).test(text)) return undefined;
+  return decimal === "," ? text.replaceAll(".", "").replace(",", ".") : text.replaceAll(",", "");
+}
+
 /**
  * The decimal sign that a number shows. "either" if a point and a comma give different numbers;
  * undefined if the text does not show a sign.

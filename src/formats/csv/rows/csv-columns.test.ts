@@ -2,10 +2,12 @@
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { EXACT_TEXTS, misspelt } from "../../../../test/support/exact-texts.ts";
 import { valueAt } from "../../../api/batch.ts";
 import type { InputFile } from "../../../api/input.ts";
 import { zeroTaskCounters } from "../../../api/results/counters.ts";
 import { borrowSlotMemory, returnSlotMemory } from "../../../kernels/slot-memory.ts";
+import { recordJson } from "../../records/record-json.ts";
 import { csvSettings } from "../csv-options.ts";
 import { detectLayout } from "../layout/csv-layout.ts";
 import { FileRows } from "./file-rows.ts";
@@ -33,14 +35,8 @@ const words = fc.string({
 });
 const spoiled = (cell: fc.Arbitrary<string>) =>
   fc.oneof(
-    { weight: 6, arbitrary: cell },
+    { weight: 9, arbitrary: misspelt(cell) },
     { weight: 1, arbitrary: cell.map((text) => `"${text}"`) },
-    {
-      weight: 3,
-      arbitrary: fc
-        .tuple(cell, fc.nat(24), fc.constantFrom(..."0369:-./ Zé", ""))
-        .map(([text, at, sign]) => text.slice(0, at) + sign + text.slice(at + 1)),
-    },
   );
 
 test.each([
@@ -68,6 +64,7 @@ test.each([
     "true",
   ],
   ["date?", spoiled(time), "2024-03-01"],
+  ...EXACT_TEXTS.map(([type, text, usual]) => [type, spoiled(text), usual] as const),
 ] as const)("a column of %s has the values of its rows", async (type, cell, usual) => {
   const settings = csvSettings({ columns: { a: type, b: type } } as never, undefined);
   const head = {
@@ -78,7 +75,7 @@ test.each([
   const layout = await detectLayout({ path: "a.csv", name: "a.csv" } as InputFile, head, settings);
   const memory = borrowSlotMemory(2 ** 24);
   const { block } = memory;
-  let compared = 0;
+  let [compared, byKernel] = [0, 0];
   fc.assert(
     // A single cell may be the only one that a quick kernel has to refuse.
     fc.property(
@@ -90,6 +87,8 @@ test.each([
         const [rows, found] = [new FileRows(layout, settings, zeroTaskCounters()), new RowFinder()];
         found.find(block, 0, end, end, layout.grammar, 2);
         rows.enter(block, found);
+        const column = rows.piece?.columns[0];
+        if (column && (column.kind !== "values" || column.decimals)) byKernel++;
         // No kernel reads a copy outside the slot's memory.
         const copy = Buffer.from(block.subarray(0, end + 1));
         const [plain, plainFound] = [
@@ -104,6 +103,8 @@ test.each([
           const [a, b] = rows.piece.columns.map((column) => valueAt(column, row));
           expect(rows.read(block, start!, next!, found, row) && rows.value).toEqual({ a, b });
           expect(plain.read(copy, start!, next!, plainFound, row) && plain.value).toEqual({ a, b });
+          // `toEqual` does not see the digits after a millisecond.
+          expect(recordJson(plain.value)).toBe(recordJson({ a, b }));
           compared++;
         }
       },
@@ -111,10 +112,12 @@ test.each([
     { numRuns: 80 },
   );
   returnSlotMemory(memory);
-  if (process.env.SHEAF_KERNELS !== "off") expect(compared).toBeGreaterThan(150);
+  if (process.env.SHEAF_KERNELS === "off") return;
+  expect(compared).toBeGreaterThan(150);
+  if (!/boolean|38,18|uint64/.test(type)) expect(byKernel).toBeGreaterThan(10);
 });
 
-test.each(["int", "number?", "float", "bigint"])(
+test.each(["int", "number?", "float", "bigint", "decimal(14,2)"])(
   "leadingZeros: false refuses exactly the codes in a column of %s, on every path",
   async (type) => {
     const settings = csvSettings({ columns: { a: type, b: type }, leadingZeros: false });

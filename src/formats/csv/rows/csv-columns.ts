@@ -8,12 +8,14 @@
 import { isAscii, isUtf8 } from "node:buffer";
 import { BATCH_ROWS_USUAL, type Column, type TextColumn as Texts } from "../../../api/batch.ts";
 import { copyBytes } from "../../../base/bytes/copy-bytes.ts";
-import { copyDate, restNanos, timeValue } from "../../../base/fine-date.ts";
+import { copyDate } from "../../../base/fine-date.ts";
 import { code } from "../../../kernels/generated/csv-columns.ts";
 import { CSV_COLUMNS_SCRATCH } from "../../../kernels/scratch.ts";
 import { currentSlotMemory, type SlotMemory } from "../../../kernels/slot-memory.ts";
+import { isInstant } from "../../../types/type-names.ts";
 import { bigintColumn } from "../../rows/bigint-column.ts";
 import { textColumn } from "../../rows/column-texts.ts";
+import { exactColumn, plainKindOf, plainValue } from "../../rows/exact-columns.ts";
 import { ForeignCells, isForeign } from "../cells/foreign-cells.ts";
 import { ShortCells } from "../cells/short-cells.ts";
 import type { CsvLayout } from "../layout/csv-layout.ts";
@@ -51,7 +53,6 @@ const DECODED_END = CONSTANTS + CSV_COLUMNS_SCRATCH.bytes;
 const DOUBTS = { N: 4, "\\": 2, "=": 255, " ": 255 };
 /** Shorter batches between the rows that are left cost more than they save. */
 const BATCH_ROWS_MIN = 16;
-const NUMBER_KINDS = new Set(["int", "number", "float", "date"]);
 /** What a cell gives if it is bad. */
 const BAD = Symbol("bad");
 
@@ -73,6 +74,8 @@ export class CsvColumns {
   readonly #lacking = new Set<ReadColumn>();
   /** For each column of numbers, how many of the quick kernels have met a cell that they refuse. */
   readonly #refused = new Map<ReadColumn, number>();
+  /** The columns in which a value did not fit `exactColumn`. */
+  readonly #unfit = new Set<ReadColumn>();
   readonly #short: ReadonlyMap<ReadColumn, ShortCells>;
   readonly #foreign = new Map<ReadColumn, ForeignCells>();
   /** Whether the bytes of the piece are the UTF-8 of its texts. */
@@ -128,10 +131,7 @@ export class CsvColumns {
       const address = COLUMNS + 8 * found.count * index;
       if (column.field === -1 || column.folder !== undefined) return this.#constant(column);
       if (column.kind === "text" || column.kind === "string") return this.#texts(column, address);
-      const isZoned = column.kind === "date" && this.#layout.spelling.timeZone !== undefined;
-      return NUMBER_KINDS.has(column.kind) && !isZoned
-        ? this.#numbers(column, address)
-        : this.#values(column, address);
+      return this.#exact(column, address) ?? this.#values(column, address);
     });
     return !this.#leavesMany;
   }
@@ -207,13 +207,14 @@ export class CsvColumns {
       ODD,
       grammar.quote,
       mayLack,
-      this.#decimalOf(column),
-      column.kind === "float" ? 0 : 1,
+      // A long number may not stand for its text, as a decimal must.
+      column.kind.startsWith("decimal") ? -1 : this.#decimalOf(column),
+      column.kind.startsWith("float") ? 0 : 1,
     );
   }
 
   #decimalOf({ kind }: ReadColumn): number {
-    return (kind === "int" ? undefined : this.#layout.spelling.decimal)?.charCodeAt(0) ?? -1;
+    return (kind.includes("int") ? undefined : this.#layout.spelling.decimal)?.charCodeAt(0) ?? -1;
   }
 
   #startOf(row: number, field: number): number {
@@ -237,10 +238,20 @@ export class CsvColumns {
     return value;
   }
 
-  #numbers(column: ReadColumn, address: number): Column {
+  #exact(column: FoundColumn, address: number): Column | undefined {
+    const kind = plainKindOf(column.kind);
+    const isZoned = this.#layout.spelling.timeZone !== undefined && isInstant(column.kind);
+    if (kind === undefined || isZoned || this.#unfit.has(column)) return undefined;
+    const plain =
+      kind === "text" ? this.#texts(column, address) : this.#numbers(column, kind, address);
+    const exact = plain && exactColumn(plain, column.kind);
+    if (exact === undefined) this.#unfit.add(column);
+    return exact;
+  }
+
+  #numbers(column: ReadColumn, kind: "number" | "date", address: number): Column | undefined {
     const values = new Float64Array(this.#whole.buffer, address, this.#found.count);
     const { setDecimal, readDigits, readDecimals, readNumbers, readTimes, lacks } = this.#functions;
-    const kind = column.kind === "date" ? "date" : "number";
     setDecimal(CONSTANTS, this.#decimalOf(column));
     for (let refused = this.#refused.get(column) ?? 0; kind === "number" && refused < 2; ) {
       const quick = refused === 0 ? readDigits : readDecimals;
@@ -253,13 +264,15 @@ export class CsvColumns {
     lacks.value = 0;
     const odd = this.#call(kind === "date" ? readTimes : readNumbers, column, CONSTANTS, address);
     if (lacks.value === 1) this.#lacking.add(column);
+    if (column.kind === "date" && !this.#layout.spelling.keepsFineTimes)
+      for (let row = 0; row < values.length; row++) values[row] = Math.floor(values[row]!);
     for (let i = 0; i < odd; i++) {
       const row = this.#odd[i]!;
       const value = this.#cell(column, row);
-      if (value instanceof Date && restNanos(value) === 0) values[row] = timeValue(value);
-      else values[row] = typeof value === "number" ? value : Number.NaN;
+      values[row] = plainValue(value);
       if (value === undefined) this.#lacking.add(column);
-      else if (Number.isNaN(values[row])) this.#leave(row);
+      else if (value === BAD) this.#leave(row);
+      else if (Number.isNaN(values[row])) return undefined;
     }
     return { kind, values, mayLack: this.#lacking.has(column) };
   }
@@ -313,7 +326,7 @@ export class CsvColumns {
   #values(column: ReadColumn, address: number): Column {
     const { readBigints, lacks } = this.#functions;
     lacks.value = 0;
-    if (column.kind === "bigint" && this.#call(readBigints, column, 0, address) === 1) {
+    if (/^(bigint|int64)$/.test(column.kind) && this.#call(readBigints, column, 0, address) === 1) {
       const bigints = new BigInt64Array(this.#whole.buffer, address, this.#found.count);
       return bigintColumn(bigints, lacks.value === 1);
     }

@@ -5,7 +5,10 @@
 
 import { copyDate } from "../../../base/fine-date.ts";
 import { show } from "../../../base/wording/show.ts";
+import { type TimeZone, zoneNamed } from "../../../types/time-zones.ts";
+import { DAY_MS } from "../../../types/times.ts";
 import { type MakeRow, type Row, rowMaker } from "../../rows/make-row.ts";
+import { hasLeadingZero, plainNumber, plainTime } from "../../rows/plain-cells.ts";
 import type { CellTexts } from "../cells/cell-text.ts";
 import {
   BadCell,
@@ -16,7 +19,6 @@ import {
   type Spelling,
 } from "../cells/cell-values.ts";
 import { amountIn, withoutCurrency } from "../cells/currencies.ts";
-import { hasLeadingZero, plainNumber, plainTime } from "../cells/plain-cells.ts";
 import { type CsvGrammar, isQuoted } from "../csv-grammar.ts";
 import type { CsvLayout } from "../layout/csv-layout.ts";
 import type { FoundColumn, TextColumn } from "../layout/find-columns.ts";
@@ -42,6 +44,7 @@ export class RowDecoder {
   /** Whether the job leaves the `empty` option unset, which the fast paths require. */
   readonly #hasDefaultEmpty: boolean;
   readonly #refusesCodes: boolean;
+  readonly #zone: TimeZone | undefined;
 
   constructor(columns: readonly (FoundColumn | TextColumn)[], texts: CellTexts, layout: CsvLayout) {
     const { spelling, grammar } = layout;
@@ -53,6 +56,7 @@ export class RowDecoder {
     this.#spelling = spelling;
     this.#hasDefaultEmpty = spelling.empty === undefined;
     this.#refusesCodes = spelling.refusesCodes === true;
+    this.#zone = spelling.timeZone ? zoneNamed(spelling.timeZone) : undefined;
     this.#decimal = spelling.decimal?.charCodeAt(0) ?? -1;
   }
 
@@ -100,10 +104,13 @@ export class RowDecoder {
         if (!Number.isNaN(number)) return number;
         break;
       }
-      case "date": {
-        const isPlain = !hasQuotes && this.#hasDefaultEmpty && !this.#spelling.timeZone;
-        const time = isPlain ? plainTime(bytes, from, end) : Number.NaN;
-        if (!Number.isNaN(time)) return new Date(time);
+      case "date":
+      case "day": {
+        const zone = column.kind === "date" ? this.#zone : undefined;
+        const quote = Number(hasQuotes && bytes[from] === bytes[end - 1]);
+        const time = plainTime(bytes, from + quote, end - quote, this.#spelling.dates, !zone);
+        const fits = column.kind === "date" ? !Number.isNaN(time) : time % DAY_MS === 0;
+        if (fits && this.#hasDefaultEmpty) return new Date(zone?.instantOf(time) ?? time);
         break;
       }
     }

@@ -7,8 +7,9 @@
 
 import type { ParquetKernel } from "../../../kernels/page-memory.ts";
 import { EXACT_DIGITS, EXACT_POWERS } from "../../../types/decimal.ts";
-import type { TypeName } from "../../../types/type-names.ts";
+import { type TypeName, typeNamed } from "../../../types/type-names.ts";
 import { declaredType } from "../../rows/columns.ts";
+import { plainKindOf } from "../../rows/exact-columns.ts";
 import type { SchemaNode } from "../parquet-schema.ts";
 import { DATE_DAYS_MAX, DAY_MS } from "./times.ts";
 
@@ -20,6 +21,8 @@ export interface NumberRule {
   readonly fill: Fill;
   /** Set if the numbers are the digits of a `Decimal` with this scale. */
   readonly scale?: number;
+  /** Set if the numbers must still pass `exactColumn` with this type. */
+  readonly exact?: TypeName;
 }
 
 /** The rule for a leaf that a job reads as `kind`; undefined if there is none. */
@@ -33,9 +36,15 @@ export function numberRuleOf(leaf: SchemaNode, kind: TypeName | undefined): Numb
   }
   const name = meaning?.name;
   const isDate = name === "day" || name === "time";
-  const kinds = isDate ? ["date", ...(name === "day" ? ["day"] : [])] : ["number", "float", "int"];
+  const kinds = isDate ? ["date"] : ["number", "float", "int"];
+  const plain = isDate ? "date" : "number";
+  const isExact = kind !== undefined && !typeNamed(kind).isGeneral && declared?.kind !== "decimal";
+  if (isExact) {
+    const fill = plainKindOf(kind) === plain ? fillOf(leaf, undefined) : undefined;
+    return fill && { kind: plain, fill, exact: kind };
+  }
   const fill = kind === undefined || kinds.includes(kind) ? fillOf(leaf, kind) : undefined;
-  return fill && { kind: isDate ? "date" : "number", fill };
+  return fill && { kind: plain, fill };
 }
 
 function wholesOf({ element: { type } }: SchemaNode, isSigned: boolean): Fill | undefined {

@@ -3,6 +3,7 @@
 import { EXACT_DIGITS } from "../../../types/decimal.ts";
 import { UnfitValue } from "./unfit-value.ts";
 
+const ZERO = 0x30;
 const TOO_LONG = "has more digits than a JavaScript number";
 const MANY_DIGITS = new UnfitValue(
   TOO_LONG,
@@ -29,12 +30,19 @@ export function wholeFloat(stored: number): number | UnfitValue | undefined {
   return Number.isInteger(stored) ? ROUNDED : NOT_WHOLE;
 }
 
-/** The digits of a decimal, with `scale` of them after the point. Bytes are big-endian. */
+/** The digits of a decimal, without its point. Bytes are big-endian. */
+export function unscaledOf(stored: number | bigint | Buffer): bigint {
+  if (typeof stored !== "object") return BigInt(stored);
+  const head = stored.length % 4 || Math.min(4, stored.length);
+  let unscaled = head === 0 ? 0n : BigInt(stored.readIntBE(0, head));
+  for (let at = head; at < stored.length; at += 4)
+    unscaled = (unscaled << 32n) | BigInt(stored.readUInt32BE(at));
+  return unscaled;
+}
+
+/** The digits of a decimal, with `scale` of them after the point. */
 export function decimalText(stored: number | bigint | Buffer, scale: number): string {
-  const unscaled =
-    typeof stored === "object"
-      ? BigInt.asIntN(stored.length * 8, BigInt(`0x0${stored.toString("hex")}`))
-      : stored;
+  const unscaled = typeof stored === "object" ? unscaledOf(stored) : stored;
   const digits = String(unscaled < 0 ? -unscaled : unscaled).padStart(scale + 1, "0");
   const point = digits.length - scale;
   const fraction = scale === 0 ? "" : `.${digits.slice(point)}`;
@@ -52,8 +60,13 @@ export function decimalInt(text: string): number | UnfitValue {
 export function decimalNumber(text: string): number | UnfitValue {
   const number = Number(text);
   if (text.length <= EXACT_DIGITS || (isWhole(text) && Number.isSafeInteger(number))) return number;
-  const digits = text.replace(/\D/g, "").replace(/^0+|0+$/g, "");
-  return digits.length <= EXACT_DIGITS ? number : MANY_DIGITS;
+  let [first, last] = [0, text.length - 1];
+  // The sign and the point come before the zero in ASCII.
+  while (text.charCodeAt(first) <= ZERO) first++;
+  while (text.charCodeAt(last) <= ZERO) last--;
+  const point = text.indexOf(".");
+  const digits = last + 1 - first - Number(point > first && point < last);
+  return digits <= EXACT_DIGITS ? number : MANY_DIGITS;
 }
 
 /** A number if that is exact; otherwise a bigint, or the text if the type has a fraction. */

@@ -31,6 +31,24 @@ export function jsonOf(stored: Buffer): unknown {
   }
 }
 
+export const UUID_CHARS = 36;
+/** Where each group of four digits stands in the text of a UUID. */
+const GROUP_PLACES = Uint8Array.of(0, 4, 9, 14, 19, 24, 28, 32);
+
 export function uuidOf(stored: Buffer): string {
-  return stored.toString("hex").replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
+  return spellUuids(stored).toString("latin1");
+}
+
+/** The texts of the UUIDs in these bytes, one after another. */
+export function spellUuids(stored: Uint8Array): Buffer {
+  const texts = Buffer.allocUnsafe((stored.length >> 4) * UUID_CHARS).fill(0x2d);
+  const view = new DataView(texts.buffer, texts.byteOffset, texts.length);
+  for (let group = 0; group < stored.length >> 1; group++) {
+    const bytes = (stored[2 * group]! << 16) | stored[2 * group + 1]!;
+    const digits = ((bytes << 4) | bytes) & 0x0f0f0f0f;
+    const letters = ((digits + 0x06060606) >> 4) & 0x01010101;
+    const at = (group >> 3) * UUID_CHARS + GROUP_PLACES[group & 7]!;
+    view.setInt32(at, digits + 0x30303030 + 39 * letters);
+  }
+  return texts;
 }

@@ -8,6 +8,7 @@
 import type { SchemaElement } from "hyparquet";
 import { parseFloat16 } from "hyparquet/src/convert.js";
 import { wkbToGeojson } from "hyparquet/src/wkb.js";
+import { Decimal } from "../../../types/decimal.ts";
 import { TICKS_PER_MS, UNIT_NAMES } from "../../../types/times.ts";
 import { type TypeName, typeNamed } from "../../../types/type-names.ts";
 import { typeOfLeaf } from "../parquet-types.ts";
@@ -17,6 +18,7 @@ import {
   decimalNumber,
   decimalText,
   safeNumber,
+  unscaledOf,
   usualDecimal,
   wholeFloat,
 } from "./numbers.ts";
@@ -201,14 +203,18 @@ export function valueTypeOf(element: SchemaElement, writer = ""): ValueType {
 
 /** The conversion to a type that a job names; undefined if the stored values are of another. */
 export function conversionTo(kind: TypeName, stored: ValueType): Convert | undefined {
-  const { isGeneral, parse, words, family } = typeNamed(kind);
+  const { type, isGeneral, parse, words, family } = typeNamed(kind);
   if (stored === nullType) return same;
   if (isGeneral) return stored.kinds[kind];
+  if (kind === "uuid" && stored === uuidType) return uuidOf;
   // A time of day is a count in the file's unit, which its text does not depend on.
   const read = family === "number" || family === "date" ? stored.usual : stored.kinds.string;
   if (read === undefined || stored.kinds.json !== undefined) return undefined;
   const advice = `That type holds ${words}. Give the column another one.`;
   const unfit = new UnfitValue(`does not fit "${kind}"`, advice);
+  const { meaning } = stored;
+  if (meaning?.name === "decimal" && type.kind === "decimal")
+    return (value) => parse(new Decimal(unscaledOf(value), meaning.scale)) ?? unfit;
   return (value) => parse(read(value)) ?? unfit;
 }
 

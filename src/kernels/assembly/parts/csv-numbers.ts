@@ -240,7 +240,7 @@ export function readBigints(
   return true;
 }
 
-/** Reads what `plainTime` reads, also within quotes. */
+/** Reads what `timeIn` reads, also within quotes. */
 export function readTimes(
   block: usize,
   start: u32,

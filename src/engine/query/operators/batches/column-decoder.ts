@@ -4,13 +4,13 @@
  * field, and texts stay in their bytes. Values without a common kind are decoded one by one.
  */
 
-import { BATCH_ROWS_MAX, type Column, FLAGS } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, type Column, columnOfDecimals, FLAGS } from "../../../../api/batch.ts";
 import { viewOf } from "../../../../base/bytes/byte-views.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
 import { EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import type { RecordDecoder } from "../encoding/record-decoder.ts";
 import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
-import { columnOf, columnOfDecimals, columnOfFlags, listOf, textAt } from "./columns.ts";
+import { columnOf, columnOfFlags, listOf, textAt } from "./columns.ts";
 
 /** Further values are decoded one by one. */
 const COLUMNS_MAX = 256;

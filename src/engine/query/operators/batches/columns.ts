@@ -6,6 +6,7 @@
 import {
   type Batch,
   type Column,
+  columnOfDecimals,
   type Decimals,
   type Fields,
   FLAGS,
@@ -17,7 +18,7 @@ import {
 import { readWtf8 } from "../../../../api/codec/wtf8.ts";
 import type { NodeBuffer } from "../../../../base/platform-types.ts";
 import { type MakeRow, rowMaker } from "../../../../formats/rows/make-row.ts";
-import { Decimal, EXACT_POWERS } from "../../../../types/decimal.ts";
+import { EXACT_POWERS } from "../../../../types/decimal.ts";
 import type { Path } from "../../expressions/uses.ts";
 import type { Picked } from "../../physical/operators.ts";
 import { castColumn } from "./cast-column.ts";
@@ -51,13 +52,6 @@ export function columnOf(inner: InnerColumns): Column {
 /** Booleans, each as its index in `FLAGS`. */
 export function columnOfFlags(flags: Int32Array): Column {
   return { kind: "values", at: (row) => FLAGS[flags[row]!], isPrimitive: true, flags };
-}
-
-export function columnOfDecimals(unscaled: NumberColumn, scale: number): Column {
-  const { values } = unscaled;
-  const at = (row: number) =>
-    Number.isNaN(values[row]) ? undefined : new Decimal(BigInt(values[row]!), scale);
-  return { kind: "values", at, decimals: { unscaled, scale } };
 }
 
 /** The text that has this place; see `TextColumn`. */

@@ -1,12 +1,16 @@
 /** The stores of values with a fixed width. A chunk has numbers as int32 if all of them fit. */
 
-import { BATCH_ROWS_MAX, type Column, type NumberColumn } from "../../../../api/batch.ts";
+import {
+  BATCH_ROWS_MAX,
+  type Column,
+  columnOfDecimals,
+  type NumberColumn,
+} from "../../../../api/batch.ts";
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
 import { dateAt, FineDate, restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { Decimal, EXACT_DIGITS } from "../../../../types/decimal.ts";
-import { columnOfDecimals } from "../batches/columns.ts";
 import { gatherDoubles, gatherWidened } from "../batches/gather.ts";
 import { isOfDate } from "../frozen-values.ts";
 import {

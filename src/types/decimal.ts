@@ -80,9 +80,10 @@ export class Decimal {
 
   /** -1, 0 or 1 if this value is less than, equal to or greater than the other. */
   compare(other: DecimalLike): number {
-    if (other instanceof Decimal && other.scale === this.scale)
-      return Number(this.unscaled > other.unscaled) - Number(this.unscaled < other.unscaled);
-    return Math.sign(Number(this.minus(other).unscaled));
+    const operand = operandOf(other);
+    const scale = Math.max(this.scale, operand.scale);
+    const [left, right] = [unscaledAt(this, scale)!, unscaledAt(operand, scale)!];
+    return Number(left > right) - Number(left < right);
   }
 
   equals(other: DecimalLike): boolean {
@@ -94,7 +95,7 @@ export class Decimal {
     const [digits, power] = [Number(this.unscaled), EXACT_POWERS[this.scale]];
     // A division of two exact numbers is rounded as the decimal's text is.
     if (power !== undefined && Number.isSafeInteger(digits)) return digits / power;
-    return Number(`${this.unscaled}e-${this.scale}`);
+    return shortNumber(this) ?? Number(`${this.unscaled}e-${this.scale}`);
   }
 
   /** For operators such as `<`. @throws RangeError if a number would lose digits. */
@@ -172,9 +173,25 @@ export function unscaledAt({ unscaled, scale: own }: Decimal, scale: number): bi
 
 /** The number that prints as this decimal, if there is one. */
 export function exactNumber(decimal: Decimal): number | undefined {
+  const short = shortNumber(decimal);
+  if (short !== undefined) return short;
   const number = decimal.toNumber();
-  const isShort = Math.abs(Number(decimal.unscaled)) < 10 ** EXACT_DIGITS && decimal.scale < 300;
-  return isShort || decimalOf(number)?.equals(decimal) ? number : undefined;
+  return decimalOf(number)?.equals(decimal) ? number : undefined;
+}
+
+/**
+ * As `exactNumber`, and far quicker, for a decimal of up to `EXACT_DIGITS` digits and any zeros that
+ * pad its fraction, as in most values of a `decimal(38,18)`.
+ */
+export function shortNumber({ unscaled, scale }: Decimal): number | undefined {
+  let [digits, zeros] = [Number(unscaled), 0];
+  if (Math.abs(digits) >= 10 ** EXACT_DIGITS) {
+    zeros = Math.floor(Math.log10(Math.abs(digits))) + 1 - EXACT_DIGITS;
+    if (zeros > scale || unscaled % powerOfTen(zeros) !== 0n) return undefined;
+    digits = Number(unscaled / powerOfTen(zeros));
+  }
+  const power = EXACT_POWERS[scale - zeros];
+  return power !== undefined && Math.abs(digits) < 10 ** EXACT_DIGITS ? digits / power : undefined;
 }
 
 /** Returns the function that gives the digits of a numeric value at a scale, if exact. */

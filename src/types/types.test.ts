@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { dayIn, monthIn, weekIn } from "../api/calendar.ts";
 import { FineDate } from "../base/fine-date.ts";
-import { Decimal, unscaler } from "./decimal.ts";
+import { Decimal, exactNumber, shortNumber, unscaler } from "./decimal.ts";
 import { zoneNamed } from "./time-zones.ts";
 import { type TypeName, typeName, typeNamed } from "./type-names.ts";
 import { unify } from "./unify.ts";
@@ -101,4 +101,24 @@ describe("time zones", () => {
   ])("%s in Berlin is %s in UTC", (clock, utc) => {
     expect(zoneNamed("Europe/Berlin").place(new Date(`${clock}Z`))).toEqual(new Date(`${utc}Z`));
   });
+});
+
+test("zeros that pad a fraction change neither the number of a decimal nor its exactness", () => {
+  const digits = fc.oneof(
+    fc.bigInt(-(10n ** 15n), 10n ** 15n),
+    fc.bigInt(),
+    fc.constant(10n ** 15n - 1n),
+  );
+  let short = 0;
+  fc.assert(
+    fc.property(digits, fc.nat(25), fc.nat(30), (unscaled, scale, zeros) => {
+      const padded = new Decimal(unscaled * 10n ** BigInt(zeros), scale + zeros);
+      const number = Number(`${unscaled}e-${scale}`);
+      expect(padded.toNumber()).toBe(number);
+      expect(exactNumber(padded)).toBe(padded.equals(number) ? number : undefined);
+      if (zeros > 9 && shortNumber(padded) !== undefined) short++;
+    }),
+    { numRuns: 1000 },
+  );
+  expect(short).toBeGreaterThan(100);
 });

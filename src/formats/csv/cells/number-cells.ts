@@ -38,7 +38,7 @@ const USUAL = {
 /** A usual number as JavaScript spells it; undefined for any other. It is quicker than its parts. */
 export function plainDigits(text: string, decimal: DecimalSign | undefined): string | undefined {
   if (!(decimal === undefined ? /^-?\d+$/ : USUAL[decimal]).test(text)) return undefined;
-  return decimal === "," ? text.replaceAll(".", "").replace(",", ".") : text.replaceAll(",", "");
+  return decimal === "," ? text.replace(/\./g, "").replace(",", ".") : text.replace(/,/g, "");
 }
 
 /**

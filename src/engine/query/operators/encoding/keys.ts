@@ -20,13 +20,7 @@ import { SheafError } from "../../../../base/error.ts";
 import { restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { RECORD_DEPTH_MAX } from "../../../../base/limits.ts";
 import { show } from "../../../../base/wording/show.ts";
-import {
-  Decimal,
-  EXACT_DIGITS,
-  EXACT_POWERS,
-  exactNumber,
-  powerOfTen,
-} from "../../../../types/decimal.ts";
+import { Decimal, powerOfTen, shortNumber } from "../../../../types/decimal.ts";
 import { isPlainObject, Unfit, unfitRecord } from "./record-format.ts";
 
 /** The first byte of a key. A usual number has `zero` plus or minus the count of its bytes. */
@@ -178,16 +172,17 @@ function writeBigint(writer: ByteWriter, value: bigint, mark = WHOLE): void {
 
 /** A decimal that equals no number has the key below it, and then the digits of its fraction. */
 function writeDecimal(writer: ByteWriter, value: Decimal): void {
-  const isShort = Math.abs(Number(value.unscaled)) < 10 ** EXACT_DIGITS;
-  if (isShort && value.scale < EXACT_POWERS.length) return writeNumber(writer, value.toNumber());
+  const short = shortNumber(value);
+  if (short !== undefined) return writeNumber(writer, short);
   const one = powerOfTen(value.scale);
   const fraction = ((value.unscaled % one) + one) % one;
   const floor = (value.unscaled - fraction) / one;
   if (fraction === 0n) return writeBigint(writer, floor);
   const near = value.toNumber();
-  if (Math.abs(near) > 2 ** 52) writeBigint(writer, floor, ABOVE);
-  else if (exactNumber(value) !== undefined) return writeNumber(writer, near);
-  else writeNumber(writer, value.compare(near) > 0 ? near : doubleBelow(near), ABOVE);
+  const order = Math.abs(near) > 2 ** 52 ? undefined : value.compare(Decimal.from(near));
+  if (order === 0) return writeNumber(writer, near);
+  if (order === undefined) writeBigint(writer, floor, ABOVE);
+  else writeNumber(writer, order > 0 ? near : doubleBelow(near), ABOVE);
   writeText(
     writer,
     String(one + fraction)

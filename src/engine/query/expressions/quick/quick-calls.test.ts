@@ -54,7 +54,7 @@ test.each([
   ["join", [orOther(fc.array(orOther(text), { maxLength: 18 })), separator]],
 ] as const)("the quick %s gives what the standard one gives", (name, args) => {
   fc.assert(
-    fc.property(fc.tuple(...args), (values) => {
+    fc.property(fc.tuple(...(args as readonly fc.Arbitrary<unknown>[])), (values) => {
       const e = call(name, ...values.map(constant)) as ExpressionOf<"call">;
       const quick = quickCall(e) as (...all: unknown[]) => unknown;
       expect(quick).toBeDefined();

@@ -301,9 +301,9 @@ describe("ndjson({ columns }) in a slot", () => {
     const texts = fc.array(fc.option(misspelt(text), { freq: 20 }), { maxLength: 4 });
     const zone = rarely(fc.constant("Europe/Oslo"));
     fc.assert(
-      fc.property(texts, fc.boolean(), zone, (some, isQuoted, timeZone) => {
+      fc.property(texts, fc.constantFrom(0, 9, 20), zone, (some, quoted, timeZone) => {
         const content = [...Array(9).fill(usual), ...some]
-          .map((it) => (isQuoted || !/^[\d.]+$/.test(usual) ? JSON.stringify(it) : it))
+          .map((it, line) => (line < quoted || !/^[\d.]+$/.test(usual) ? JSON.stringify(it) : it))
           .map((it) => `{"a":${it}}\n`)
           .join("");
         const columns = new JsonColumns({ a: type }, undefined, { timeZone });

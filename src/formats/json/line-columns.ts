@@ -94,7 +94,8 @@ export class LineColumns {
       return undefined;
     if (kind === "text" || (kind === "number" && (kinds & (1 << TEXT)) === 0))
       return exactColumn(this.columnOf(range), type);
-    if (kind === undefined || at + 8 * rows >= LIMIT || kinds & (1 << NUMBER)) return undefined;
+    const areTexts = (kinds & ~((1 << TEXT) | (1 << ABSENT) | (1 << NULL))) === 0;
+    if (kind === undefined || !areTexts || at + 8 * rows >= LIMIT) return undefined;
     const values = new Float64Array(this.#cells.bytes.buffer, at, rows);
     this.#end += 8 * rows;
     const areRead =

@@ -1,10 +1,11 @@
 /**
- * Stands before a shuffle or a broadcast join, and makes batches of the records that come one by one: from
- * lines of text, a `flatMap`, a function of groups. A record of another layout goes to the sink as
- * it is, after those that were collected.
+ * Stands before a shuffle or a broadcast join, and makes batches of the records that come one by
+ * one: from a `flatMap`, an opaque function, a function of groups. A record of another layout goes
+ * to the sink as it is, after those that were collected.
  *
  * What always holds: the sink cannot refuse a collected record, which no message could name any
- * more without `NotedOrdinals`. A sink refuses a value for its type or its size, and it has taken each type as a record.
+ * more without `NotedOrdinals`. A sink refuses a value for its type or its size, and it has taken
+ * each type as a record.
  */
 
 import { type Batch, valueAt } from "../../../../api/batch.ts";

@@ -1,6 +1,6 @@
 /**
  * The methods that take a locale and options, such as `toLocaleDateString`. V8 makes a new formatter
- * for each call with options, which takes up to 100 µs. With constant arguments, one serves all rows.
+ * for each call with options, which takes up to 100 µs. With constant ones, one serves all.
  */
 
 import { DAY_MS } from "../../../../types/times.ts";

@@ -1,4 +1,4 @@
-/** Split strings and join their parts. V8's runtime takes two to three times as long for few parts. */
+/** Split strings and join their parts. For few parts, V8's runtime takes over twice as long. */
 
 const JOINED_MAX = 16;
 

@@ -10,7 +10,7 @@ import { STORE_ID } from "../../task/attempt-metrics.ts";
 import type { TaskFiles } from "../../task/task-files.ts";
 import { ANY_EFFECTS, type Effects, interfere } from "../expressions/uses.ts";
 import { functionsAt, type Operator, type OperatorOf } from "../physical/operators.ts";
-import { BatchWays, type Collector, type Taker } from "./batches/batch-ways.ts";
+import { BatchWays } from "./batches/batch-ways.ts";
 import { checkedTaker, leavesNoTrace } from "./batches/careful-batches.ts";
 import { Calls } from "./calls.ts";
 import { CollectedProbes } from "./collect/collected-probes.ts";
@@ -61,8 +61,6 @@ export class Flow {
   readonly #ways: BatchWays;
   /** See `batches/careful-batches.ts`. */
   readonly #isCareful: boolean;
-  /** Those that have no other one before them, among the operators that are connected so far. */
-  readonly #collectors: Collector[] = [];
   /** The one that was connected last. */
   #collecting: CollectingSink | undefined;
   #hasBranches = false;
@@ -84,7 +82,7 @@ export class Flow {
   async from(operator: Operator, isStored = false): Promise<Push> {
     const { task, links, files } = this.#parts;
     const pushes: Push[] = [];
-    const known = this.#collectors.length;
+    const known = this.#ways.nearest.length;
     const output = isStored ? -1 : task.work.outputs.findIndex(({ id }) => id === operator.id);
     if (output !== -1 && files !== undefined) {
       const open = () => files.open(output, task.work.outputs[output]!.location);
@@ -96,7 +94,7 @@ export class Flow {
       const connect = (edge: Edge) => this.#into(task.graph.operators[to]!, port, edge);
       if (from === operator.id) pushes.push(await this.#measured(from, to, connect));
     }
-    this.#ways.collectors.set(operator.id, this.#collectors.slice(known));
+    this.#ways.collectors.set(operator.id, this.#ways.nearest.slice(known));
     if (pushes.length === 1) return pushes[0]!;
     this.#hasBranches = true;
     // An audit gives each branch a record of its own. If a function changes a record that another
@@ -211,15 +209,10 @@ export class Flow {
     const [push, takeNext] = [join.joining(next), ways.into(next, operator)];
     this.#endings.push(join);
     if (this.#isCareful && join.repeats) return push;
-    const taker: Taker = (batch, base) => join.joinBatch(batch, base, takeNext);
-    ways.add(push, taker);
+    ways.add(push, (batch, base) => join.joinBatch(batch, base, takeNext));
     if (this.#isCareful || !this.#allowsBatches) return push;
-    const to = { push, taker, take: ways.into(push, operator) };
-    const probes = new CollectedProbes(task.progress, operator, port, to);
-    this.#collectors.length -= ways.collectors.get(operator.id)!.length;
-    this.#collectors.push(probes);
-    this.#collecting = probes.sink;
-    return ways.add(probes.sink.push, (batch, base) => probes.sink.takeBatch(batch, base));
+    this.#collecting = new CollectedProbes(task.progress, operator, port, ways, push).sink;
+    return this.#collecting.push;
   }
 
   async #shufflePush(operator: Operator, port: number, edge: Edge): Promise<Push> {
@@ -227,13 +220,11 @@ export class Flow {
     const sink = shuffleSink!(operator, port);
     // An aggregate takes no batches without WebAssembly, or without room for its table.
     const mayCollect = task.spec.kind === "map" && this.#allowsBatches && "picked" in operator;
-    const collects = mayCollect && takesBatches(sink);
-    this.#collecting = collects
-      ? new CollectingSink(this.profile.sink(edge, sink), operator, port)
-      : undefined;
+    const timed = mayCollect && takesBatches(sink) ? this.profile.sink(edge, sink) : undefined;
+    this.#collecting = timed && mayCollect ? new CollectingSink(timed, operator, port) : undefined;
     const next = this.#entryOf(this.#collecting ?? sink);
     const hasFilter = operator.kind === "join" && isFiltered(task.work, operator, port);
-    edge.isCounted = collects && !hasFilter;
+    edge.isCounted = timed !== undefined && !hasFilter;
     return hasFilter ? await this.#filterPush(operator, port, next) : next;
   }
 

@@ -35,7 +35,7 @@ const USUAL = {
   ",": /^-?(?:\d+|[1-9]\d{0,2}(?:\.\d{3})+)(?:,\d+)?$/,
 } as const;
 
-/** A usual number as JavaScript spells it; undefined for any other. It is quicker than its parts. */
+/** A usual number as JavaScript spells it; undefined for any other. Quicker than its parts. */
 export function plainDigits(text: string, decimal: DecimalSign | undefined): string | undefined {
   if (!(decimal === undefined ? /^-?\d+$/ : USUAL[decimal]).test(text)) return undefined;
   return decimal === "," ? text.replace(/\./g, "").replace(",", ".") : text.replace(/,/g, "");

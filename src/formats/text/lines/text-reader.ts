@@ -14,16 +14,15 @@ import { type DecodedLines, MovingPosition } from "../../../api/moving-position.
 import { forgetTexts, type KnownText, noteLine } from "../../../api/words/known-text.ts";
 import type { SheafError } from "../../../base/error.ts";
 import { excerptOf } from "../../../files/encodings/decode-text.ts";
-import { recordTooLarge } from "../../../files/input-error.ts";
 import type { Reading } from "../../../files/read/byte-source.ts";
 import { contentOf } from "../../../files/read/record-content.ts";
-import { invalidText } from "./invalid-text.ts";
 import { LineBatches } from "./line-batches.ts";
 import { beforeNewline, LineBlocks, lineEnd } from "./line-blocks.ts";
 import { type LineDecoder, lineDecoder, UTF8 } from "./line-decoder.ts";
+import { LineFaults } from "./line-faults.ts";
 import { LineFilter } from "./line-filter.ts";
 import { PIECE_BYTES } from "./line-texts.ts";
-import { holdsLines, LOOKED_AT_UNITS, lostLineEnds } from "./lost-line-ends.ts";
+import { LOOKED_AT_UNITS } from "./lost-line-ends.ts";
 import type { LineTaker, TextSettings } from "./text-settings.ts";
 
 /** How much of a line that cannot be decoded is kept, for messages. */
@@ -72,17 +71,12 @@ export class TextReader implements RecordReader<Position, string>, BatchReader, 
   #decoder: LineDecoder = UTF8;
   /** Set until the decoder is loaded. */
   #loading: Promise<LineDecoder> | undefined;
-  #invalidAdvice: string | undefined;
+  readonly #faults: LineFaults;
   readonly #blocks: LineBlocks;
   readonly #filter: LineFilter | undefined;
   readonly #settings: TextSettings;
 
-  constructor(
-    split: Split,
-    settings: TextSettings,
-    reading: Reading,
-    pieceBytes: number = PIECE_BYTES,
-  ) {
+  constructor(split: Split, settings: TextSettings, reading: Reading, pieceBytes = PIECE_BYTES) {
     const { lineBytesMax, encoding, invalid, exact, matching } = settings;
     const decoder = lineDecoder(encoding);
     if (decoder instanceof Promise) this.#loading = decoder;
@@ -98,6 +92,7 @@ export class TextReader implements RecordReader<Position, string>, BatchReader, 
     this.#dropped = beforeNewline(exact);
     this.#filter = matching && new LineFilter(matching, isUtf8 ? "utf-8" : encoding!, pieceBytes);
     this.#settings = settings;
+    this.#faults = new LineFaults(this.#blocks, settings);
     this.pieceBytesMax = pieceBytes;
   }
 
@@ -263,7 +258,7 @@ export class TextReader implements RecordReader<Position, string>, BatchReader, 
       this.#takenStart = bytes.byteOffset;
       to = from + takenBytes;
     } else if (tooLong) {
-      this.#setBadLine(from, to, () => this.#tooLarge(this.#blocks.lineOffset(from)));
+      this.#setBadLine(from, to, () => this.#faults.tooLarge(this.#blocks.lineOffset(from)));
     } else if (isAscii(bytes)) {
       this.#setPiece(from, bytes.toString("latin1"), lineBytesMax);
       this.#noteAsciiPiece(buffer, from);
@@ -275,13 +270,13 @@ export class TextReader implements RecordReader<Position, string>, BatchReader, 
       this.#mixedUntil = to;
       return this.#decodePiece();
     } else if (lineEnd(buffer, from, to, this.#dropped) - from > lineBytesMax) {
-      this.#setBadLine(from, to, () => this.#tooLarge(this.#blocks.lineOffset(from)));
+      this.#setBadLine(from, to, () => this.#faults.tooLarge(this.#blocks.lineOffset(from)));
     } else if (invalid === "replace") {
       this.#setPiece(from, this.#decoder.replace(bytes), Number.POSITIVE_INFINITY);
     } else {
-      this.#setBadLine(from, to, () => this.#invalidText(from, bytes));
+      this.#setBadLine(from, to, () => this.#faults.invalid(from, bytes, this.#decoder.name));
       this.#undecoded = to;
-      return this.#findAdvice(buffer.subarray(from, end));
+      return this.#faults.findAdvice(buffer.subarray(from, end));
     }
     this.#undecoded = to;
     return true;
@@ -298,21 +293,7 @@ export class TextReader implements RecordReader<Position, string>, BatchReader, 
     return true;
   }
 
-  /** Computes the advice for errors about invalid text, once per reader. */
-  #findAdvice(lines: Buffer): true | Promise<true> {
-    const { invalidAdvice } = this.#settings;
-    if (typeof invalidAdvice === "string") this.#invalidAdvice = invalidAdvice;
-    if (typeof invalidAdvice === "string" || this.#invalidAdvice !== undefined) return true;
-    return invalidAdvice(lines).then((advice) => {
-      this.#invalidAdvice = advice;
-      return true;
-    });
-  }
-
-  /**
-   * Records that the lines of this piece are ASCII, so that `words` can use their bytes. `value` is
-   * empty until the first line is read.
-   */
+  /** Lets `words` use the bytes of this piece. `value` is empty until its first line is read. */
   #noteAsciiPiece(buffer: Buffer, from: number): void {
     this.value = "";
     this.bytes = buffer;
@@ -353,32 +334,12 @@ export class TextReader implements RecordReader<Position, string>, BatchReader, 
     return this.#blocks.lineAt(this.key.byte, this.#dropped);
   }
 
-  /** Throws for a line that is above the limit, or in which "\r" seems to end lines. */
   #checkLine(line: string): void {
-    const { exact, lineBytesMax } = this.#settings;
     const [start, end] = line.length > this.#safeUnits ? this.#place : [0, 0];
-    const isTooLarge = end - start > lineBytesMax;
-    if (!isTooLarge && (exact || line.length <= LOOKED_AT_UNITS || !holdsLines(line))) return;
+    const fault = this.#faults.of(line, end - start, this.key);
+    if (fault === undefined) return;
     forgetTexts();
     this.value = line.slice(0, BAD_LINE_BYTES_MAX);
-    const { offset } = this.key;
-    throw isTooLarge ? this.#tooLarge(offset) : lostLineEnds(this.#blocks.file!, offset);
-  }
-
-  #tooLarge(offset: number): SheafError {
-    const { lineBytesMax, limitOption } = this.#settings;
-    return recordTooLarge(this.#blocks.file!, "line", offset, lineBytesMax, limitOption);
-  }
-
-  #invalidText(from: number, line: Buffer): SheafError {
-    return invalidText({
-      file: this.#blocks.file!,
-      what: "line",
-      text: line,
-      offset: this.#blocks.lineOffset(from),
-      byteOffset: this.#blocks.offsetOf(from),
-      encoding: this.#blocks.convertedFrom ?? this.#decoder.name,
-      advice: this.#invalidAdvice ?? "",
-    });
+    throw fault;
   }
 }

@@ -62,6 +62,8 @@ export interface Collector {
 export class BatchWays {
   /** By operator: the nearest collectors after the one that was connected last. */
   readonly collectors: Map<number, readonly Collector[]> = new Map();
+  /** Those that have no other one before them, among the operators that are connected so far. */
+  readonly nearest: Collector[] = [];
   readonly #progress: ProgressCells;
   readonly #takers = new Map<Push, Taker>();
 

@@ -11,16 +11,9 @@ import { BATCH_ROWS_USUAL, type Batch } from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
-import { type Collector, type Taker, takeRepeated } from "../batches/batch-ways.ts";
+import { type BatchWays, type Collector, takeRepeated } from "../batches/batch-ways.ts";
 import type { Push, TakeBatch } from "../flow-task.ts";
 import { CollectingSink } from "./collecting-sink.ts";
-
-/** The three ways into a join: for a record, for a batch that it may refuse, and for any batch. */
-export interface Probing {
-  readonly push: Push;
-  readonly taker: Taker;
-  readonly take: TakeBatch;
-}
 
 export class CollectedProbes implements Collector {
   readonly sink: CollectingSink;
@@ -30,14 +23,25 @@ export class CollectedProbes implements Collector {
   readonly #ordinals = new Float64Array(BATCH_ROWS_USUAL);
   readonly #origins = new Int32Array(BATCH_ROWS_USUAL);
 
-  constructor(progress: ProgressCells, join: OperatorOf<"join">, port: number, to: Probing) {
+  /** `push` is the join's own entry, whose taker `ways` has. It adds itself to `ways`. */
+  constructor(
+    progress: ProgressCells,
+    join: OperatorOf<"join">,
+    port: number,
+    ways: BatchWays,
+    push: Push,
+  ) {
+    const taker = ways.takerOf(push)!;
     const takeBatch = (batch: Batch, base?: number) =>
-      base === undefined ? this.#probe(batch) : to.taker(batch, base);
+      base === undefined ? this.#probe(batch) : taker(batch, base);
     const noted = { ordinal: progress.ordinal, ordinals: this.#ordinals };
     this.#progress = progress;
-    this.#take = to.take;
-    this.sink = new CollectingSink({ check() {}, push: to.push, takeBatch }, join, port, noted);
+    this.#take = ways.into(push, join);
+    this.sink = new CollectingSink({ check() {}, push, takeBatch }, join, port, noted);
     this.sink.pause();
+    ways.add(this.sink.push, (batch, base) => this.sink.takeBatch(batch, base));
+    ways.nearest.length -= ways.collectors.get(join.id)!.length;
+    ways.nearest.push(this);
   }
 
   open(): void {

@@ -2,7 +2,9 @@
  * Which master is asked next, and when. The servers are real; the tests control time and chance.
  */
 
-import { afterEach, describe, expect, test } from "vitest";
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer } from "node:net";
+import { afterEach, describe, expect, onTestFinished, test } from "vitest";
 import { partialService } from "../../../../test/support/answering-services.ts";
 import { RpcNodes } from "../../../../test/support/rpc-nodes.ts";
 import { TestProxy } from "../../../../test/support/test-proxy.ts";
@@ -101,11 +103,15 @@ function open(addresses: readonly Address[], options: Partial<MastersOptions> = 
   return { masters, retryClock };
 }
 
-/** An address where nobody listens. */
+/** An address where nobody listens. A connection holds its port, so no other test gets it. */
 async function closedAddress(): Promise<Address> {
-  const server = await nodes.listen([]);
-  await server.close(0);
-  return server.address;
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const socket = connect((server.address() as AddressInfo).port, "127.0.0.1");
+  await Promise.all([once(socket, "connect"), once(server, "connection")]);
+  server.close();
+  onTestFinished(() => void socket.end());
+  return { host: "127.0.0.1", port: socket.localPort! };
 }
 
 function ask(masters: Masters, options: Partial<Parameters<Masters["ask"]>[1]> = {}) {

@@ -38,7 +38,7 @@ import { type ReducedChannel, ResultsReader } from "./shuffle/results-reader.ts"
 import { ShuffleGroups } from "./shuffle/shuffle-groups.ts";
 import { ShuffleWriter } from "./shuffle/shuffle-writer.ts";
 import { storedFormat } from "./vectors/stored-chunks.ts";
-import type { Work } from "./work.ts";
+import { sharesRecords, type Work } from "./work.ts";
 
 /** The format that reads a split. A split without segments is read as an empty run. */
 export function formatOf(
@@ -79,9 +79,8 @@ export async function entryOf(
     return Object.assign((_: unknown, value: unknown) => push(value), { takeBatch });
   }
   // Columns give each branch a record of its own, so an audit would miss a change to it.
-  const read = [...links.map(([from]) => from), ...work.outputs.map(({ id }) => id)];
   const mayChangeShared =
-    new Set(read).size < read.length &&
+    sharesRecords(links, work.outputs) &&
     links.some(([, to]) =>
       functionsAt(graph.operators[to]!).some((f) => !graph.effects.get(f)?.isPure),
     );

@@ -14,6 +14,15 @@ const TIMESTAMP =
   /^(\d{4}|[-+]\d{6,12})-(\d\d)-(\d\d)(?:[T ]([\d:.]+) ?(?:(Z|UTC)|([-+])(\d\d):?([0-5]\d)?)?)?$/;
 const CLOCK = /^(\d\d?):([0-5]\d)(?::([0-5]\d)(?:\.(\d{1,9})\d*)?)?$/;
 
+/** The number of a day in the years from 1, where 1970-01-01 is 0. */
+export function epochDay(year: number, month: number, day: number): number {
+  // Years begin in March here, so that the leap day is the last day of a year.
+  const years = month > 2 ? year : year - 1;
+  const leapDays = (years >> 2) - ((years / 100) | 0) + ((years / 400) | 0);
+  const daysBefore = ((153 * ((month + 9) % 12) + 2) / 5) | 0;
+  return 365 * years + leapDays + daysBefore + day - 719_469;
+}
+
 /** The nanoseconds since midnight of `10:30` or `10:30:00.123456`. */
 export function clockNanos(text: string): number | undefined {
   const [, hours, minutes, seconds = "0", fraction = ""] = CLOCK.exec(text) ?? [];

@@ -3,6 +3,8 @@
  * For any other cell the result is NaN, and the reader takes its general way.
  */
 
+import { DAY_MS, epochDay } from "../../types/times.ts";
+
 const ZERO = 0x30;
 const NINE = 0x39;
 const MINUS = 0x2d;
@@ -16,7 +18,6 @@ const LETTER_Z = 0x5a;
 const DIGITS_MAX = 15;
 const POWERS = Array.from({ length: DIGITS_MAX + 1 }, (_, exponent) => 10 ** exponent);
 const MONTH_DAYS = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
-const DAY_MS = 86_400_000;
 
 /** Parses the number in bytes[start, end). `decimal` is the decimal sign; -1 allows none. */
 export function plainNumber(
@@ -84,7 +85,7 @@ export function plainTime(
   if (!(year > 0 && month >= 1 && month <= 12 && day >= 1 && day <= MONTH_DAYS[month - 1]!))
     return Number.NaN;
   at += at === start ? 10 : 4;
-  const midnight = daysBefore(year, month, day) * DAY_MS;
+  const midnight = epochDay(year, month, day) * DAY_MS;
   const last = mayBeUtc && bytes[end - 1] === LETTER_Z ? end - 1 : end;
   return at === end ? midnight : midnight + clockIn(bytes, at, last);
 }
@@ -115,15 +116,4 @@ function digitsIn(bytes: Uint8Array, start: number, end: number): number {
   for (let at = start; at < end; at++)
     number = isDigit(bytes[at]) ? 10 * number + bytes[at]! - ZERO : Number.NaN;
   return number;
-}
-
-/**
- * Days from 1970 to a day of the Gregorian calendar. Years begin in March here, so that the leap
- * day is the last day of a year.
- */
-function daysBefore(year: number, month: number, day: number): number {
-  const years = month > 2 ? year : year - 1;
-  const months = month > 2 ? month - 3 : month + 9;
-  const leapDays = Math.floor(years / 4) - Math.floor(years / 100) + Math.floor(years / 400);
-  return years * 365 + leapDays + Math.floor((153 * months + 2) / 5) + day - 719_469;
 }

@@ -1,6 +1,6 @@
 /** Read the usual spellings of numbers and times without a call into V8's runtime. */
 
-import { DAY_MS } from "../../../../types/times.ts";
+import { DAY_MS, epochDay } from "../../../../types/times.ts";
 
 const [MINUS, POINT, ZERO, COLON, T, Z] = [45, 46, 48, 58, 84, 90] as const;
 /** So many digits and their power of ten are exact, so one division rounds correctly. */
@@ -84,12 +84,9 @@ function pairAt(text: string, at: number, most: number): number {
   return tens >>> 0 <= 9 && ones >>> 0 <= 9 && 10 * tens + ones <= most ? 10 * tens + ones : NaN;
 }
 
-/** The days since 1970. Years begin in March here. Engines differ on days that a month lacks. */
+/** NaN for a day that a month may lack, on which engines differ. */
 function dayNumber(year: number, month: number, day: number): number {
   if (!(year >= 1 && month >= 1 && day >= 1)) return Number.NaN;
   if (day > (month === 2 ? 28 : 30 + ((month + (month >> 3)) & 1))) return Number.NaN;
-  const years = month > 2 ? year : year - 1;
-  const leapDays = (years >> 2) - ((years / 100) | 0) + ((years / 400) | 0);
-  const daysBefore = ((153 * ((month + 9) % 12) + 2) / 5) | 0;
-  return 365 * years + leapDays + daysBefore + day - 719_469;
+  return epochDay(year, month, day);
 }

@@ -165,7 +165,7 @@ export class JsonBatches {
       const range = { first: words.byteOffset + first * stride + CELL_BYTES * index, stride, rows };
       let own = this.#columnOf(range, property);
       if (own === undefined) {
-        const held = hasAllDigits(property)
+        const held = mayBeLong(property)
           ? batched.numeralsOf(range, property.kind === "uint64")
           : batched.valuesOf(range);
         const values = parsedValues(held, rows, property);
@@ -237,12 +237,12 @@ function maskOf(property: WantedProperty): number {
   const { type, family } = typeNamed(kind);
   const usual = family === "number" ? [NUMBER, TEXT] : type.kind === "bytes" ? [] : [TEXT];
   const cells = [...(CELLS_OF[kind] ?? usual), ...(isOptional ? [ABSENT, NULL] : [])];
-  const more = hasAllDigits(property) ? 1 << OTHER : type.kind === "int" ? WHOLE : 0;
+  const more = mayBeLong(property) ? 1 << OTHER : type.kind === "int" ? WHOLE : 0;
   return cells.reduce((bits, it) => bits | (1 << it), more);
 }
 
 /** Whether its values may have more digits than the kernel reads. */
-function hasAllDigits({ kind }: WantedProperty): boolean {
+function mayBeLong({ kind }: WantedProperty): boolean {
   return kind === "uint64" || kind.startsWith("decimal");
 }
 

@@ -149,7 +149,6 @@ export class FlatColumn implements GroupColumn {
     return page.endRow;
   }
 
-  /** The piece with `count` values of the page. `levels` is set if there are nulls between them. */
   #textsOf(from: number, to: number, places: Int32Array): Texts | undefined {
     const stored = this.#stored;
     if (stored instanceof ByteArrays)
@@ -158,6 +157,7 @@ export class FlatColumn implements GroupColumn {
     return areUuids ? uuidTextsOf(stored.bytes.subarray(16 * from, 16 * to), places) : undefined;
   }
 
+  /** The piece with `count` values of the page. `levels` is set if there are nulls between them. */
   #plainPiece(from: number, count: number, levels: Int32Array | undefined): Piece {
     const stored = this.#stored;
     const room = this.#rooms.values;

@@ -16,7 +16,7 @@ import { show } from "../../base/wording/show.ts";
 import { movedWork } from "../../engine/query/operators/moved-work.ts";
 import { storedReader } from "../../engine/query/operators/vectors/stored-chunks.ts";
 import { Vector } from "../../engine/query/operators/vectors/vector.ts";
-import { sharesRecords, type Work } from "../../engine/query/operators/work.ts";
+import type { Work } from "../../engine/query/operators/work.ts";
 import type { MapOutput } from "../../engine/shuffle/map-output.ts";
 import type { AnyTaskSpec, MapResult, ReduceResult } from "../../engine/task/task-spec.ts";
 import type { TaskFile } from "../../files/commit/part/written.ts";
@@ -78,9 +78,10 @@ export async function datasetDifference(task: DatasetTask): Promise<string | und
 /** Whether a record goes to several readers within a task of this step. */
 export function hasBranches({ kind, work: text }: AnyTaskSpec): boolean {
   const { inputs, reduced, outputs } = JSON.parse(text!) as Work;
-  return (kind === "reduce" ? [reduced] : inputs.map(({ links }) => links)).some((links) =>
-    sharesRecords(links, outputs),
-  );
+  return (kind === "reduce" ? [reduced] : inputs.map(({ links }) => links)).some((links) => {
+    const read = [...links.map(([from]) => from), ...outputs.map(({ id }) => id)];
+    return new Set(read).size < read.length;
+  });
 }
 
 function isPart({ crc32 }: TaskFile): boolean {

@@ -25,7 +25,6 @@ import type {
   ReduceTaskSpec,
 } from "../../task/task-spec.ts";
 import type { WholeGraph } from "../physical/add-writers.ts";
-import { functionsAt } from "../physical/operators.ts";
 import { asBatch } from "./batches/columns.ts";
 import { channelReducer, channelSink } from "./channels.ts";
 import { Flow } from "./flow.ts";
@@ -38,7 +37,7 @@ import { type ReducedChannel, ResultsReader } from "./shuffle/results-reader.ts"
 import { ShuffleGroups } from "./shuffle/shuffle-groups.ts";
 import { ShuffleWriter } from "./shuffle/shuffle-writer.ts";
 import { storedFormat } from "./vectors/stored-chunks.ts";
-import { sharesRecords, type Work } from "./work.ts";
+import type { Work } from "./work.ts";
 
 /** The format that reads a split. A split without segments is read as an empty run. */
 export function formatOf(
@@ -68,7 +67,7 @@ export async function entryOf(
   split: Split,
   flow: Flow,
 ): Promise<Parameters<FlowLoop["run"]>[2]> {
-  const { root, isStored, links } = work.inputs[split.input ?? 0]!;
+  const { root, isStored } = work.inputs[split.input ?? 0]!;
   const push = await flow.from(graph.operators[root]!, isStored);
   const source = sourceOf(graph, work, split);
   // A format with columns makes a new row each time, and so does a decoder.
@@ -78,13 +77,7 @@ export async function entryOf(
     const takeBatch = flow.batchesInto(push, graph.operators[root]!);
     return Object.assign((_: unknown, value: unknown) => push(value), { takeBatch });
   }
-  // Columns give each branch a record of its own, so an audit would miss a change to it.
-  const mayChangeShared =
-    sharesRecords(links, work.outputs) &&
-    links.some(([, to]) =>
-      functionsAt(graph.operators[to]!).some((f) => !graph.effects.get(f)?.isPure),
-    );
-  if (source!.format.guarantee === "string" && !source!.withKeys && !mayChangeShared) {
+  if (source!.format.guarantee === "string" && !source!.withKeys) {
     const take = flow.batchesInto(push, graph.operators[root]!);
     const takeBatch: TakeBatch | undefined =
       take && (({ columns, rows }, base) => take(asBatch(columns[0]!, rows), base));

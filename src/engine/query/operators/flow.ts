@@ -8,10 +8,11 @@ import { compiled } from "../../../base/compiled.ts";
 import { isSwitchedOff } from "../../../kernels/slot-memory.ts";
 import { STORE_ID } from "../../task/attempt-metrics.ts";
 import type { TaskFiles } from "../../task/task-files.ts";
-import { ANY_EFFECTS, type Effects, interfere } from "../expressions/uses.ts";
-import { functionsAt, type Operator, type OperatorOf } from "../physical/operators.ts";
+import { interfere } from "../expressions/uses.ts";
+import type { Operator, OperatorOf } from "../physical/operators.ts";
 import { BatchWays } from "./batches/batch-ways.ts";
 import { checkedTaker, leavesNoTrace } from "./batches/careful-batches.ts";
+import { type Branch, effectsAfter, intoBranches } from "./branches.ts";
 import { Calls } from "./calls.ts";
 import { CollectedProbes } from "./collect/collected-probes.ts";
 import { CollectingSink, takesBatches } from "./collect/collecting-sink.ts";
@@ -81,32 +82,29 @@ export class Flow {
    */
   async from(operator: Operator, isStored = false): Promise<Push> {
     const { task, links, files } = this.#parts;
-    const pushes: Push[] = [];
+    const branches: Branch[] = [];
     const known = this.#ways.nearest.length;
     const output = isStored ? -1 : task.work.outputs.findIndex(({ id }) => id === operator.id);
     if (output !== -1 && files !== undefined) {
       const open = () => files.open(output, task.work.outputs[output]!.location);
       const to = operator.id + (operator.kind === "write" ? 0 : STORE_ID);
       const connect = async () => this.#entryOf(await outputSink(task, operator, open));
-      pushes.push(await this.#measured(operator.id, to, connect));
+      branches.push({ push: await this.#measured(operator.id, to, connect) });
     }
     for (const [from, to, port] of links) {
-      const connect = (edge: Edge) => this.#into(task.graph.operators[to]!, port, edge);
-      if (from === operator.id) pushes.push(await this.#measured(from, to, connect));
+      if (from !== operator.id) continue;
+      const reader = task.graph.operators[to]!;
+      const connect = (edge: Edge) => this.#into(reader, port, edge);
+      branches.push({ push: await this.#measured(from, to, connect), reader });
     }
     this.#ways.collectors.set(operator.id, this.#ways.nearest.slice(known));
-    if (pushes.length === 1) return pushes[0]!;
+    if (branches.length === 1) return branches[0]!.push;
     this.#hasBranches = true;
-    // An audit gives each branch a record of its own. If a function changes a record that another
-    // branch reads, the result then differs from that of the task's first run.
-    const copier = task.spec.reportsNondeterminism === true ? new RecordCopier() : undefined;
-    const branches: Push = (record) => {
-      for (const push of pushes) push(copier ? copier.copyIfFit(record) : record);
-    };
-    if (copier || this.#isCareful || !pushes.some((push) => this.#ways.takerOf(push)))
-      return branches;
-    const takes = pushes.map((push) => this.#ways.into(push, operator));
-    return this.#ways.add(branches, (batch, base) => {
+    const all = intoBranches(this.#parts, operator, branches);
+    const needsRecords = task.spec.reportsNondeterminism === true || this.#isCareful;
+    if (needsRecords || !branches.some(({ push }) => this.#ways.takerOf(push))) return all;
+    const takes = branches.map(({ push }) => this.#ways.into(push, operator));
+    return this.#ways.add(all, (batch, base) => {
       for (const take of takes) take(batch, base);
       return true;
     });
@@ -129,18 +127,9 @@ export class Flow {
   /** The way of an operator's batches into `push`. Undefined if the task needs single records. */
   batchesInto(push: Push, operator: Operator): TakeBatch | undefined {
     if (!this.#allowsBatches) return undefined;
-    return interfere(this.#effectsAfter(operator)) ? undefined : this.#ways.into(push, operator);
-  }
-
-  /** Those of the user's functions that get an operator's records later in the task. */
-  #effectsAfter({ id }: Operator): Effects[] {
-    const { links, task } = this.#parts;
-    return links.flatMap(([from, to]) => {
-      if (from !== id || task.work.shuffles.includes(to)) return [];
-      const reader = task.graph.operators[to]!;
-      const own = functionsAt(reader).map((f) => task.graph.effects.get(f) ?? ANY_EFFECTS);
-      return [...own, ...this.#effectsAfter(reader)];
-    });
+    return interfere(effectsAfter(this.#parts, operator))
+      ? undefined
+      : this.#ways.into(push, operator);
   }
 
   get #allowsBatches(): boolean {
@@ -264,7 +253,7 @@ export class Flow {
       mayPay &&
       narrowBatches(task, operator, scope, {
         isLast: this.#isLastFunction(operator),
-        arePure: this.#effectsAfter(operator).every((it) => it.isPure && !it.reads),
+        arePure: effectsAfter(this.#parts, operator).every((it) => it.isPure && !it.reads),
       });
     const taker = change ? ways.changing(operator, change, next, asRecords) : uses && asRecords;
     return ways.add(push, taker);

@@ -91,9 +91,3 @@ export function parseWork(text: string): Work {
   });
   return { ...work, destinations, rewrites: { casts: {}, twins: [] } };
 }
-
-/** Whether these links and outputs give a record to several readers. */
-export function sharesRecords(links: readonly WorkLink[], outputs: Work["outputs"]): boolean {
-  const read = [...links.map(([from]) => from), ...outputs.map(({ id }) => id)];
-  return new Set(read).size < read.length;
-}

@@ -1,0 +1,80 @@
+/**
+ * Hands the records of an operator to several readers. A batch gives each branch records of its
+ * own. So that single records behave alike, a branch that may change them gets copies.
+ *
+ * A copy loses the identity of objects, which a program may compare. So only records that hold no
+ * object of the program's are copied, and an audit finds a change to any other.
+ */
+
+import type { Expression } from "../expressions/expression.ts";
+import { ANY_EFFECTS, type Effects } from "../expressions/uses.ts";
+import { nodesOf } from "../expressions/walk.ts";
+import { functionsAt, type Operator } from "../physical/operators.ts";
+import { RecordCopier } from "./encoding/record-decoder.ts";
+import type { FlowTask, Push } from "./flow-task.ts";
+import type { WorkLink } from "./work.ts";
+
+/** The operators of a task, and their connections. */
+interface Linked {
+  readonly task: FlowTask;
+  readonly links: readonly WorkLink[];
+}
+
+/** `reader` is undefined for an output. */
+export interface Branch {
+  readonly push: Push;
+  readonly reader?: Operator;
+}
+
+export function intoBranches(linked: Linked, from: Operator, branches: readonly Branch[]): Push {
+  const isAudit = linked.task.spec.reportsNondeterminism === true;
+  const [copier, mayCopy] = [new RecordCopier(), holdsOnlyData(linked, from)];
+  const pushes = branches.map(({ push, reader }): Push => {
+    const mayChange = reader && effectsFrom(linked, reader).some(({ isPure }) => !isPure);
+    if (!(isAudit || (mayCopy && mayChange))) return push;
+    return (record) => push(typeof record === "object" ? copier.copyIfFit(record) : record);
+  });
+  return (record) => {
+    for (const push of pushes) push(record);
+  };
+}
+
+/** Those of the user's functions that get an operator's records later in the task. */
+export function effectsAfter(linked: Linked, { id }: Operator): Effects[] {
+  return linked.links.flatMap(([from, to]) =>
+    from === id ? effectsFrom(linked, linked.task.graph.operators[to]!) : [],
+  );
+}
+
+function effectsFrom(linked: Linked, reader: Operator): Effects[] {
+  const { graph, work } = linked.task;
+  if (work.shuffles.includes(reader.id)) return [];
+  const own = functionsAt(reader).map((f) => graph.effects.get(f) ?? ANY_EFFECTS);
+  return [...own, ...effectsAfter(linked, reader)];
+}
+
+/** Whether each object in an operator's records was made for that record. */
+function holdsOnlyData(linked: Linked, operator: Operator): boolean {
+  const { graph, work } = linked.task;
+  if (work.inputs.some(({ root, isStored }) => isStored && root === operator.id)) return true;
+  if (operator.kind === "source") {
+    const { only, lookingAt, guarantee } = graph.sources[operator.source]!.format;
+    return only !== undefined || lookingAt !== undefined || guarantee === "string";
+  }
+  if (work.shuffles.includes(operator.id))
+    return operator.kind !== "groups" || typeof operator.each === "number";
+  const makesData = (f: object) =>
+    graph.expressions.has(f) && !nodesOf(graph.expressions.get(f)!).some(mayGiveKnownObject);
+  return (
+    operator.kind !== "calls" &&
+    (operator.kind === "filter" || functionsAt(operator).every(makesData)) &&
+    linked.links.every(
+      ([from, to]) => to !== operator.id || holdsOnlyData(linked, graph.operators[from]!),
+    )
+  );
+}
+
+function mayGiveKnownObject(e: Expression): boolean {
+  if (e.kind !== "constant") return e.kind === "opaque" || e.kind === "scope";
+  return typeof e.value === "object" && e.value !== null;
+}

@@ -7,6 +7,7 @@
  */
 
 import { dateAt } from "../base/fine-date.ts";
+import { dateOfNanos, lacksLong, wordsOf } from "../base/longs.ts";
 import type { NodeBuffer } from "../base/platform-types.ts";
 import { Decimal } from "../types/decimal.ts";
 
@@ -71,6 +72,8 @@ export interface ValueColumn {
   readonly flags?: Int32Array | undefined;
   /** Set if the values are such decimals. */
   readonly decimals?: Decimals | undefined;
+  /** Set if the values are such bigints or dates. */
+  readonly longs?: Longs | undefined;
 }
 
 export const FLAGS: readonly (boolean | undefined)[] = [false, true, undefined];
@@ -86,6 +89,38 @@ export function columnOfDecimals(unscaled: NumberColumn, scale: number): Column 
   const at = (row: number) =>
     Number.isNaN(values[row]) ? undefined : new Decimal(BigInt(values[row]!), scale);
   return { kind: "values", at, decimals: { unscaled, scale } };
+}
+
+/** Bigints of which some may be missing, or dates as nanoseconds; see `base/longs.ts`. */
+export interface Longs {
+  readonly kind: "bigint" | "date";
+  readonly values: BigInt64Array;
+}
+
+export function columnOfLongs(kind: Longs["kind"], values: BigInt64Array): ValueColumn {
+  const words = wordsOf(values);
+  const at =
+    kind === "date"
+      ? (row: number) => dateOfNanos(words, row)
+      : (row: number) => (lacksLong(words, row) ? undefined : values[row]);
+  return {
+    kind: "values",
+    at,
+    isPrimitive: kind !== "date",
+    isData: true,
+    longs: { kind, values },
+  };
+}
+
+/** With `mayLack`, `NO_LONG` is a missing value. */
+export function columnOfBigints(values: BigInt64Array, mayLack: boolean): Column {
+  return mayLack ? columnOfLongs("bigint", values) : { kind: "bigint", values };
+}
+
+/** Also those of a `BigintColumn`, in which `NO_LONG` is a value. */
+export function longsOf(column: Column): Longs | undefined {
+  if (column.kind === "bigint") return column;
+  return column.kind === "values" ? column.longs : undefined;
 }
 
 /** The fields of records. Those of lists are named "0", "1" and so on. */

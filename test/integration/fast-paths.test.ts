@@ -297,6 +297,50 @@ test.each(QUERIES)("%s: %s", async (path, _, given) => {
   expect(lines(found)).toBe(lines((await testDataset(query(from(copies)), {})).output));
 });
 
+test("an opaque function of dictionaries runs once for each value, unless that could show", async () => {
+  const rows = sales.map(({ id }) => ({
+    id,
+    version: `${id % 3}.${id % 11}`,
+    isNew: id % 7 === 0,
+  }));
+  using folder = new RunFolder({});
+  await run(from(rows), { output: folder.at("a.parquet"), slots: 1, mapTasks: 1 });
+  const columns = { id: "int", version: "string", isNew: "boolean" } as const;
+  const table = from(parquet({ columns }), { path: folder.at("a.parquet") });
+  const total = (version: string) => {
+    let sum = 0;
+    for (const part of version.split(".")) sum += Number(part);
+    return sum;
+  };
+  let taken = 0;
+  onFastPath("distinct rows", (count) => {
+    taken += count;
+  });
+  type Row = (typeof rows)[number];
+  const isWanted = (it: Row) => total(it.version) > 5 || it.isNew;
+  expect(await table.filter(isWanted).toArray(OPTIONS)).toEqual(rows.filter(isWanted));
+  expect(taken).toBeGreaterThan(0.9 * ROWS);
+  const named = (it: Row) => ({ id: it.id, sum: total(it.version), name: `v${total(it.version)}` });
+  expect(await table.map(named).sortBy("id").toArray(OPTIONS)).toEqual(rows.map(named));
+  expect(taken).toBeGreaterThan(1.8 * ROWS);
+
+  const drawn = table.map((it) => ({ value: total(it.version) + Math.random() })).distinct();
+  expect(await drawn.toArray(OPTIONS)).toHaveLength(ROWS);
+  const lists = table
+    .map((it) => ({
+      id: it.id,
+      all: [total(it.version)].concat(it.version.split(".").map(Number)),
+    }))
+    .map((it) => it.all.push(it.id));
+  expect(new Set(await lists.toArray(OPTIONS))).toEqual(new Set([4]));
+  const counting = table.filter((it, { count }) => {
+    count("calls");
+    return total(it.version) > 99;
+  });
+  const { counters } = await run(counting, { ...OPTIONS, output: folder.at("none.csv") });
+  expect(counters.user.calls).toBe(ROWS);
+});
+
 test("a sample has the same rows from batches as from single records", async () => {
   written ??= parquetOfSales();
   using folder = new RunFolder({ "a.parquet": await written });

@@ -15,7 +15,7 @@ import { storeOf } from "../parquet/write/column-stores.ts";
 import type { WrittenColumn } from "../records/column-types.ts";
 import type { RecordEncoder } from "../records/record-encoder.ts";
 import { rowOf, unwritable } from "../records/record-values.ts";
-import { type Row, rowMaker, rowValues } from "../rows/make-row.ts";
+import { rowMaker, rowValues } from "../rows/make-row.ts";
 import {
   type Block,
   END_MARK,
@@ -174,13 +174,12 @@ function presentAdapter(type: arrow.DataType, column: string): Adapt {
     }
     case Type.Map: {
       const [key, item] = inner(type.children[0]!.type);
-      return (all: { key: never; value: never }[]) =>
-        all.map((it) => [key!(it.key), item!(it.value)]);
+      return (all: [never, never][]) => all.map((it) => [key!(it[0]), item!(it[1])]);
     }
     case Type.Struct: {
       const [names, adapters] = [type.children.map(({ name }) => name), inner(type)];
-      const [make, valuesOf] = [rowMaker(names), rowValues(names)];
-      return (row: Row) => make(valuesOf(row).map((it, index) => adapters[index]!(it as never)));
+      const make = rowMaker(names);
+      return (fields: never[]) => make(fields.map((it, index) => adapters[index]!(it)));
     }
     case Type.Date:
       return (days: number | bigint) => Number(days) * DAY_MS;

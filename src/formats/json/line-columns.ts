@@ -6,11 +6,16 @@
  *     scratch   [a mask of kinds for each column][columns, decoded texts, cells of inner objects]
  */
 
-import { type Column, type JsonValues, type LookedAt, valueAt } from "../../api/batch.ts";
+import {
+  type Column,
+  columnOfBigints,
+  type JsonValues,
+  type LookedAt,
+  valueAt,
+} from "../../api/batch.ts";
 import { code } from "../../kernels/generated/json-columns.ts";
 import { JSON_COLUMNS_SCRATCH as SCRATCH } from "../../kernels/scratch.ts";
 import type { TypeName } from "../../types/type-names.ts";
-import { bigintColumn } from "../rows/bigint-column.ts";
 import { textColumn } from "../rows/column-texts.ts";
 import { exactColumn, plainKindOf } from "../rows/exact-columns.ts";
 import { plainNumber } from "../rows/plain-cells.ts";
@@ -82,7 +87,7 @@ export class LineColumns {
     this.#functions.toBigints(first, stride, rows, this.#end);
     this.#end += 8 * rows;
     const kinds = this.#functions.kindsOf(first, stride, rows);
-    return bigintColumn(values, (kinds & ((1 << ABSENT) | (1 << NULL))) !== 0);
+    return columnOfBigints(values, (kinds & ((1 << ABSENT) | (1 << NULL))) !== 0);
   }
 
   /** For a type that JSON does not have. Undefined if its values must be converted one by one. */

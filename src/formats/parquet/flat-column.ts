@@ -5,6 +5,7 @@
  */
 
 import { FLAGS, type NumberColumn } from "../../api/batch.ts";
+import { clearLong, NO_HIGH } from "../../base/longs.ts";
 import { kernelOf } from "../../kernels/page-memory.ts";
 import type { TypeName } from "../../types/type-names.ts";
 import { exactColumn } from "../rows/exact-columns.ts";
@@ -16,6 +17,7 @@ import {
   type Piece,
   ValuePiece,
 } from "./column-piece.ts";
+import { copyLongs, followRule, type LongRule, longPiece, longRuleOf } from "./long-pieces.ts";
 import {
   type ChunkPages,
   columnEndsEarly,
@@ -25,7 +27,7 @@ import {
 import { countOf } from "./pages/data-page.ts";
 import { ByteArrays, FixedValues, type StoredValues } from "./pages/decode-values.ts";
 import type { Rooms } from "./pages/rooms.ts";
-import { spread, spreadCodes, spreadPlaces } from "./pages/spread-values.ts";
+import { spread, spreadCodes, spreadPairs } from "./pages/spread-values.ts";
 import { TextPiece, type Texts, textsOf, uuidTextsOf } from "./text-piece.ts";
 import { type NumberRule, numberRuleOf } from "./values/number-rules.ts";
 import { textOf, uuidOf } from "./values/texts.ts";
@@ -57,7 +59,7 @@ export class FlatColumn implements GroupColumn {
   readonly #rooms: Rooms;
   readonly #rule: NumberRule | undefined;
   readonly #isText: boolean;
-  readonly #isBigint: boolean;
+  readonly #longs: LongRule | undefined;
   #dictionary: ColumnDictionary | undefined;
   #page: RowsPage | undefined;
   /** For each row of a page with nulls: 1 if it has a value, and else 0. */
@@ -70,16 +72,12 @@ export class FlatColumn implements GroupColumn {
   #nextValue = 0;
 
   constructor(pages: ChunkPages, { convert, kind, isFine, isZoned }: Conversion, rooms: Rooms) {
-    const { element, type } = pages.leaf;
     this.#pages = pages;
     this.#convert = convert as (stored: unknown) => unknown;
     this.#rooms = rooms;
     this.#rule = isZoned ? undefined : numberRuleOf(pages.leaf, isFine ? undefined : kind);
     this.#isText = convert === textOf || convert === textType.usual;
-    this.#isBigint =
-      (kind === "bigint" || kind === "int64") &&
-      element.type === "INT64" &&
-      type!.meaning?.name === "signed";
+    this.#longs = isZoned ? undefined : longRuleOf(pages.leaf, isFine ? undefined : kind);
   }
 
   load(row: number): number | Promise<number> {
@@ -177,13 +175,21 @@ export class FlatColumn implements GroupColumn {
       if (!mayLack) return new FlagPiece(flags.subarray(0, rows), false);
       spreadCodes(flags, levels, FLAGS.indexOf(undefined), flags.subarray(rows));
       return new FlagPiece(flags.subarray(rows), true);
-    } else if (stored instanceof FixedValues && this.#isBigint && !mayLack) {
-      return bigintsOf(room.copyOf(stored.bytes.subarray(8 * from, 8 * (from + rows))));
     } else if (this.#isText || this.#convert === uuidOf) {
       const texts = this.#textsOf(from, from + count, room.int32s(2 * rows));
       if (texts !== undefined) {
-        if (mayLack) spreadPlaces(texts.places, count, levels);
+        if (mayLack) spreadPairs(texts.places, count, levels, -1);
         return new TextPiece(texts, undefined, mayLack);
+      }
+    }
+    if (stored instanceof FixedValues && this.#longs !== undefined) {
+      const words = copyLongs(
+        stored.bytes.subarray(8 * from, 8 * (from + count)),
+        room.float64s(rows),
+      );
+      if (followRule(this.#longs, words, count)) {
+        if (mayLack) spreadPairs(words, count, levels, NO_HIGH);
+        return longPiece(this.#longs, words, mayLack);
       }
     }
     const values = new Array<unknown>(rows);
@@ -219,23 +225,25 @@ export class FlatColumn implements GroupColumn {
       kernel?.gather(from.byteOffset, codes.byteOffset, to.byteOffset, codes.length);
       return kernel && to;
     };
-    if (stored instanceof FixedValues && this.#rule !== undefined) {
-      const { kind } = this.#rule;
+    const [rule, longs] = [this.#rule, this.#longs];
+    if (stored instanceof FixedValues && (rule || longs)) {
       const numbers = entries.float64s(size + 1);
-      if (!this.#fill(stored, 0, size, numbers)) return dictionary(oneByOne);
-      numbers[size] = Number.NaN;
+      if (rule && this.#fill(stored, 0, size, numbers)) {
+        numbers[size] = Number.NaN;
+        return dictionary((codes, mayLack) => {
+          const values = room.float64s(codes.length);
+          const hasKernel = kernelOf(numbers, codes) && kernelOf(codes, values);
+          return hasKernel
+            ? this.#typed(new CodedNumbers({ kind: rule.kind, values, mayLack }, numbers, codes))
+            : oneByOne(codes);
+        });
+      }
+      const words = longs && copyLongs(stored.bytes.subarray(0, 8 * size), numbers);
+      if (!words || !followRule(longs, words, size)) return dictionary(oneByOne);
+      clearLong(words, size);
       return dictionary((codes, mayLack) => {
-        const values = room.float64s(codes.length);
-        const hasKernel = kernelOf(numbers, codes) && kernelOf(codes, values);
-        return hasKernel
-          ? this.#typed(new CodedNumbers({ kind, values, mayLack }, numbers, codes))
-          : oneByOne(codes);
-      });
-    }
-    if (stored instanceof FixedValues && this.#isBigint) {
-      return dictionary((codes, mayLack) => {
-        const values = mayLack ? undefined : gather(stored.bytes, codes);
-        return values === undefined ? oneByOne(codes) : bigintsOf(values);
+        const values = gather(words, codes);
+        return values === undefined ? oneByOne(codes) : longPiece(longs, values, mayLack);
       });
     }
     if (!(stored instanceof ByteArrays && this.#isText)) return dictionary(oneByOne);
@@ -268,8 +276,4 @@ export class FlatColumn implements GroupColumn {
 function flagsOf(definitions: Int32Array, whole: number, to: Int32Array): Int32Array {
   for (let i = 0; i < to.length; i++) to[i] = Number(definitions[i] === whole);
   return to;
-}
-
-function bigintsOf({ buffer, byteOffset, byteLength }: ArrayBufferView): Piece {
-  return { kind: "bigint", values: new BigInt64Array(buffer, byteOffset, byteLength / 8) };
 }

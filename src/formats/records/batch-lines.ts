@@ -35,7 +35,9 @@ const KINDS = {
   json: 5,
   boolean: 6,
   decimal: 7,
-  values: 8,
+  optionalBigint: 8,
+  nanos: 9,
+  values: 10,
 } as const;
 const CELL_NUMBERS = 6;
 /** Lines are moved to the part when they have this size, so they stay in the processor's caches. */
@@ -131,7 +133,12 @@ export class BatchLines {
   #cellOf(placed: PlacedColumns, column: Column, rows: Int32Array): (number | undefined)[] {
     if (column.kind === "text") return [KINDS.text, ...placed.placeTexts(column)];
     if (column.kind !== "values") return [KINDS[column.kind], placed.placeRows(column.values)];
-    const { decimals } = column;
+    const { decimals, longs } = column;
+    if (longs)
+      return [
+        longs.kind === "date" ? KINDS.nanos : KINDS.optionalBigint,
+        placed.placeRows(longs.values),
+      ];
     if (decimals)
       return [KINDS.decimal, placed.placeRows(decimals.unscaled.values), decimals.scale];
     const { json } = column.at;
@@ -150,9 +157,7 @@ const truths = new Float64Array(BATCH_ROWS_MAX);
 
 function isData(column: Column | undefined, rows: Int32Array): boolean {
   if (column?.kind === "values")
-    return (
-      column.isPrimitive === true || column.decimals !== undefined || column.at.json !== undefined
-    );
+    return Boolean(column.isPrimitive || column.decimals || column.longs || column.at.json);
   for (let i = 0; column?.kind === "date" && i < rows.length; i++)
     if (Math.abs(column.values[rows[i]!]!) > TIME_MAX) return false;
   return column !== undefined;

@@ -4,6 +4,7 @@
  * What always holds: each name has a "=" and no separator of paths, so it stays inside the output.
  */
 
+import { type Batch, type Column, valueAt } from "../../api/batch.ts";
 import { jobInvalid } from "../../base/error.ts";
 import { copyDate, nanosOf } from "../../base/fine-date.ts";
 import { show } from "../../base/wording/show.ts";
@@ -49,6 +50,35 @@ export class PartitionFolders {
     this.#values = values.map((value) => (value instanceof Date ? copyDate(value) : value));
     this.#folder = folder;
     return folder;
+  }
+
+  /** How many of a batch's first rows have one folder, as far as its columns show. */
+  runOf({ names, columns, rows }: Batch): number {
+    const own = columns
+      .filter((_, at) => this.#fields.includes(names[at]!))
+      // The times of dates tell as much as they do.
+      .map(
+        (it): Column =>
+          it.kind === "date" ? { kind: "number", values: it.values, mayLack: true } : it,
+      );
+    const firsts = own.map((it) => valueAt(it, rows[0]!));
+    for (let length = 1; length < rows.length; length++)
+      for (let at = 0; at < own.length; at++)
+        if (!isSame(firsts[at], valueAt(own[at]!, rows[length]!))) return length;
+    return rows.length;
+  }
+
+  /** The folder of a run, and the run without these fields. Undefined if its records must tell. */
+  ofRun({ names, columns, rows, recordAt }: Batch): [folder: string, rest: Batch] | undefined {
+    if (recordAt !== undefined || !this.#fields.every((it) => names.includes(it))) return undefined;
+    const values = this.#fields.map((it) => [it, valueAt(columns[names.indexOf(it)]!, rows[0]!)]);
+    const isKept = (_: unknown, at: number) => !this.#fields.includes(names[at]!);
+    try {
+      const rest = { names: names.filter(isKept), columns: columns.filter(isKept), rows };
+      return [this.of(Object.fromEntries(values)), rest];
+    } catch {
+      return undefined;
+    }
   }
 }
 

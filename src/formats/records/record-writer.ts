@@ -9,6 +9,7 @@ import { frameBytes } from "../../files/commit/part/file-frame.ts";
 import { PartWriter } from "../../files/commit/part/part-writer.ts";
 import { fieldNames } from "../../types/data-type.ts";
 import { isTwin } from "../rows/twins.ts";
+import { AllShapes, nothingLeft } from "./all-shapes.ts";
 import {
   type Destination,
   isTabular,
@@ -21,7 +22,6 @@ import { PartitionFolders } from "./partition-folder.ts";
 import { projected } from "./projection.ts";
 import type { PartEncoder, PlacedColumns, RecordEncoder } from "./record-encoder.ts";
 import { rowOf, unwritable } from "./record-values.ts";
-import { AllShapes, nothingLeft } from "./shapes.ts";
 import { csvEncoder, jsonEncoder, ndjsonEncoder, textEncoder } from "./text-encoders.ts";
 
 /** A part that is being written. */
@@ -44,6 +44,8 @@ export interface RecordWriter {
   /** Throws `VALUE_INVALID` if `write` would, and writes nothing. */
   check(record: unknown): void;
   write(record: unknown): void;
+  /** How many of its first rows go to one folder. `writeBatch` takes no more at once. */
+  runOf(batch: Batch): number;
   /** Writes all records of a batch. False if it took none: the caller then gives them to `write`. */
   writeBatch(batch: Batch, placed?: PlacedColumns): boolean;
   /** Completes the parts. */
@@ -152,10 +154,15 @@ class PartsWriter implements RecordWriter {
     part.records++;
   }
 
-  writeBatch(batch: Batch, placed?: PlacedColumns): boolean {
-    if (this.#folders !== undefined) return false;
-    if (batch.rows.length === 0) return true;
-    const part = this.#part ?? this.#open("", this.#encoder);
+  runOf(batch: Batch): number {
+    return this.#folders?.runOf(batch) ?? batch.rows.length;
+  }
+
+  writeBatch(given: Batch, placed?: PlacedColumns): boolean {
+    if (given.rows.length === 0) return true;
+    const [folder, batch] = this.#folders ? (this.#folders.ofRun(given) ?? []) : ["", given];
+    if (batch === undefined) return false;
+    const part = this.#part?.folder === folder ? this.#part! : this.#open(folder!, this.#encoder);
     if (batch.recordAt && !(batch.recordAt.json && part.encoder.takesJson)) return false;
     const room = { placed, blocks: part.writer };
     if (part.encoder.appendBatch?.(part.writer.writer, batch, room) !== true) return false;

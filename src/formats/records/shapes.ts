@@ -5,20 +5,18 @@
  * them. So a field with mixed types is refused only when all summaries are together.
  */
 
+import { type Batch, type Column, valueAt } from "../../api/batch.ts";
 import { jobInvalid } from "../../base/error.ts";
 import { nanosOf } from "../../base/fine-date.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
 import { show } from "../../base/wording/show.ts";
-import { nearest } from "../../base/wording/suggest.ts";
-import { type DataType, isComplete, STRING, someType, structOf } from "../../types/data-type.ts";
-import { DECIMAL_DIGITS_MAX, type Decimal } from "../../types/decimal.ts";
-import { typeNamed } from "../../types/type-names.ts";
+import { isComplete, someType } from "../../types/data-type.ts";
+import type { Decimal } from "../../types/decimal.ts";
 import type { Row } from "../rows/make-row.ts";
 import { isTwin } from "../rows/twins.ts";
-import { fitTest, givenTypes, plannedFields, type WrittenColumn } from "./column-types.ts";
+import { fitTest, givenTypes, plannedFields } from "./column-types.ts";
 import { type Destination, isTyped } from "./destination.ts";
 import { isNested, kindOf, rowOf, unwritable, type ValueKind } from "./record-values.ts";
-import { storedName, withTableType } from "./table-types.ts";
 
 /** More fields than this are data, such as the words of a text. */
 const FIELDS_MAX = 10_000;
@@ -28,7 +26,7 @@ const EXAMPLE_CHARS_MAX = 40;
 /** The most digits of decimals before and after the point, and of times after the second. */
 type Digits = readonly [whole: number, fraction: number];
 
-interface Summary {
+export interface Summary {
   readonly examples: readonly (readonly [ValueKind, string])[];
   readonly fields: readonly (readonly [string, Summary])[];
   readonly key?: Summary;
@@ -39,7 +37,7 @@ interface Summary {
 }
 
 /** The values that were seen in one place of the records. */
-class Shape {
+export class Shape {
   /** The first value of each kind. */
   readonly examples = new Map<ValueKind, string>();
   readonly fields = new Map<string, Shape>();
@@ -107,14 +105,19 @@ class Shape {
   }
 }
 
+interface Tentative {
+  readonly name: string;
+  readonly fits: (value: unknown) => boolean;
+  readonly isOpaque: boolean;
+}
+
 export class Shapes {
   readonly #root = new Shape();
   readonly #format: Destination["format"];
   /** The fields whose values need no look. */
   readonly #settled: Set<string>;
   /** The fields whose planned types hold only if all values fit them. */
-  readonly #tentative: { name: string; fits: (value: unknown) => boolean; isOpaque: boolean }[] =
-    [];
+  readonly #tentative: Tentative[] = [];
   readonly #misfits = new Set<string>();
   readonly #hasTwins: boolean;
   #isFlat = true;
@@ -142,6 +145,29 @@ export class Shapes {
     this.#visit(record, this.#root);
   }
 
+  /** As `add`, column by column. False if the caller must add the records too, as if one throws. */
+  addBatch({ names, columns, rows, recordAt }: Batch): boolean {
+    const isInOrder = names.every((name) => !/^\d+$/.test(name));
+    if (recordAt !== undefined || !isInOrder || this.#format === "piped") return false;
+    const fields = names.map((name) =>
+      this.#hasTwins && isTwin(name) ? undefined : this.#root.field(name),
+    );
+    try {
+      for (const [index, shape] of fields.entries()) {
+        const [name, column] = [names[index]!, columns[index]!];
+        if (shape === undefined || (isTyped(this.#format) && this.#settled.has(name))) continue;
+        for (const row of tellingRows(column, rows)) this.#note(name, valueAt(column, row), shape);
+      }
+      for (const planned of this.#tentative) {
+        const column = columns[names.indexOf(planned.name)];
+        for (const row of rows) this.#test(planned, column && valueAt(column, row), this.#root);
+      }
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
   /** What was seen, as a small record: plain objects, arrays, texts and numbers. */
   summary(): unknown {
     // Records that are not flat are written as NDJSON, which needs no columns.
@@ -157,17 +183,29 @@ export class Shapes {
     const row = rowOf(record);
     for (const name in row) {
       if (this.#hasTwins && isTwin(name)) continue;
-      const shape = root?.field(name);
-      if (!isTyped(this.#format)) kindOf(row[name], name);
-      else if (!this.#settled.has(name)) visit(row[name], shape, name, 0);
+      this.#note(name, row[name], root?.field(name));
     }
-    for (const { name, fits, isOpaque } of this.#tentative) {
-      const value = Object.hasOwn(row, name) ? row[name] : undefined;
-      if (fits(value)) continue;
-      if (root !== undefined) this.#misfits.add(name);
-      if (isOpaque && value !== undefined) visit(value, root?.field(name), name, 0);
-    }
+    for (const it of this.#tentative)
+      this.#test(it, Object.hasOwn(row, it.name) ? row[it.name] : undefined, root);
   }
+
+  #note(name: string, value: unknown, shape: Shape | undefined): void {
+    if (!isTyped(this.#format)) kindOf(value, name);
+    else if (!this.#settled.has(name)) visit(value, shape, name, 0);
+  }
+
+  #test({ name, fits, isOpaque }: Tentative, value: unknown, root: Shape | undefined): void {
+    if (fits(value)) return;
+    if (root !== undefined) this.#misfits.add(name);
+    if (isOpaque && value !== undefined) visit(value, root?.field(name), name, 0);
+  }
+}
+
+/** One value stands for all of a column of strings, bigints or dates. */
+function tellingRows(column: Column, rows: Int32Array): Iterable<number> {
+  if (column.kind === "number" || column.kind === "values") return rows;
+  const first = rows.find((row) => valueAt(column, row) !== undefined);
+  return first === undefined ? [] : [first];
 }
 
 function isFlat(record: unknown): boolean {
@@ -205,132 +243,4 @@ function visit(value: unknown, shape: Shape | undefined, field: string, depth: n
 export function statement(field: string, type: string, format = "parquet"): string {
   const key = /^[A-Za-z_$][\w$]*$/.test(field) ? field : JSON.stringify(field);
   return `write({ format: "${format}", columns: { ${key}: "${type}" } })`;
-}
-
-/** What all tasks have seen together. */
-export class AllShapes {
-  readonly #root = new Shape();
-  readonly #destination: Destination;
-  readonly #misfits: ReadonlySet<string>;
-
-  constructor(destination: Destination, summaries: readonly unknown[]) {
-    this.#destination = destination;
-    this.#misfits = new Set((summaries as Summary[]).flatMap(({ misfits = [] }) => misfits));
-    for (const summary of summaries) this.#root.merge(summary as Summary);
-  }
-
-  /** For the format "piped": whether no record holds a list or an object. */
-  get isFlat(): boolean {
-    return this.#root.examples.size === 0;
-  }
-
-  get hasFields(): boolean {
-    return this.#root.fields.size > 0;
-  }
-
-  /** The planned fields, if the records do not show their order. */
-  #leading(): string[] {
-    const [{ schema }, found] = [this.#destination, this.#root.fields];
-    const planned = plannedFields(this.#destination).map(({ name }) => name);
-    if (schema.kind !== "struct" || schema.isPartial) return [];
-    if (!schema.isOpen || found.size === 0) return planned;
-    // An object has the names that are integers first.
-    return planned.some((name) => /^\d+$/.test(name)) ? planned.filter((it) => found.has(it)) : [];
-  }
-
-  /** The columns of the output, in their order. @throws SheafError `JOB_INVALID`. */
-  names(): string[] {
-    const { columns = [], partitionBy } = this.#destination;
-    const seen = [...new Set([...this.#leading(), ...this.#root.fields.keys()])];
-    const missing = partitionBy.find((name) => seen.length > 0 && !seen.includes(name));
-    if (missing !== undefined) throw noSuchField("partitionBy", missing, seen);
-    return [...new Set([...seen, ...columns.map(([name]) => name), ...partitionBy])];
-  }
-
-  /** @throws SheafError `JOB_INVALID` for a field with mixed types. */
-  columns(names: readonly string[]): WrittenColumn[] {
-    const fitting = plannedFields(this.#destination)
-      .filter(({ name, type }) => isComplete(type) && !this.#misfits.has(name))
-      .map(({ name, type }) => [name, type] as const);
-    const types = new Map([...fitting, ...givenTypes(this.#destination)]);
-    const stated = new Map(this.#destination.columns);
-    const { format, tableFields = [] } = this.#destination;
-    const inTable = new Map(tableFields.map(({ name, type }) => [name, type]));
-    return names.map((name) => {
-      const [shape, table] = [this.#root.fields.get(name), inTable.get(name)];
-      const found = (empty: DataType) =>
-        types.get(name) ?? typeOf(shape, { name, format, empty }, name);
-      // Where the records have no value to tell a type, the table's holds.
-      const adopted = table && withTableType(found({ kind: "null" }), table);
-      const isAdopted = table !== undefined && storedName(adopted!) === storedName(table);
-      return {
-        name,
-        type: isAdopted ? adopted! : found(STRING),
-        isAdopted,
-        isStated: stated.has(name),
-        isVerbatim: this.#destination.verbatim?.includes(name),
-      };
-    });
-  }
-}
-
-export function noSuchField(option: string, name: string, names: readonly string[]): Error {
-  const meant = nearest(name, names);
-  return jobInvalid(
-    `write() cannot take ${show(name)} in ${option}: the records have no such field. ` +
-      (meant === undefined ? `They have ${show(names)}.` : `Did you mean ${show(meant)}?`),
-  );
-}
-
-export function nothingLeft(): Error {
-  return jobInvalid(
-    "write() cannot partition by all fields: they are in the names of folders, and the files " +
-      "would have no columns. Leave one out of partitionBy.",
-  );
-}
-
-function typeOf(
-  shape: Shape | undefined,
-  field: { name: string; format: string; empty: DataType },
-  path: string,
-): DataType {
-  const examples = new Map(shape?.examples);
-  if (examples.has("float") || examples.has("bigint") || examples.has("decimal"))
-    examples.delete("int");
-  const [kind = "null", other] = examples.keys();
-  if (other !== undefined) {
-    const way = isNested(kind) || isNested(other) || path !== field.name ? "json" : "string";
-    throw jobInvalid(
-      `Cannot write the field ${show(path)} to ${field.format === "parquet" ? "Parquet" : "Arrow"}, where a column has one type: it holds ` +
-        `both ${examples.get(kind)} and ${examples.get(other)}. Convert its values with map(), ` +
-        `or state its type: ${statement(field.name, way, field.format)}.`,
-    );
-  }
-  switch (kind) {
-    case "null":
-      return field.empty;
-    case "date":
-      return { kind: "timestamp", unit: shape!.digits[1] > 6 ? "ns" : "us", isUtc: true };
-    case "decimal": {
-      const [whole, scale] = shape!.digits;
-      // Most readers take 38 digits at most.
-      const precision = whole + scale > 38 ? DECIMAL_DIGITS_MAX : 38;
-      return { kind, precision, scale: Math.min(scale, precision) };
-    }
-    case "list":
-      return { kind, item: typeOf(shape!.item, field, `${path}[]`) };
-    case "map": {
-      const key = typeOf(shape!.key, field, `${path}.key`);
-      return { kind, key, item: typeOf(shape!.item, field, `${path}.value`) };
-    }
-    case "object": {
-      const fields = Array.from(shape!.fields, ([name, inner]) => {
-        return { name, type: typeOf(inner, field, `${path}.${name}`) };
-      });
-      // Parquet has no group without fields.
-      return fields.length === 0 ? { kind: "json" } : structOf(fields);
-    }
-    default:
-      return typeNamed(kind).type;
-  }
 }

@@ -1,6 +1,6 @@
 /** The formats of a dataset that are lines of text: CSV, NDJSON, JSON and text itself. */
 
-import type { Batch } from "../../api/batch.ts";
+import type { Batch, Column, Fields } from "../../api/batch.ts";
 import { type CsvStyle, csvDialect } from "../../api/csv-style.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { writePlainNumber } from "../../base/bytes/number-text.ts";
@@ -23,18 +23,28 @@ function lineEncoder(encode: (record: unknown) => string): RecordEncoder<string>
 /** The fields in `without` are in the names of folders. */
 export function ndjsonEncoder(without: readonly string[]): RecordEncoder<string> {
   const json = jsonWithout(without);
-  let known: { readonly names: readonly string[]; readonly lines: BatchLines } | undefined;
-  const whole = new BatchLines({ ...jsonStyle([]), fields: [["", ""]], end: "\n" });
+  let known:
+    | { readonly frame: string; readonly names: string[]; readonly lines: BatchLines }
+    | undefined;
+  const whole = new BatchLines(jsonStyle([["", ""]], ""));
   const appendBatch = (part: ByteWriter, batch: Batch, room: BatchRoom): boolean => {
-    const { names, rows, recordAt } = batch;
+    const { rows, recordAt } = batch;
     if (recordAt !== undefined)
       return whole.append(
         part,
         { names: [""], columns: [{ kind: "values", at: recordAt }], rows },
         room,
       );
-    if (known?.names !== names) known = { names, lines: new BatchLines(jsonStyle(names)) };
-    return names.length > 0 && known.lines.append(part, batch, room);
+    const [texts, columns] = [[""], [] as Column[]];
+    addLeaves(batch, texts, columns);
+    const frame = texts.join("\n");
+    if (known?.frame !== frame) {
+      const fields = columns.map((_, at) => [String(at), texts[at]!] as const);
+      const lines = new BatchLines(jsonStyle(fields, texts.at(-1)!));
+      known = { frame, names: fields.map(([name]) => name), lines };
+    }
+    const { names, lines } = known;
+    return columns.length > 0 && lines.append(part, { names, columns, rows }, room);
   };
   return {
     encode: (record) => `${json(record)}\n`,
@@ -42,12 +52,25 @@ export function ndjsonEncoder(without: readonly string[]): RecordEncoder<string>
   };
 }
 
-function jsonStyle(names: readonly string[]): LineStyle {
+/** Lists the columns within nested records, and the texts that stand around their values. */
+function addLeaves({ names, columns, isList }: Fields, texts: string[], leaves: Column[]): void {
+  const write = (text: string) => texts.push(texts.pop() + text);
   // An object has the names that are integers first.
-  const inOrder = Object.keys(Object.fromEntries(names.map((name) => [name, 0])));
+  const inOrder = Object.entries(Object.fromEntries(names.map((name, at) => [name, columns[at]!])));
+  write(isList ? "[" : "{");
+  for (const [index, [name, column]] of inOrder.entries()) {
+    write(`${index === 0 ? "" : ","}${isList ? "" : `${JSON.stringify(name)}:`}`);
+    const inner = column.kind === "values" ? column.inner : undefined;
+    if (inner !== undefined && inner.present === undefined) addLeaves(inner, texts, leaves);
+    else texts[leaves.push(column)] = "";
+  }
+  write(isList ? "]" : "}");
+}
+
+function jsonStyle(fields: LineStyle["fields"], end: string): LineStyle {
   return {
-    fields: inOrder.map((name, i) => [name, `${i === 0 ? "{" : ","}${JSON.stringify(name)}:`]),
-    end: "}\n",
+    fields,
+    end: `${end}\n`,
     separator: -1,
     missing: "null",
     write: (part, value, name) => writeLongText(part, recordJson(value, name)),

@@ -2,7 +2,7 @@
  * Keeps some values of each group in its states (`groups.ts`). NaN stands for a missing value.
  *
  *     best       the greatest numbers so far, then NaN
- *     encoded    [the number that has chosen it, as f64][u8 length, or 0][a value, as in a record]
+ *     encoded    [the number that has chosen it, 8 bytes][u8 length, or 0][a value, as in a record]
  *
  * A *candidate* is a record of the shuffle that `best` has chosen, padded to 16 bytes:
  *
@@ -124,7 +124,7 @@ export function release(
 /**
  * Keeps one of the encoded values [starts[i], ends[i]) for each group: that of the first row with
  * the greatest of `sign` times the keys. Without keys, that of the first row if `sign` is negative,
- * and otherwise that of the last.
+ * and otherwise that of the last. `longs` is as in `encoded-choices.ts`.
  */
 export function encoded(
   size: usize,
@@ -132,18 +132,27 @@ export function encoded(
   offset: u32,
   rows: usize,
   keys: usize,
+  longs: u32,
   sign: f64,
   starts: usize,
   ends: usize,
 ): void {
   for (let i: usize = 0; i < size << 2; i += 4) {
     const at = load<u32>(entries + i) + offset;
-    const key = keys === 0 ? sign * Infinity : sign * valueAt(keys, rows + i);
-    const isLater = keys === 0 && sign > 0;
-    if (Number.isNaN(key) || !(isLater || load<u8>(at, 8) === 0 || key > load<f64>(at))) continue;
+    const isFirst = load<u8>(at, 8) === 0;
+    if (longs !== 0) {
+      const given = load<i64>(keys + (load<u32>(rows + i) << 3));
+      const key = sign < 0 ? ~given : given;
+      if ((longs === 2 && given === i64.MIN_VALUE) || !(isFirst || key > load<i64>(at))) continue;
+      store<i64>(at, key);
+    } else {
+      const key = keys === 0 ? sign * Infinity : sign * valueAt(keys, rows + i);
+      const isLater = keys === 0 && sign > 0;
+      if (Number.isNaN(key) || !(isLater || isFirst || key > load<f64>(at))) continue;
+      store<f64>(at, key);
+    }
     const start = load<u32>(starts + i);
     const length = load<u32>(ends + i) - start;
-    store<f64>(at, key);
     store<u8>(at, length, 8);
     // The last piece must not reach the next state, so it overlaps the one before.
     for (let done: u32 = 0; done < length; done += 16) {

@@ -6,7 +6,7 @@
  *     cell    [kind][address of the bytes before it][their length][values][places][codes]    u32
  */
 
-import { writeDecimal, writeInteger, writeTime } from "./parts/digits";
+import { writeDecimal, writeInteger, writeNanos, writeTime } from "./parts/digits";
 import { copyJson, ROOM_BYTES } from "./parts/json-copy";
 
 const KIND = 0;
@@ -30,6 +30,9 @@ const JSON_TEXT = 5;
 const BOOLEAN = 6;
 /** Its values are the digits as doubles, and `places` is the scale. */
 const DECIMAL = 7;
+/** In these two, the least integer stands for a missing value. */
+const OPTIONAL_BIGINT = 8;
+const NANOS = 9;
 const TRUE: u64 = 0x65757274;
 const FALSE: u64 = 0x65736c6166;
 
@@ -144,6 +147,18 @@ export function write(
       end = Number.isNaN(digits)
         ? at + missingBytes
         : writeScaled(at, digits, load<u32>(cell, PLACES));
+    } else if ((kind | 1) === NANOS) {
+      const value = load<i64>(values + (row << 3));
+      if (value === i64.MIN_VALUE) {
+        store<u32>(at, missing);
+        end = at + missingBytes;
+      } else if (kind === OPTIONAL_BIGINT) {
+        end = writeInteger(at, value);
+      } else {
+        store<u8>(at, QUOTE);
+        end = writeNanos(at + u32(isJson), value);
+        if (isJson) store<u8>(end++, QUOTE);
+      }
     } else if (kind === JSON_TEXT) {
       const from = load<u32>(values + row * load<u32>(cell, PLACES));
       store<u32>(at, missing);

@@ -10,8 +10,23 @@
 
 import { copyBytes } from "./parts/copy-bytes";
 import { hashOf } from "./parts/hash";
-import { KEY_DATE, KEY_MISSING, writeBigintKey, writeNumberKey, writeTextKey } from "./parts/keys";
-import { DATE, INT64, SHORT_TEXT, UNDEFINED, writeNumber, writeText } from "./parts/values";
+import {
+  KEY_DATE,
+  KEY_MISSING,
+  writeBigintKey,
+  writeNanosKey,
+  writeNumberKey,
+  writeTextKey,
+} from "./parts/keys";
+import {
+  DATE,
+  INT64,
+  SHORT_TEXT,
+  UNDEFINED,
+  writeNanos,
+  writeNumber,
+  writeText,
+} from "./parts/values";
 
 /** The forms in which a column is written. Any other number means a key in ascending order. */
 const VALUE = 0;
@@ -60,17 +75,31 @@ export function putNumbers(
   }
 }
 
-export function putBigints(count: usize, ends: usize, rows: usize, values: usize, form: i32): void {
+/** With `mayLack`, the least integer stands for a missing value. Dates are nanoseconds. */
+export function putLongs(
+  count: usize,
+  ends: usize,
+  rows: usize,
+  values: usize,
+  isDate: bool,
+  mayLack: bool,
+  form: i32,
+): void {
   for (let i: usize = 0; i < count << 2; i += 4) {
     const value = load<i64>(values + (load<u32>(rows + i) << 3));
     const start = load<u32>(ends + i) as usize;
-    let end = start + 9;
-    if (form === VALUE) {
+    let end = start + 1;
+    if (value === i64.MIN_VALUE && mayLack) {
+      store<u8>(start, form === VALUE ? UNDEFINED : KEY_MISSING);
+    } else if (form !== VALUE) {
+      end = isDate ? writeNanosKey(start, value) : writeBigintKey(start, value);
+      if (form === DESCENDING) invert(start, end);
+    } else if (isDate) {
+      end = writeNanos(start, value);
+    } else {
       store<u8>(start, INT64);
       store<i64>(start, value, 1);
-    } else {
-      end = writeBigintKey(start, value);
-      if (form === DESCENDING) invert(start, end);
+      end += 8;
     }
     store<u32>(ends + i, end);
   }

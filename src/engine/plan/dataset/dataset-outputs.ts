@@ -15,6 +15,7 @@ import type {
 } from "../../../files/commit/output-committer.ts";
 import type { TaskFile } from "../../../files/commit/part/written.ts";
 import { NDJSON_ENDING } from "../../../formats/json/ndjson-output.ts";
+import { noSuchField, nothingLeft } from "../../../formats/records/all-shapes.ts";
 import { givenTypes } from "../../../formats/records/column-types.ts";
 import {
   type Destination,
@@ -24,7 +25,6 @@ import {
   tooManyFiles,
 } from "../../../formats/records/destination.ts";
 import { joinRecords } from "../../../formats/records/join-records.ts";
-import { noSuchField, nothingLeft } from "../../../formats/records/shapes.ts";
 import { withTableType } from "../../../formats/records/table-types.ts";
 import {
   type DataType,

@@ -10,6 +10,7 @@ import { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { longKeyHash } from "../../../base/bytes/key-hash.ts";
 import { grown, KeyTable } from "../../../base/bytes/key-table.ts";
 import { restNanos, timeValue } from "../../../base/fine-date.ts";
+import { lacksLong, wordsOf } from "../../../base/longs.ts";
 import { INT64 } from "../../../types/data-type.ts";
 import { Decimal, exactNumber, powerOfTen } from "../../../types/decimal.ts";
 import type {
@@ -98,11 +99,19 @@ class CountDistinct implements Accumulator {
   }
 
   addColumn(groups: Int32Array, column: Column, rows: Int32Array): boolean {
-    if (column.kind === "values") return false;
+    if (column.kind === "values") {
+      if (column.longs?.kind !== "bigint") return false;
+      const words = wordsOf(column.longs.values);
+      for (let i = 0; i < rows.length; i++)
+        if (!lacksLong(words, rows[i]!))
+          this.#put(INTEGER, groups[i]!, words[2 * rows[i]!]!, words[2 * rows[i]! + 1]!);
+      return true;
+    }
     for (const name of ["words", "starts", "ends"] as const)
       slice[name] = grown(slice[name], 2 * rows.length);
     if (column.kind === "text") this.#addTexts(groups, column, rows);
-    else if (column.kind === "bigint") this.#addBigints(groups, column.values, rows);
+    else if (column.kind === "bigint")
+      this.#valuesOf(INTEGER).addAll(groups, wordsOf(column.values), rows);
     else if (column.kind === "number" && toIntegers(column.values, rows, slice.words))
       this.#valuesOf(INTEGER).addAll(groups, slice.words, rowRange(0, rows.length));
     else this.#addNumbers(groups, column.values, rows, column.kind === "date");
@@ -116,11 +125,6 @@ class CountDistinct implements Accumulator {
       if (areTimes) this.#addBits(TIME, groups[i]!, value);
       else this.#addNumber(groups[i]!, value);
     }
-  }
-
-  #addBigints(groups: Int32Array, values: BigInt64Array, rows: Int32Array): void {
-    const words = new Int32Array(values.buffer, values.byteOffset, 2 * values.length);
-    this.#valuesOf(INTEGER).addAll(groups, words, rows);
   }
 
   #addTexts(groups: Int32Array, { bytes, places, codes }: TextColumn, rows: Int32Array): void {

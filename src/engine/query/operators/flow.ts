@@ -88,7 +88,12 @@ export class Flow {
     if (output !== -1 && files !== undefined) {
       const open = () => files.open(output, task.work.outputs[output]!.location);
       const to = operator.id + (operator.kind === "write" ? 0 : STORE_ID);
-      const connect = async () => this.#entryOf(await outputSink(task, operator, open));
+      const connect = async () => {
+        const sink = await outputSink(task, operator, open);
+        const push = this.#entryOf(sink);
+        if (sink.firstRun === undefined) return push;
+        return this.#ways.add(push, this.#ways.changing(operator, sink.firstRun, push));
+      };
       branches.push({ push: await this.#measured(operator.id, to, connect) });
     }
     for (const [from, to, port] of links) {
@@ -105,6 +110,8 @@ export class Flow {
     if (needsRecords || !branches.some(({ push }) => this.#ways.takerOf(push))) return all;
     const takes = branches.map(({ push }) => this.#ways.into(push, operator));
     return this.#ways.add(all, (batch, base) => {
+      // Each branch would parse these lines again.
+      if (batch.names.length === 0 && batch.recordAt?.json) return false;
       for (const take of takes) take(batch, base);
       return true;
     });

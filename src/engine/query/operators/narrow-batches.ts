@@ -109,7 +109,12 @@ function callingBatches(
     const uses = field === undefined ? graph.uses.get(f) : new Map([[field, use]]);
     if (uses === undefined || !(isLast || graph.effects.get(f)?.isPure)) return undefined;
     const isTrue = (verdict: unknown) => settled(verdict, "filter", site);
-    return filterLoop(progress, id, { f, field, scope, isTrue }, uses);
+    return filterLoop(
+      progress,
+      id,
+      { f, field, scope, isTrue, isRepeatable: isRepeatable(graph, f) },
+      uses,
+    );
   }
   const mapping = kind === "map" ? mappingOf(graph, operator) : undefined;
   if (mapping === undefined || mapping.functions.includes(undefined)) return undefined;
@@ -122,6 +127,13 @@ function callingBatches(
   };
 }
 
+/** Whether a function's result follows from its record, and nothing shows that it was called. */
+function isRepeatable({ effects, expressions, isOptimized }: Graph, f: object): boolean {
+  const own = effects.get(f);
+  if (isOptimized === false || !own?.isPure || own.reads || own.changes) return false;
+  return !has(expressions.get(f)!, "count", "scope");
+}
+
 /** The functions of a map, undefined where one needs records, and the batch of their columns. */
 interface Mapping {
   readonly functions: readonly (MappedFunction | undefined)[];
@@ -132,7 +144,14 @@ function mappingOf(graph: Graph, { f, selects, pickers, getters }: Narrow): Mapp
   const mapped = (by: Picker): MappedFunction | undefined => {
     if (typeof by === "string") return copying([by]);
     const returned = graph.returns.get(by);
-    return returned && { f: by, returned, isPure: graph.effects.get(by)!.isPure };
+    return (
+      returned && {
+        f: by,
+        returned,
+        isPure: graph.effects.get(by)!.isPure,
+        isRepeatable: isRepeatable(graph, by),
+      }
+    );
   };
   if (selects !== undefined) {
     const names = [...new Set(selects)];
@@ -158,7 +177,7 @@ function mappingOf(graph: Graph, { f, selects, pickers, getters }: Narrow): Mapp
 /** Stands for a function that gives the value at this path of its record. */
 function copying(path: Path): MappedFunction {
   const returned = { kind: "value", parts: [{ path }], uses: NO_USES, isAll: true } as const;
-  return { f: undefined, returned, isPure: true };
+  return { f: undefined, returned, isPure: true, isRepeatable: true };
 }
 
 /** The fields that an operator gets, if it neither passes on its record nor needs all of it. */

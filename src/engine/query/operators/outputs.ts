@@ -1,6 +1,6 @@
 /** The sinks that write files: runs for later steps, and parts of the run's outputs. */
 
-import { BATCH_ROWS_USUAL, valueAt } from "../../../api/batch.ts";
+import { BATCH_ROWS_USUAL, valueAt, withRows } from "../../../api/batch.ts";
 import type { Site } from "../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../api/defined-in.ts";
 import type { ErasedDefinition } from "../../../api/job.ts";
@@ -16,6 +16,7 @@ import { openSink } from "../../task/reduce/reduce-sink.ts";
 import type { OpenFile } from "../../task/task-files.ts";
 import type { Operator, OperatorOf } from "../physical/operators.ts";
 import { type Projection, storedProjection } from "../physical/projections.ts";
+import { mappedOf } from "./batches/batch-ways.ts";
 import { asBatch, asColumn } from "./batches/columns.ts";
 import { RowBytes } from "./batches/row-bytes.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
@@ -46,6 +47,8 @@ export async function outputSink(
     check: atLineOf(operator, (record) => writer.check(record)),
     push: atLineOf(operator, (record) => writer.write(record)),
     takeBatch: (batch) => writer.writeBatch(batch, RowBytes.current()),
+    firstRun: (batch) =>
+      mappedOf(withRows(batch, batch.rows.subarray(0, writer.runOf(batch))), batch.rows)!,
     finish: () => writer.finish(),
     discard: () => writer.discard(),
   };
@@ -57,6 +60,7 @@ export function shapesSink(task: FlowTask, operator: OperatorOf<"shapes">, next:
   return {
     check: atLineOf(operator, (record) => shapes.check(record)),
     push: atLineOf(operator, (record) => shapes.add(record)),
+    takeBatch: (batch) => shapes.addBatch(batch),
     finish: () => next(shapes.summary()),
   };
 }

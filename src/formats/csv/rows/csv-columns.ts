@@ -6,39 +6,28 @@
  */
 
 import { isAscii, isUtf8 } from "node:buffer";
-import { BATCH_ROWS_USUAL, type Column, type TextColumn as Texts } from "../../../api/batch.ts";
+import {
+  BATCH_ROWS_USUAL,
+  type Column,
+  columnOfBigints,
+  type TextColumn as Texts,
+} from "../../../api/batch.ts";
 import { copyBytes } from "../../../base/bytes/copy-bytes.ts";
 import { copyDate } from "../../../base/fine-date.ts";
 import { code } from "../../../kernels/generated/csv-columns.ts";
 import { CSV_COLUMNS_SCRATCH } from "../../../kernels/scratch.ts";
 import { currentSlotMemory, type SlotMemory } from "../../../kernels/slot-memory.ts";
 import { isInstant } from "../../../types/type-names.ts";
-import { bigintColumn } from "../../rows/bigint-column.ts";
 import { textColumn } from "../../rows/column-texts.ts";
 import { exactColumn, plainKindOf, plainValue } from "../../rows/exact-columns.ts";
 import { ForeignCells, isForeign } from "../cells/foreign-cells.ts";
 import { ShortCells } from "../cells/short-cells.ts";
 import type { CsvLayout } from "../layout/csv-layout.ts";
 import type { FoundColumn, TextColumn } from "../layout/find-columns.ts";
-import { ROWS_NUMBERS } from "./csv-kernel.ts";
+import { type ColumnFunctions, ROWS_NUMBERS } from "./csv-kernel.ts";
 import { BROKEN, FIELD_ENDS, FIELDS, NEXT } from "./find-rows.ts";
 import type { RowDecoder } from "./row-decoder.ts";
 import type { RowFinder } from "./row-finder.ts";
-
-interface Functions {
-  prepare(constants: number): void;
-  findDoubtful(...numbers: number[]): number;
-  readDigits(...numbers: number[]): number;
-  setDecimal(constants: number, decimal: number): void;
-  readDecimals(...numbers: number[]): number;
-  readNumbers(...numbers: number[]): number;
-  readBigints(...numbers: number[]): number;
-  readTimes(...numbers: number[]): number;
-  findTexts(...numbers: number[]): number;
-  readonly lacks: { value: number };
-  readonly decodedEnd: { value: number };
-  decodeInto(start: number, limit: number): void;
-}
 
 type ReadColumn = FoundColumn | TextColumn;
 
@@ -65,7 +54,7 @@ export class CsvColumns {
   readonly #read: readonly ReadColumn[];
   readonly #layout: CsvLayout;
   readonly #decoder: RowDecoder;
-  readonly #functions: Functions;
+  readonly #functions: ColumnFunctions;
   /** The slot's memory, up to the end of the block of input. */
   readonly #whole: Buffer;
   readonly #block: Buffer;
@@ -96,7 +85,7 @@ export class CsvColumns {
     this.#block = memory.block;
     this.#whole = Buffer.from(memory.buffer, 0, memory.arenaOffset);
     this.#odd = new Int32Array(memory.buffer, ODD, BATCH_ROWS_USUAL);
-    this.#functions = memory.kernel<Functions>(code)!;
+    this.#functions = memory.kernel<ColumnFunctions>(code)!;
     this.#functions.prepare(CONSTANTS);
     this.#whole.set(layout.otherLines.filter.tables, FILTER);
     this.#whole.fill(0, MARKS, MARKS + 256);
@@ -328,7 +317,7 @@ export class CsvColumns {
     lacks.value = 0;
     if (/^(bigint|int64)$/.test(column.kind) && this.#call(readBigints, column, 0, address) === 1) {
       const bigints = new BigInt64Array(this.#whole.buffer, address, this.#found.count);
-      return bigintColumn(bigints, lacks.value === 1);
+      return columnOfBigints(bigints, lacks.value === 1);
     }
     const values: unknown[] = [];
     for (let row = 0; row < this.#found.count; row++) {

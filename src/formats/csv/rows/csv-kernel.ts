@@ -139,3 +139,19 @@ export class CsvKernel {
 function rowsFor(stride: number): number {
   return Math.min(BATCH_ROWS_USUAL, Math.floor(ROWS_NUMBERS / stride));
 }
+
+/** Those of the kernel `csv-columns.ts`. */
+export interface ColumnFunctions {
+  prepare(constants: number): void;
+  findDoubtful(...numbers: number[]): number;
+  readDigits(...numbers: number[]): number;
+  setDecimal(constants: number, decimal: number): void;
+  readDecimals(...numbers: number[]): number;
+  readNumbers(...numbers: number[]): number;
+  readBigints(...numbers: number[]): number;
+  readTimes(...numbers: number[]): number;
+  findTexts(...numbers: number[]): number;
+  readonly lacks: { value: number };
+  readonly decodedEnd: { value: number };
+  decodeInto(start: number, limit: number): void;
+}

@@ -24,16 +24,24 @@ export function spread(numbers: Float64Array, count: number, levels: Int32Array)
   }
 }
 
-/** Moves the first `count` places of texts to their rows. A null gets the length -1. */
-export function spreadPlaces(places: Int32Array, count: number, levels: Int32Array): void {
-  const kernel = kernelOf(places, levels);
+/**
+ * As `spread`, for pairs of words. A null gets 0 and `none`: the length -1 of a text's place, or the
+ * upper half of `NO_LONG`.
+ */
+export function spreadPairs(
+  pairs: Int32Array,
+  count: number,
+  levels: Int32Array,
+  none: number,
+): void {
+  const kernel = kernelOf(pairs, levels);
   if (kernel)
-    return kernel.spreadWords(places.byteOffset, count, levels.byteOffset, levels.length, -1);
+    return kernel.spreadWords(pairs.byteOffset, count, levels.byteOffset, levels.length, none);
   for (let row = levels.length - 1, next = count; row >= 0; row--) {
     const isNull = levels[row] === 0;
     if (!isNull) next--;
-    places[2 * row] = isNull ? 0 : places[2 * next]!;
-    places[2 * row + 1] = isNull ? -1 : places[2 * next + 1]!;
+    pairs[2 * row] = isNull ? 0 : pairs[2 * next]!;
+    pairs[2 * row + 1] = isNull ? none : pairs[2 * next + 1]!;
   }
 }
 

@@ -6,7 +6,9 @@
  *     texts     [length (4 bytes) | bytes]...
  */
 
+import type { SchemaElement } from "hyparquet";
 import { viewOf } from "../../../base/bytes/byte-views.ts";
+import { lacksLong } from "../../../base/longs.ts";
 import type { PageMemory, ParquetKernel } from "../../../kernels/page-memory.ts";
 
 export const CELL_BYTES = 8;
@@ -22,15 +24,37 @@ export function isBinary(type: string | undefined): boolean {
   return type === "BYTE_ARRAY" || type === "FIXED_LEN_BYTE_ARRAY" || type === "INT96";
 }
 
+/** Those of a leaf, with room for so many rows. */
+export function cellsFor(
+  memory: PageMemory,
+  { type }: SchemaElement,
+  rowsMax: number,
+): NumberCells | TextCells {
+  if (isBinary(type)) return new TextCells(memory, rowsMax);
+  return new NumberCells(memory, rowsMax, type !== "DOUBLE" && type !== "FLOAT");
+}
+
 abstract class Cells {
   /** For each row, 1 if it has a value. */
-  readonly levels: Buffer;
+  levels: Buffer;
   rows = 0;
   /** The number of values. */
   count = 0;
+  protected readonly memory: PageMemory;
 
   constructor(memory: PageMemory, rowsMax: number) {
+    this.memory = memory;
     this.levels = memory.allocate(rowsMax);
+  }
+
+  grow(rowsMax: number): void {
+    this.levels = this.grown(this.levels, rowsMax);
+  }
+
+  protected grown(old: Buffer, length: number): Buffer {
+    const bytes = this.memory.allocate(length);
+    old.copy(bytes);
+    return bytes;
   }
 
   addNulls(rows: number): void {
@@ -46,8 +70,8 @@ abstract class Cells {
 
 export class NumberCells extends Cells {
   readonly areWhole: boolean;
-  readonly #bytes: Buffer;
-  readonly #view: DataView;
+  #bytes: Buffer;
+  #view: DataView;
 
   constructor(memory: PageMemory, rowsMax: number, areWhole: boolean) {
     super(memory, rowsMax);
@@ -58,6 +82,12 @@ export class NumberCells extends Cells {
 
   get values(): Buffer {
     return this.#bytes.subarray(0, CELL_BYTES * this.count);
+  }
+
+  override grow(rowsMax: number): void {
+    super.grow(rowsMax);
+    this.#bytes = this.grown(this.#bytes, CELL_BYTES * rowsMax);
+    this.#view = viewOf(this.#bytes);
   }
 
   /** Adds a number, a bigint, a boolean or null. Returns its bytes beyond `CELL_BYTES`. */
@@ -81,12 +111,19 @@ export class NumberCells extends Cells {
     this.count = (end - start) / CELL_BYTES;
   }
 
-  addBigints(kernel: ParquetKernel, values: number, rows: Int32Array): void {
-    const to = this.#bytes.byteOffset + CELL_BYTES * this.count;
-    kernel.gather(values, rows.byteOffset, to, rows.length);
-    this.levels.fill(1, this.rows, this.rows + rows.length);
+  /** Adds rows of 64-bit integers. With `mayLack`, `NO_LONG` is a null. */
+  addLongs(words: Int32Array, rows: Int32Array, mayLack: boolean): void {
+    const [view, { levels }] = [this.#view, this];
+    let { count } = this;
+    for (let i = 0; i < rows.length; i++) {
+      const level = mayLack && lacksLong(words, rows[i]!) ? 0 : 1;
+      view.setInt32(CELL_BYTES * count, words[2 * rows[i]!]!, true);
+      view.setInt32(CELL_BYTES * count + 4, words[2 * rows[i]! + 1]!, true);
+      levels[this.rows + i] = level;
+      count += level;
+    }
     this.rows += rows.length;
-    this.count += rows.length;
+    this.count = count;
   }
 }
 
@@ -97,15 +134,9 @@ function setWhole(view: DataView, at: number, whole: number): void {
 }
 
 export class TextCells extends Cells {
-  readonly #memory: PageMemory;
   #bytes: Buffer = Buffer.alloc(0);
   #view = viewOf(this.#bytes);
   #end = 0;
-
-  constructor(memory: PageMemory, rowsMax: number) {
-    super(memory, rowsMax);
-    this.#memory = memory;
-  }
 
   get values(): Buffer {
     return this.#bytes.subarray(0, this.#end);
@@ -171,9 +202,7 @@ export class TextCells extends Cells {
   #reserve(end: number): void {
     if (end <= this.#bytes.length) return;
     // Memory that is never written costs nothing, but the bytes that are left behind do.
-    const grown = this.#memory.allocate(Math.max(end, Math.min(4 * end, end + 2 ** 25)));
-    this.#bytes.copy(grown, 0, 0, this.#end);
-    this.#bytes = grown;
-    this.#view = viewOf(grown);
+    this.#bytes = this.grown(this.values, Math.max(end, Math.min(4 * end, end + 2 ** 25)));
+    this.#view = viewOf(this.#bytes);
   }
 }

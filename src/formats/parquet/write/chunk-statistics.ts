@@ -55,7 +55,7 @@ type Stated = NonNullable<Statistics["min_value"]>;
  * Takes bounds in the order of signed numbers or unsigned bytes. Returns them as the library needs
  * them, if they also hold in the order of the logical type.
  */
-export function logicalBounds(
+function logicalBounds(
   element: SchemaElement,
   least: Stated,
   greatest: Stated,

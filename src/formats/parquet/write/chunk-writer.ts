@@ -1,5 +1,5 @@
 /**
- * Encodes the cells of a flat column as a chunk: a dictionary if the values repeat, and data pages
+ * Encodes the cells of a leaf as a chunk: a dictionary if the values repeat, and data pages
  * of version 1.
  *
  * What always holds: the bytes follow from the values alone, with and without kernels.
@@ -16,6 +16,7 @@ import { kernelOf, type PageMemory, Room } from "../../../kernels/page-memory.ts
 import { CELL_BYTES, LENGTH_BYTES, type NumberCells, TextCells } from "./cells.ts";
 import { boundsOf } from "./chunk-statistics.ts";
 import { STATED_BYTES_MAX } from "./footer.ts";
+import type { NestedLeaf } from "./nested-cells.ts";
 import { endOfTexts, type PageCells, pagesOf } from "./page-cells.ts";
 import { compressPage, writeVarint } from "./snappy.ts";
 
@@ -58,6 +59,7 @@ export class ChunkWriter {
     offset: number,
     element: SchemaElement,
     cells: NumberCells | TextCells,
+    nested?: NestedLeaf,
   ): ColumnChunk {
     const type = element.type!;
     const start = part.position;
@@ -74,13 +76,15 @@ export class ChunkWriter {
     }
     const dataOffset = offset + part.position - start;
     const encoding = dictionary === undefined ? "PLAIN" : "RLE_DICTIONARY";
-    const isRequired = element.repetition_type === "REQUIRED";
+    const isRequired = nested
+      ? nested.most.definition === 0
+      : element.repetition_type === "REQUIRED";
     assert(!isRequired || cells.count === cells.rows, "a required column has no null");
     // If the last value is not the newest of the dictionary, the values are not sorted.
-    const mayBeSorted = dictionary
-      ? dictionary.codes.at(-1) === dictionary.size - 1
-      : bounds !== undefined;
-    const pages = pagesOf(cells, mayBeSorted || dictionary === undefined);
+    const mayBeSorted =
+      !nested &&
+      (dictionary ? dictionary.codes.at(-1) === dictionary.size - 1 : bounds !== undefined);
+    const pages = pagesOf(cells, mayBeSorted || dictionary === undefined, nested?.repetitions);
     for (const page of pages) {
       const rows = page.levels.length;
       const own = mayBeSorted &&
@@ -91,7 +95,8 @@ export class ChunkWriter {
       const values = dictionary
         ? this.#indicesOf(dictionary, page)
         : this.#plain(page.values, type);
-      sizeBytes += this.#writePage(part, isRequired ? [values] : [this.#levelsOf(page), values], {
+      const levels = isRequired ? [] : [this.#levelsOf(page, nested)];
+      sizeBytes += this.#writePage(part, [...levels, values], {
         field_1: DATA_PAGE,
         field_5: {
           field_1: rows,
@@ -108,7 +113,7 @@ export class ChunkWriter {
       meta_data: {
         type,
         encodings: dictionary === undefined ? ["PLAIN", "RLE"] : ["PLAIN", "RLE", encoding],
-        path_in_schema: [element.name],
+        path_in_schema: nested?.path ?? [element.name],
         codec: "SNAPPY",
         num_values: BigInt(cells.rows),
         total_compressed_size: BigInt(part.position - start),
@@ -188,17 +193,14 @@ export class ChunkWriter {
     return bytes.subarray(0, end);
   }
 
-  #levelsOf({ levels, count }: PageCells): Buffer {
-    const rows = levels.length;
-    const bytes = this.#levels.bytes(RUN_HEAD_BYTES + (rows >> 3));
-    let end: number;
-    if (count === rows || count === 0) {
-      end = bytes.writeUInt8(levels[0]!, writeVarint(bytes, LENGTH_BYTES, 2 * rows));
-    } else {
-      end = writePackedRun(levels, 1, bytes, LENGTH_BYTES);
-    }
-    bytes.writeInt32LE(end - LENGTH_BYTES);
-    return bytes.subarray(0, end);
+  /** The repetition levels, if the leaf has any, and then the definition levels. */
+  #levelsOf({ firstRow, levels }: PageCells, nested: NestedLeaf | undefined): Buffer {
+    const bytes = this.#levels.bytes(2 * (RUN_HEAD_BYTES + 2 * (levels.length + 8)));
+    if (nested === undefined) return bytes.subarray(0, writeLevels(levels, 1, bytes, 0));
+    const ofPage = (all: Uint16Array) => all.subarray(firstRow, firstRow + levels.length);
+    const { definition, repetition } = nested.most;
+    const start = repetition && writeLevels(ofPage(nested.repetitions), repetition, bytes, 0);
+    return bytes.subarray(0, writeLevels(ofPage(nested.definitions), definition, bytes, start));
   }
 
   /** Returns the size that the page and its header would have without compression. */
@@ -246,13 +248,29 @@ function codePlainly(
   return known.size;
 }
 
+type Numbers = Int32Array | Uint16Array | Buffer;
+
+/** Writes their length, and one run of levels of at most `most`. Returns the end. */
+function writeLevels(levels: Numbers, most: number, to: Buffer, at: number): number {
+  const [start, bits] = [at + LENGTH_BYTES, 32 - Math.clz32(most)];
+  const end = areEqual(levels)
+    ? to.writeUIntLE(levels[0]!, writeVarint(to, start, 2 * levels.length), Math.ceil(bits / 8))
+    : writePackedRun(levels, bits, to, start);
+  to.writeInt32LE(end - start, at);
+  return end;
+}
+
+/** Node compares bytes many times as fast as a loop does. */
+function areEqual(levels: Numbers): boolean {
+  const [bytes, width] = [
+    Buffer.from(levels.buffer, levels.byteOffset, levels.byteLength),
+    levels.BYTES_PER_ELEMENT,
+  ];
+  return bytes.subarray(width).equals(bytes.subarray(0, -width));
+}
+
 /** One run of packed numbers, in whole groups of eight. Returns its end. */
-function writePackedRun(
-  numbers: Int32Array | Buffer,
-  bits: number,
-  to: Buffer,
-  at: number,
-): number {
+function writePackedRun(numbers: Numbers, bits: number, to: Buffer, at: number): number {
   const groups = Math.ceil(numbers.length / 8);
   const start = writeVarint(to, at, 2 * groups + 1);
   const end = start + groups * bits;
@@ -261,7 +279,7 @@ function writePackedRun(
 }
 
 /** Packs numbers of at most 16 bits, from the lowest bit on. Returns the end. */
-function pack(numbers: Int32Array | Buffer, bits: number, to: Buffer, start: number): number {
+function pack(numbers: Numbers, bits: number, to: Buffer, start: number): number {
   const kernel = numbers instanceof Int32Array ? kernelOf(numbers, to) : undefined;
   const base = to.byteOffset;
   if (kernel) return kernel.pack(numbers.byteOffset, numbers.length, bits, base + start) - base;

@@ -3,15 +3,23 @@
  * of the cells, where kernels append their rows.
  */
 
-import { type Column, type TextColumn, valueAt } from "../../../api/batch.ts";
+import {
+  type Column,
+  FLAGS,
+  longsOf,
+  type NumberColumn,
+  type TextColumn,
+  valueAt,
+} from "../../../api/batch.ts";
 import { copyBytes } from "../../../base/bytes/copy-bytes.ts";
+import { wordsOf } from "../../../base/longs.ts";
 import { kernelOf, type PageMemory, Room } from "../../../kernels/page-memory.ts";
-import { type DataType, isScalar } from "../../../types/data-type.ts";
+import type { DataType } from "../../../types/data-type.ts";
 import { EXACT_DIGITS } from "../../../types/decimal.ts";
 import { DAY_MS } from "../../../types/times.ts";
 import { typeName } from "../../../types/type-names.ts";
-import { leafOf } from "../parquet-types.ts";
 import { NumberCells, TextCells } from "./cells.ts";
+import { NestedCells } from "./nested-cells.ts";
 import type { ColumnCells, Feeding } from "./record-groups.ts";
 
 /** For numbers that become whole cells: the factor, and how far from zero they may be. */
@@ -26,13 +34,14 @@ const WHOLES: Readonly<Record<string, readonly [factor: number, most: number]>> 
 };
 /** Texts are copied at once with what lies between them, unless that is more for each row. */
 const GAP_BYTES_MAX = 256;
-/** Larger texts come as records. */
+/** Larger texts and nested values come as records. */
 const TEXT_BYTES_MAX = 16 * 1024 * 1024;
 
 export class ColumnFeed {
   readonly #type: DataType;
   readonly #cells: ColumnCells;
   readonly #store: (value: unknown) => unknown;
+  readonly #size: { bytes: number };
   /** For the numbers, or the places of texts. */
   readonly #values: Room;
   readonly #codes: Room;
@@ -40,13 +49,15 @@ export class ColumnFeed {
   /** The dictionary that the rooms hold. */
   #dictionary: { readonly source: Int32Array; bytes: Buffer; places: Buffer } | undefined;
 
-  /** `store` converts a value of a record, or throws. */
+  /** `store` converts a value of a record, or throws. It adds the bytes of a nested one to `size`. */
   constructor(
     memory: PageMemory,
     type: DataType,
     cells: ColumnCells,
     store: (value: unknown) => unknown,
+    size: { bytes: number },
   ) {
+    this.#size = size;
     this.#type = type;
     this.#cells = cells;
     this.#store = store;
@@ -61,53 +72,74 @@ export class ColumnFeed {
    */
   prepare(source: Column | undefined, all: Int32Array): Feeding | undefined {
     const cells = this.#cells;
-    if (!(cells instanceof NumberCells || cells instanceof TextCells)) return undefined;
-    if (source === undefined) return { add: (rows) => cells.addNulls(rows.length) };
-    if (cells instanceof NumberCells) {
-      return this.#numbers(cells, source, all) ?? this.#oneByOne(cells, source, all);
-    }
-    const isText = source.kind === "text" && this.#type.kind === "string";
-    if (isText) return this.#texts(cells, source, all);
-    // Values of any length could take too much memory.
-    const hasOneWidth = isScalar(this.#type) && leafOf(this.#type).type !== "BYTE_ARRAY";
-    return hasOneWidth ? this.#oneByOne(cells, source, all) : undefined;
+    if (source === undefined)
+      return cells instanceof NestedCells
+        ? undefined
+        : { add: (rows) => cells.addNulls(rows.length) };
+    if (cells instanceof NumberCells)
+      return (
+        this.#longs(cells, source) ??
+        this.#numbers(cells, source, all) ??
+        this.#oneByOne(source, all)
+      );
+    const isText =
+      cells instanceof TextCells && source.kind === "text" && this.#type.kind === "string";
+    return isText ? this.#texts(cells, source, all) : this.#oneByOne(source, all);
   }
 
-  #numbers(cells: NumberCells, source: Column, all: Int32Array): Feeding | undefined {
-    if (source.kind === "text" || source.kind === "values") return undefined;
-    const pair = `${source.kind} ${typeName(this.#type).replace(",UTC", "")}`;
+  #longs(cells: NumberCells, source: Column): Feeding | undefined {
+    const [longs, mayLack] = [longsOf(source), source.kind !== "bigint"];
+    const pair = longs && `${longs.kind} ${typeName(this.#type).replace(",UTC", "")}`;
+    if (pair !== "bigint int64" && pair !== "date timestamp(ns)") return undefined;
+    const words = wordsOf(longs!.values);
+    return { add: (rows) => cells.addLongs(words, rows, mayLack) };
+  }
+
+  #numbers(cells: NumberCells, given: Column, all: Int32Array): Feeding | undefined {
+    const source = numbersOf(given, all, this.#type);
+    if (source === undefined) return undefined;
+    const type = source === given ? typeName(this.#type).replace(",UTC", "") : "int64";
+    const pair = `${source.kind} ${type}`;
     const values = this.#values.copyOf(source.values.subarray(0, all.at(-1)! + 1));
     const kernel = kernelOf(values, all) && kernelOf(cells.values, cells.levels);
     if (kernel === undefined) return undefined;
     const from = values.byteOffset;
-    if (pair === "bigint int64") return { add: (rows) => cells.addBigints(kernel, from, rows) };
+    const numbers = new Float64Array(values.buffer, from, values.length / 8);
+    if (pair === "number float32") numbers.set(new Float32Array(numbers));
     const [factor = 0, most] = WHOLES[pair] ?? [];
     const fits =
       most === undefined
-        ? pair === "number float64"
+        ? /^number float(32|64)$/.test(pair)
         : kernel.areWhole(from, all.byteOffset, all.length, most);
     if (fits) return { add: (rows) => cells.addNumbers(kernel, from, rows, factor) };
     const scaling = scalingOf(source.kind, this.#type);
-    const numbers = new Float64Array(values.buffer, from, values.length / 8);
     if (scaling === undefined || !scale(numbers, all, ...scaling)) return undefined;
     const rest = pair === "date timestamp(ns)" ? 1000 : 1;
     return { add: (rows) => cells.addNumbers(kernel, from, rows, rest) };
   }
 
-  #oneByOne(cells: NumberCells | TextCells, source: Column, all: Int32Array): Feeding | undefined {
-    const stored = new Array<unknown>(all.at(-1)! + 1);
+  #oneByOne(source: Column, all: Int32Array): Feeding | undefined {
+    const [cells, size, length] = [this.#cells, this.#size, all.at(-1)! + 1];
+    const [stored, sizes] = [new Array<unknown>(length), new Int32Array(length)];
     try {
-      for (const row of all) stored[row] = this.#store(valueAt(source, row));
+      for (let i = 0, total = 0; i < all.length; i++) {
+        size.bytes = 0;
+        const value = this.#store(valueAt(source, all[i]!));
+        if (cells instanceof TextCells && value !== null)
+          size.bytes = Buffer.byteLength(value as string);
+        total += size.bytes;
+        if (total > TEXT_BYTES_MAX) return undefined;
+        stored[all[i]!] = value;
+        sizes[all[i]!] = size.bytes;
+      }
     } catch {
       // The record is refused again when it comes alone, and then its place is known.
       return undefined;
     }
-    const bytesOf = (rows: Int32Array) =>
-      rows.reduce((sum, row) => sum + ((stored[row] as Uint8Array | null)?.length ?? 0), 0);
     return {
-      ...(cells instanceof TextCells && { bytesOf }),
+      bytesOf: (rows) => sumOf(sizes, rows),
       add(rows) {
-        for (const row of rows) cells.add(stored[row]);
+        for (let i = 0; i < rows.length; i++) cells.add(stored[rows[i]!]);
       },
     };
   }
@@ -167,6 +199,30 @@ export class ColumnFeed {
     }
     return { bytes, places, size };
   }
+}
+
+function sumOf(sizes: Int32Array, rows: Int32Array): number {
+  let sum = 0;
+  for (let i = 0; i < rows.length; i++) sum += sizes[rows[i]!]!;
+  return sum;
+}
+
+const FLAG_NUMBERS = Float64Array.from(FLAGS, Number);
+
+/** A column's own numbers, or the integers that stand for its booleans or decimals in this type. */
+function numbersOf(source: Column, rows: Int32Array, type: DataType): NumberColumn | undefined {
+  if (source.kind !== "values")
+    return source.kind === "number" || source.kind === "date" ? source : undefined;
+  const { flags, decimals } = source;
+  if (decimals && type.kind === "decimal" && decimals.scale === type.scale) {
+    const { values } = decimals.unscaled;
+    const end = 10 ** type.precision;
+    return rows.some((row) => Math.abs(values[row]!) >= end) ? undefined : decimals.unscaled;
+  }
+  if (flags === undefined || type.kind !== "boolean") return undefined;
+  const values = new Float64Array(rows.at(-1)! + 1);
+  for (let i = 0; i < rows.length; i++) values[rows[i]!] = FLAG_NUMBERS[flags[rows[i]!]!]!;
+  return { kind: "number", values, mayLack: true };
 }
 
 type Scaling = readonly [factor: number, divisor: number, end: number];

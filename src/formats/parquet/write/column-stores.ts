@@ -16,7 +16,7 @@ import { recordJson } from "../../records/record-json.ts";
 import { kindOf, unwritable } from "../../records/record-values.ts";
 import { statement } from "../../records/shapes.ts";
 import { plainText } from "../../records/text-encoders.ts";
-import { type Row, rowMaker, rowValues } from "../../rows/make-row.ts";
+import { type Row, rowValues } from "../../rows/make-row.ts";
 import { leafOf } from "../parquet-types.ts";
 
 /** About what a value takes on the heap, besides its characters or bytes. */
@@ -66,7 +66,10 @@ export function leafStore(type: ScalarType): Conversion {
 
 export type Store = (value: unknown) => unknown;
 
-/** Returns the function that copies a value into its stored form, and adds to `size`. It throws. */
+/**
+ * Returns the function that copies a value into its stored form, and adds to `size`. It throws. A
+ * struct becomes an array of its fields, and a map an array of pairs.
+ */
 export function storeOf(column: WrittenColumn, size: { bytes: number }, type = column.type): Store {
   const { name } = column;
   const [words, store] = conversionOf(column, size, type);
@@ -101,24 +104,33 @@ function conversionOf(
   switch (type.kind) {
     case "list": {
       const item = inner(type.item);
-      const store: Store = (value) =>
-        kindOf(value, name) === "list" ? Array.from(value as Iterable<unknown>, item) : undefined;
+      const store: Store = (value) => {
+        if (!Array.isArray(value) && kindOf(value, name) !== "list") return undefined;
+        const given: unknown[] = Array.isArray(value) ? value : [...(value as Iterable<unknown>)];
+        const items = new Array<unknown>(given.length);
+        for (let i = 0; i < items.length; i++) items[i] = item(given[i]);
+        return items;
+      };
       return ["lists", store];
     }
     case "map": {
       const [key, item, entriesOf] = [inner(type.key), inner(type.item), entriesReader(type.key)];
       const store: Store = (value) =>
-        entriesOf(value)?.map((entry) => ({ key: key(entry[0]), value: item(entry[1]) }));
+        entriesOf(value)?.map((entry) => [key(entry[0]), item(entry[1])]);
       return ["Maps in which no key is missing", store];
     }
     case "struct": {
       const names = type.fields.map((field) => field.name);
       const stores = type.fields.map((field) => inner(field.type));
-      const [known, valuesOf, make] = [new Set(names), rowValues(names), rowMaker(names)];
+      const [known, valuesOf] = [new Set(names), rowValues(names)];
       const store: Store = (value) => {
         if (kindOf(value, name) !== "object") return undefined;
-        for (const each in value as Row) if (!known.has(each)) return undefined;
-        return make(valuesOf(value as Row).map((each, index) => stores[index]!(each)));
+        let count = 0;
+        for (const each in value as Row)
+          if (each !== names[count++] && !known.has(each)) return undefined;
+        const fields = valuesOf(value as Row);
+        for (let i = 0; i < fields.length; i++) fields[i] = stores[i]!(fields[i]);
+        return fields;
       };
       return [`objects with the fields ${show(names)}`, store];
     }
@@ -129,7 +141,7 @@ function conversionOf(
 }
 
 function scalarStore(
-  { name, isStated, isAdopted, isVerbatim, format, type: outer }: WrittenColumn,
+  { name, isStated, isAdopted, isVerbatim, format }: WrittenColumn,
   type: ScalarType,
 ): Conversion {
   if (type.kind === "json" && !isVerbatim) return (value) => recordJson(value, name);
@@ -138,12 +150,5 @@ function scalarStore(
     return (value) => (isStated ? undefined : store(value)) ?? plainText(value, name);
   if (type.kind === "float" && isAdopted)
     return (it) => (typeof it === "bigint" && BigInt(Number(it)) !== it ? undefined : store(it));
-  const physical = leafOf(type).type;
-  if (format || type === outer || (physical !== "INT32" && physical !== "INT64")) return store;
-  // The library, which encodes nested columns, takes signed integers of one JavaScript type.
-  return (value) => {
-    const whole = store(value) as number | bigint | undefined;
-    if (whole === undefined) return undefined;
-    return physical === "INT32" ? Number(whole) | 0 : BigInt.asIntN(64, BigInt(whole));
-  };
+  return store;
 }

@@ -8,7 +8,9 @@ import { CELL_BYTES, LENGTH_BYTES, type NumberCells, TextCells } from "./cells.t
 const PAGE_ROWS = 2 * BATCH_ROWS_USUAL;
 
 export interface PageCells {
-  /** One for each row. */
+  /** The index of its first cell in the chunk. In a list, each item has a cell. */
+  readonly firstRow: number;
+  /** One for each cell. */
   readonly levels: Buffer;
   /** The index of its first value in the chunk, and the number of its values. */
   readonly first: number;
@@ -16,19 +18,25 @@ export interface PageCells {
   readonly values: Buffer;
 }
 
-/** Without `needsValues`, those of all pages are empty. */
-export function pagesOf(cells: NumberCells | TextCells, needsValues: boolean): PageCells[] {
+/** Without `needsValues`, those of all pages are empty. No record is cut between pages. */
+export function pagesOf(
+  cells: NumberCells | TextCells,
+  needsValues: boolean,
+  repetitions?: Uint16Array,
+): PageCells[] {
   const pages: PageCells[] = [];
   const { rows, values } = cells;
-  for (let [row, first, start] = [0, 0, 0]; row < rows; row += PAGE_ROWS) {
-    const levels = cells.levels.subarray(row, Math.min(rows, row + PAGE_ROWS));
+  for (let [row, first, start] = [0, 0, 0]; row < rows; ) {
+    let next = Math.min(rows, row + PAGE_ROWS);
+    while (next < rows && repetitions?.[next]) next++;
+    const levels = cells.levels.subarray(row, next);
     const count = cells.count === rows ? levels.length : sumOf(levels);
     let end = start;
     if (needsValues)
       end =
         cells instanceof TextCells ? endOfTexts(values, start, count) : start + CELL_BYTES * count;
-    pages.push({ levels, first, count, values: values.subarray(start, end) });
-    [first, start] = [first + count, end];
+    pages.push({ firstRow: row, levels, first, count, values: values.subarray(start, end) });
+    [row, first, start] = [next, first + count, end];
   }
   return pages;
 }

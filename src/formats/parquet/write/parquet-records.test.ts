@@ -235,3 +235,58 @@ test("a list keeps 0 and -0 apart", async () => {
   const file = new Uint8Array(write([field], 20, "on")).buffer;
   expect((await parquetReadObjects({ file }))[0]).toEqual({ c0: [-0, 0, 0, 0] });
 });
+
+type Typed = { readonly type: DataType; readonly value: fc.Arbitrary<unknown> };
+
+function nested(depth: number): fc.Arbitrary<Typed> {
+  const leaves = fc.constantFrom<Typed>(
+    { type: typeNamed("int32").type, value: fc.integer() },
+    { type: typeNamed("boolean").type, value: fc.boolean() },
+    { type: typeNamed("string").type, value: fc.string({ maxLength: 2 }) },
+  );
+  if (depth === 0) return leaves;
+  const inner = fc.tuple(nested(depth - 1), fc.boolean()).map(([{ type, value }, isRequired]) => ({
+    type: { ...type, isRequired },
+    value: isRequired ? value : fc.option(value),
+  }));
+  return fc.oneof(
+    inner.map(
+      (it): Typed => ({
+        type: { kind: "list", item: it.type },
+        value: fc.array(it.value, { maxLength: 3 }),
+      }),
+    ),
+    fc.tuple(inner, inner).map(
+      ([a, b]): Typed => ({
+        type: {
+          kind: "struct",
+          fields: [
+            { name: "a", type: a.type },
+            { name: "b", type: b.type },
+          ],
+        },
+        value: fc.record({ a: a.value, b: b.value }, { noNullPrototype: true }),
+      }),
+    ),
+  );
+}
+
+test("lists and structs of any depth keep their values, in batches too and across pages", async () => {
+  const columns = fc
+    .integer({ min: 1, max: 3 })
+    .chain(nested)
+    .chain(({ type, value }) =>
+      fc.record({ type: fc.constant(type), values: fc.array(fc.option(value), { minLength: 1 }) }),
+    );
+  const json = (value: unknown) => JSON.stringify(value, (_, it) => it ?? null);
+  const before = taken;
+  await fc.assert(
+    fc.asyncProperty(columns, fc.constantFrom(1, 9, 100, 100, 17_000), async (field, rows) => {
+      const read = await parquetReadObjects({ file: sameInEveryWay([field], rows, 1000) });
+      expect(json(read.map((it) => it.c0))).toBe(json(read.map((_, row) => cellOf(field, row))));
+      expect(read).toHaveLength(rows);
+    }),
+    { numRuns: 40 },
+  );
+  expect(taken - before).toBeGreaterThanOrEqual(40);
+});

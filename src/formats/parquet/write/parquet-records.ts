@@ -45,7 +45,7 @@ export function parquetEncoder(
       const groups = new RecordGroups(elements);
       const { memory, cells } = groups;
       const feeds = columns.map(
-        ({ type }, i) => new ColumnFeed(memory, type, cells[i]!, stores[i]!),
+        ({ type }, i) => new ColumnFeed(memory, type, cells[i]!, stores[i]!, size),
       );
       const room = new Room(memory);
       let sources = new Map<string, number>();

@@ -1,38 +1,22 @@
 /**
- * Collects the rows of one part until they make a row group, and writes it. Flat
- * columns are encoded here, and nested ones by the library.
+ * Collects the rows of one part until they make a row group, and writes it.
  *
  * What always holds: a group ends after the same row, whether rows come alone or in batches.
  */
 
-import type { ColumnChunk, KeyValue, RowGroup, SchemaElement, Statistics } from "hyparquet";
-import { ByteWriter as ParquetBytes, ParquetWriter } from "hyparquet-writer";
+import type { KeyValue, RowGroup, SchemaElement } from "hyparquet";
 import type { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { compiled } from "../../../base/compiled.ts";
 import { PageMemory } from "../../../kernels/page-memory.ts";
 import { isSwitchedOff } from "../../../kernels/slot-memory.ts";
-import { CELL_BYTES, isBinary, NumberCells, TextCells } from "./cells.ts";
-import { logicalBounds } from "./chunk-statistics.ts";
+import { CELL_BYTES, cellsFor, type NumberCells, type TextCells } from "./cells.ts";
 import { ChunkWriter } from "./chunk-writer.ts";
 import { encodeFooter, footerOf, MAGIC } from "./footer.ts";
+import { NestedCells } from "./nested-cells.ts";
 
 /** A row group ends when it has so many rows, or so many bytes before they are encoded. */
 const GROUP_ROWS_MAX = 100_000;
 const GROUP_BYTES_MAX = 16 * 1024 * 1024;
-
-/** The values of a nested column, as the library takes them. */
-class NestedCells {
-  values: unknown[] = [];
-
-  add(value: unknown): number {
-    this.values.push(value);
-    return 0;
-  }
-
-  clear(): void {
-    this.values = [];
-  }
-}
 
 export type ColumnCells = NumberCells | TextCells | NestedCells;
 
@@ -70,12 +54,11 @@ export class RecordGroups {
     this.#chunks = new ChunkWriter(memory);
     this.#rowBytes = CELL_BYTES * columns.length;
     const rowsMax = Math.min(GROUP_ROWS_MAX, Math.ceil(GROUP_BYTES_MAX / this.#rowBytes));
-    this.cells = columns.map(([element]) => {
-      const { type } = element!;
-      if (type === undefined) return new NestedCells();
-      if (isBinary(type)) return new TextCells(memory, rowsMax);
-      return new NumberCells(memory, rowsMax, type !== "DOUBLE" && type !== "FLOAT");
-    });
+    this.cells = columns.map((elements) =>
+      elements[0]!.type
+        ? cellsFor(memory, elements[0]!, rowsMax)
+        : new NestedCells(memory, elements),
+    );
     this.#addAll = adderOf(this.cells);
   }
 
@@ -128,13 +111,14 @@ export class RecordGroups {
       this.#offset = MAGIC.length;
     }
     const start = part.position;
-    const columns = this.cells.flatMap((cells, index) => {
-      const elements = this.#columns[index]!;
-      const offset = this.#offset + part.position - start;
-      return cells instanceof NestedCells
-        ? writeNested(part, offset, elements, cells.values)
-        : this.#chunks.write(part, offset, elements[0]!, cells);
-    });
+    const offset = () => this.#offset + part.position - start;
+    const columns = this.cells.flatMap((cells, index) =>
+      cells instanceof NestedCells
+        ? cells.leaves.map((leaf) =>
+            this.#chunks.write(part, offset(), leaf.element, leaf.cells, leaf),
+          )
+        : this.#chunks.write(part, offset(), this.#columns[index]![0]!, cells),
+    );
     this.#groups.push({
       columns,
       num_rows: BigInt(this.#rows),
@@ -171,54 +155,4 @@ function adderOf(cells: readonly ColumnCells[]): (values: readonly unknown[]) =>
     `return (values) => { let bytes = 0; ${calls.join(" ")} return bytes; };`,
   );
   return make?.(cells) ?? ((values) => cells.reduce((sum, own, i) => sum + own.add(values[i]), 0));
-}
-
-/** Appends the chunks of a nested column, which begin at the byte `offset` of the file. */
-function writeNested(
-  part: ByteWriter,
-  offset: number,
-  elements: readonly SchemaElement[],
-  values: unknown[],
-): ColumnChunk[] {
-  const writer = new ParquetBytes();
-  const file = new ParquetWriter({
-    writer,
-    schema: [{ name: "root", num_children: 1 }, ...elements.map(physicalElement)],
-  });
-  writer.index = 0;
-  writer.offset = offset;
-  const column = { name: elements[0]!.name, data: values, offsetIndex: false };
-  // The library's dictionary takes 0 and -0 for the same value.
-  const hasFloats = elements.some(({ type }) => type === "DOUBLE" || type === "FLOAT");
-  const isPlain = hasFloats && hasMinusZero(values);
-  const columnData = [isPlain ? { ...column, encoding: "PLAIN" as const } : column];
-  void file.write({ columnData, rowGroupSize: GROUP_ROWS_MAX });
-  part.writeBytes(writer.getBytes(), 0, writer.index);
-  const leaves = elements.filter(({ type }) => type !== undefined);
-  return file.row_groups[0]!.columns.map((chunk, index) => {
-    const [leaf, data] = [leaves[index]!, chunk.meta_data!];
-    const { min_value, max_value, null_count = 0n, nan_count } = data.statistics as Counted;
-    const hasBounds = min_value !== undefined && max_value !== undefined && !nan_count;
-    const bounds = hasBounds ? logicalBounds(leaf, min_value, max_value) : undefined;
-    return {
-      ...chunk,
-      meta_data: { ...data, type: leaf.type!, statistics: { null_count, ...bounds } },
-    };
-  });
-}
-
-type Counted = Statistics & { readonly nan_count?: bigint };
-
-/** The values are converted already, so the library must not see what they stand for. */
-function physicalElement(element: SchemaElement): SchemaElement {
-  const { logical_type: logical, converted_type: converted, ...bare } = element;
-  if (bare.type === undefined) return logical?.type === "VARIANT" ? bare : element;
-  if (bare.type === "INT96") return { ...bare, type: "FIXED_LEN_BYTE_ARRAY", type_length: 12 };
-  return converted === "UTF8" || converted === "JSON" ? { ...bare, converted_type: "UTF8" } : bare;
-}
-
-function hasMinusZero(value: unknown): boolean {
-  if (typeof value !== "object" || value === null) return Object.is(value, -0);
-  if (ArrayBuffer.isView(value)) return false;
-  return (Array.isArray(value) ? value : Object.values(value)).some(hasMinusZero);
 }

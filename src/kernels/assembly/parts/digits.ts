@@ -149,6 +149,18 @@ export function writeTime(at: usize, time: f64): usize {
   return at + 27;
 }
 
+/** As `writeTime`, for the nanoseconds since 1970. */
+export function writeNanos(at: usize, nanos: u64): usize {
+  const ms = nanos / 1_000_000;
+  const rest = (nanos - ms * 1_000_000) as u32;
+  const end = writeTime(at, ms as f64);
+  if (rest === 0) return end;
+  store<u64>(end - 1, (eightDigits(rest) | ZEROS) >> 16);
+  const last = end + (rest % 1000 === 0 ? 2 : 5);
+  store<u8>(last, 0x5a);
+  return last + 1;
+}
+
 function writePair(at: usize, before: u32, digits: u64): void {
   store<u32>(at, before | ((digits as u32) << 8));
 }

@@ -16,6 +16,7 @@ export const KEY_MISSING = 0xff;
 
 const USUAL_MAX: f64 = 1125899906842624;
 const WHOLE = 0;
+const ABOVE = 1;
 const FRACTION = 2;
 
 export function writeNumberKey(at: usize, value: f64): usize {
@@ -35,6 +36,16 @@ export function writeBigintKey(at: usize, value: i64): usize {
   if (abs(near) < USUAL_MAX) return writeWhole(at, value << 2);
   // The nearest double may be 2^63, which only an unsigned integer holds.
   return writeLarge(at, near, value - (near > 0 ? (near as u64 as i64) : (near as i64)));
+}
+
+/** The key of a date, from its nanoseconds since 1970. */
+export function writeNanosKey(at: usize, nanos: u64): usize {
+  const micros = nanos / 1000;
+  store<u8>(at, KEY_DATE);
+  const end = writeNumberKey(at + 1, (micros as f64) / 1000);
+  if (micros * 1000 === nanos) return end;
+  store<u8>(end - 1, load<u8>(end - 1) | ABOVE);
+  return writeInt(end, (nanos - micros * 1000) as i64);
 }
 
 function writeLarge(at: usize, near: f64, difference: i64): usize {

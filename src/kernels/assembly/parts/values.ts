@@ -16,6 +16,7 @@ export const SHORT_TEXT = 7;
 export const TEXT = 8;
 export const INT64 = 9;
 export const DATE = 11;
+const FINE_DATE = 19;
 export const SMALL_NUMBERS = 0x40;
 export const SHAPES = 0x80;
 
@@ -36,6 +37,16 @@ export function writeNumber(at: usize, value: f64): usize {
   store<u8>(at, select<i32>(UINT16 + isHuge, SMALL_NUMBERS + whole, isLarge));
   store<i32>(at, whole, 1);
   return at + 1 + (((isLarge + isHuge) << 1) as usize);
+}
+
+/** Writes a date, from its nanoseconds since 1970. */
+export function writeNanos(at: usize, nanos: u64): usize {
+  const micros = nanos / 1000;
+  const hasRest = micros * 1000 !== nanos;
+  store<u8>(at, hasRest ? FINE_DATE : DATE);
+  if (!hasRest) return writeNumber(at + 1, (micros as f64) / 1000);
+  const ms = micros / 1000;
+  return writeNumber(writeNumber(at + 1, ms as f64), (nanos - ms * 1_000_000) as f64);
 }
 
 export function isNumber(tag: i32): bool {

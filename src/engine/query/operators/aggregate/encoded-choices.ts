@@ -6,10 +6,10 @@
  * -0, or 1 and 1n, the order of the group's rows would be lost.
  */
 
-import type { Column } from "../../../../api/batch.ts";
+import { type Column, longsOf } from "../../../../api/batch.ts";
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
-import { innerOf } from "../batches/columns.ts";
+import { innerOf, scalarKindOf } from "../batches/columns.ts";
 import { SPARE_BYTES } from "../batches/gather.ts";
 import { FORM, type RowBytes, type RowPart, type RowPlan } from "../batches/row-bytes.ts";
 import { valueParts } from "../batches/row-parts.ts";
@@ -20,6 +20,8 @@ export interface Choice {
   readonly values: RowPlan;
   /** The address of the numbers that choose; 0 if the order of the rows does. */
   readonly keys: number;
+  /** 1 if these are 64-bit integers, and 2 if some of those may be missing. */
+  readonly longs: number;
 }
 
 /** For one measure. After a batch that does not qualify, no later one is tried. */
@@ -47,14 +49,17 @@ export class EncodedChoices {
 
   #plan(column: Column, types: string | undefined, rows: Int32Array): Choice | undefined {
     const by = this.#measure.key === undefined ? undefined : innerOf(column)!.columns[1]!;
-    if (by !== undefined && by.kind !== "number" && by.kind !== "date") return undefined;
-    const all = `${by?.kind} ${types}`;
+    const longs = by && longsOf(by);
+    const numbers = by?.kind === "number" || by?.kind === "date" ? by : longs;
+    if (by !== undefined && numbers === undefined) return undefined;
+    const all = `${numbers?.kind} ${longs !== undefined} ${types}`;
     this.#types ??= all;
     if (types === undefined || all !== this.#types) return undefined;
     const values = this.#rows.plan(valueParts(column, rows, this.#encoder));
     if (values === undefined || values.stride - SPARE_BYTES > ENCODED_BYTES_MAX) return undefined;
-    const keys = by ? this.#rows.placeRows(by.values) : 0;
-    return keys === undefined ? undefined : { values, keys };
+    const keys = numbers ? this.#rows.placeRows(numbers.values) : 0;
+    if (keys === undefined) return undefined;
+    return { values, keys, longs: longs === undefined ? 0 : longs === by ? 1 : 2 };
   }
 }
 
@@ -69,7 +74,9 @@ function typeOf(part: RowPart, rows: Int32Array): string | undefined {
   const { column, form } = part;
   // Of other values, only booleans have codes.
   if (form === FORM.raw) return column.kind === "text" && column.codes ? "boolean" : undefined;
-  return column.kind === "number" && hasMinusZero(column.values, rows) ? undefined : column.kind;
+  return column.kind === "number" && hasMinusZero(column.values, rows)
+    ? undefined
+    : scalarKindOf(column);
 }
 
 function hasMinusZero(values: Float64Array, rows: Int32Array): boolean {

@@ -23,6 +23,7 @@ import type { FlowTask } from "../flow-task.ts";
 import { tableBytesOf } from "../shuffle/channel.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { accumulatorsOf } from "./accumulators.ts";
+import type { Choice } from "./encoded-choices.ts";
 import {
   accumulates,
   exactOf,
@@ -203,9 +204,9 @@ export class GroupStates {
   }
 
   /** Chooses among the values that the lists have for the rows that were just looked up. */
-  choose(measure: number, rows: number, count: number, keys: number): void {
+  choose(measure: number, rows: number, count: number, { keys, longs }: Choice): void {
     const sign = AGGREGATES[this.#operator.measures[measure]!.kind].chooses!;
-    const places = [LIST.entries, this.#offsets[measure]!, rows, keys];
+    const places = [LIST.entries, this.#offsets[measure]!, rows, keys, longs];
     this.#rows.memory
       .kernel<Functions>(choices)!
       .encoded(count, ...places, sign, LIST.starts, LIST.ends);

@@ -5,13 +5,15 @@ import {
   type Column,
   type Decimals,
   FLAGS,
+  longsOf,
   valueAt,
 } from "../../../../api/batch.ts";
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { copyDate, FineDate } from "../../../../base/fine-date.ts";
+import { lacksLong, nearestLong, wordsOf } from "../../../../base/longs.ts";
 import { Decimal, EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
-import { innerOf, NO_COLUMN, withNested, wordsOf } from "../batches/columns.ts";
+import { innerOf, NO_COLUMN, withNested } from "../batches/columns.ts";
 import { ROW_BYTES_MAX } from "../batches/row-bytes.ts";
 import type { RecordCopier } from "../encoding/record-decoder.ts";
 import { isOfDate } from "../frozen-values.ts";
@@ -22,7 +24,8 @@ export function accumulatorTakes({ kind, key }: MeasureNode, column: Column): bo
   if (!accumulates(kind)) return false;
   if (AGGREGATES[kind].takes === "numbers") return column.kind === "number";
   const [value = column, by = NO_COLUMN] = key === undefined ? [] : innerOf(column)!.columns;
-  const isPlain = (it: Column) => it.kind !== "values" || it.isPrimitive === true;
+  const isPlain = (it: Column) =>
+    it.kind !== "values" || it.isPrimitive === true || it.longs !== undefined;
   if (!AGGREGATES[kind].chooses) return isPlain(value);
   return isPlain(by) && withNested(value).every((it) => isPlain(it) || innerOf(it));
 }
@@ -35,7 +38,8 @@ export function accumulatorTakes({ kind, key }: MeasureNode, column: Column): bo
 export function withoutNulls(column: Column, rows: Int32Array, to: () => Float64Array): Column {
   const hasOneEntry = column.kind === "text" && column.codes && column.places.length === 2;
   if (column.kind !== "values" && !hasOneEntry) return column;
-  if (column.kind === "values" && (column.inner || column.flags || column.decimals)) return column;
+  if (column.kind === "values" && (column.inner || column.flags || column.decimals || column.longs))
+    return column;
   const values = to();
   for (let i = 0; i < rows.length; i++) {
     const value = column.at(rows[i]!);
@@ -95,9 +99,10 @@ function numbersOfFlags(flags: Int32Array, rows: Int32Array): Column {
 
 /** Undefined unless the values of these rows are such decimals or missing, or safe bigints. */
 export function decimalsOf(column: Column, rows: Int32Array): Decimals | undefined {
-  if (column.kind === "bigint") {
-    if (!toNumbers(wordsOf(column.values), rows)) return undefined;
-    return { unscaled: { kind: "number", values: scratch, mayLack: false }, scale: BIGINTS };
+  const [longs, mayLack] = [longsOf(column), column.kind !== "bigint"];
+  if (longs !== undefined) {
+    if (longs.kind === "date" || !toNumbers(wordsOf(longs.values), rows, mayLack)) return undefined;
+    return { unscaled: { kind: "number", values: scratch, mayLack }, scale: BIGINTS };
   }
   if (column.kind !== "values" || column.isPrimitive) return undefined;
   if (column.decimals !== undefined) return column.decimals;
@@ -117,11 +122,12 @@ export function decimalsOf(column: Column, rows: Int32Array): Decimals | undefin
 }
 
 /** `words` are the halves of bigints. False if one has more than 53 bits. */
-function toNumbers(words: Int32Array, rows: Int32Array): boolean {
+function toNumbers(words: Int32Array, rows: Int32Array, mayLack: boolean): boolean {
   for (let i = 0; i < rows.length; i++) {
     const high = words[2 * rows[i]! + 1]!;
-    if (high >> 21 !== high >> 31) return false;
-    scratch[rows[i]!] = high * 2 ** 32 + (words[2 * rows[i]!]! >>> 0);
+    if (high >> 21 === high >> 31) scratch[rows[i]!] = nearestLong(words, rows[i]!);
+    else if (mayLack && lacksLong(words, rows[i]!)) scratch[rows[i]!] = Number.NaN;
+    else return false;
   }
   return true;
 }

@@ -235,7 +235,7 @@ class BatchedAggregate implements Sink {
         forms[index] = "encoded";
         adders.push((first, count) => {
           choice.values.write(first, count);
-          states.choose(index, first, count, choice.keys);
+          states.choose(index, first, count, choice);
         });
       } else if (states.takesEncoded(index)) {
         const encoded = rows.plan(valueParts(column, batch.rows, writer.encoder));

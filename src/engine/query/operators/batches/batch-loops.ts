@@ -9,16 +9,19 @@ import {
   type Batch,
   type Column,
   type Fields,
+  type NumberColumn,
   withRows,
 } from "../../../../api/batch.ts";
 import { compiled } from "../../../../base/compiled.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
+import { timeOfNanos, wordsOf } from "../../../../base/longs.ts";
 import { literal } from "../../../../formats/rows/make-row.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
 import type { FieldUse, FieldUses } from "../../expressions/uses.ts";
 import type { Push } from "../flow-task.ts";
 import { AskedDate, sharedDate } from "./asked-date.ts";
 import { hasObjects, innerOf, isWhole, withNested } from "./columns.ts";
+import { DistinctRows } from "./distinct-rows.ts";
 
 /** What a loop does with each `record`. It may use `row`, `kept`, `break` and the names in `given`. */
 export interface LoopCode {
@@ -68,14 +71,22 @@ class RecordCode {
       const value = this.ofFields(column.inner, use);
       return present ? `${this.#cell(present)}[row] < 0 ? undefined : ${value}` : value;
     }
+    if (column.kind === "values" && column.longs?.kind === "date" && use !== "kept")
+      return this.#ofNumber(
+        `${this.#cell(timeOfNanos)}(${this.#cell(wordsOf(column.longs.values))}, row)`,
+        { kind: "date", mayLack: true },
+        use,
+      );
     if (column.kind === "text" || column.kind === "values") return `${this.#cell(column)}.at(row)`;
     const cell = `${this.#cell(column.values)}[row]`;
+    return column.kind === "bigint" ? cell : this.#ofNumber(cell, column, use);
+  }
+
+  #ofNumber(cell: string, { kind, mayLack }: Omit<NumberColumn, "values">, use: FieldUse): string {
     const make = use === "number" ? "" : use === "asked" ? "new AskedDate" : "sharedDate";
     const date = use === "kept" ? `dateAt(${cell})` : `${make}(Math.floor(${cell}))`;
-    const value = column.kind === "date" ? date : cell;
-    return column.kind !== "bigint" && column.mayLack
-      ? `${cell} === ${cell} ? ${value} : undefined`
-      : value;
+    const value = kind === "date" ? date : cell;
+    return mayLack ? `${cell} === ${cell} ? ${value} : undefined` : value;
   }
 
   #cell(value: unknown): string {
@@ -184,13 +195,15 @@ export interface Filter {
   readonly field: string | undefined;
   readonly scope: object;
   readonly isTrue: (verdict: unknown) => unknown;
+  /** Set if the verdict follows from the fields that it uses, and a call leaves no trace. */
+  readonly isRepeatable: boolean;
 }
 
 /** Returns the function that gives the rows which pass; undefined where records must be made. */
 export function filterLoop(
   progress: ProgressCells,
   id: number,
-  { field, ...filter }: Filter,
+  { field, isRepeatable, ...filter }: Filter,
   uses: FieldUses,
 ): (batch: Batch, base: number) => Batch | undefined {
   const passed = new Int32Array(BATCH_ROWS_MAX);
@@ -198,8 +211,11 @@ export function filterLoop(
   const body = `const verdict = f(${value}, scope);
     if (verdict === true || (verdict !== false && isTrue(verdict))) passed[kept++] = row;`;
   const loop = loopOf(progress, { id, given: { ...filter, passed }, body }, uses);
-  return (batch, base) =>
-    hasAll(batch, uses) && changeableColumns(batch, uses).length === 0
-      ? withRows(batch, passed.subarray(0, loop(batch, base)))
-      : undefined;
+  const distinct = isRepeatable ? new DistinctRows() : undefined;
+  return (batch, base) => {
+    if (!hasAll(batch, uses) || changeableColumns(batch, uses).length > 0) return undefined;
+    const rows = distinct?.of(batch, uses);
+    const kept = passed.subarray(0, loop(rows ? withRows(batch, rows) : batch, base));
+    return withRows(batch, rows ? distinct!.withEqual(kept, batch.rows, passed) : kept);
+  };
 }

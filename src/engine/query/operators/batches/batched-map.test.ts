@@ -23,7 +23,7 @@ test.each([
   const batch: Batch = { names: ["size"], columns, rows: ROWS };
   const options = { progress: new ProgressCells(), id: 0, scope: undefined, isLast: true };
   const map = new BatchedMap(
-    [{ f, returned: returnedBy(liftAlone(f, [INPUT]))!, isPure: true }],
+    [{ f, returned: returnedBy(liftAlone(f, [INPUT]))!, isPure: true, isRepeatable: false }],
     options,
   );
   expect(map.columnsOf(batch, 0)!.rows).toEqual(rowRange(0, 5));

@@ -4,7 +4,7 @@
  * for the other values, and gives them records without the copied ones.
  */
 
-import type { Batch, Column } from "../../../../api/batch.ts";
+import { type Batch, type Column, withRows } from "../../../../api/batch.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
 import { bothUses, type FieldUses, NO_USES, type Returned, useAt } from "../../expressions/uses.ts";
 import { changeableColumns, hasAll, type Loop, loopOf } from "./batch-loops.ts";
@@ -12,11 +12,13 @@ import {
   columnAt,
   columnOf,
   fieldsOf,
+  gathered,
   hasObjects,
   innerOf,
   listOf,
   withNested,
 } from "./columns.ts";
+import { DistinctRows } from "./distinct-rows.ts";
 import { type HeldResults, ResultColumn } from "./result-column.ts";
 
 export interface MappedFunction {
@@ -24,6 +26,8 @@ export interface MappedFunction {
   readonly f: unknown;
   readonly returned: Returned;
   readonly isPure: boolean;
+  /** Set if its result follows from the fields that it uses, and a call leaves no trace. */
+  readonly isRepeatable: boolean;
 }
 
 export interface MapOptions {
@@ -56,10 +60,13 @@ export class BatchedMap {
   readonly #options: MapOptions;
   readonly #plans = new Map<string, Plan | undefined>();
   readonly #held: HeldResults = { bytes: 0, hasChangeable: false };
+  /** Undefined once a result was an object, which each row needs for itself. */
+  #distinct: DistinctRows | undefined;
 
   constructor(functions: readonly MappedFunction[], options: MapOptions) {
     this.#functions = functions;
     this.#options = options;
+    if (functions.every((it) => it.isRepeatable)) this.#distinct = new DistinctRows();
   }
 
   /**
@@ -90,8 +97,8 @@ export class BatchedMap {
       for (const each of this.#plans.values())
         for (const result of each?.results ?? []) result.clear();
     this.#held.bytes = 0;
-    const rows = plan.loop ? batch.rows.subarray(0, plan.loop(batch, base)) : batch.rows;
-    const computed = plan.results.map((result) => result.take(rows));
+    const { rows, computed } =
+      this.#onceForEach(plan, batch, base) ?? computedOf(plan, batch, base);
     const columns = this.#functions.map(({ returned: { kind } }, index) => {
       const names = plan.names[index]!;
       const columns = names.map((name) => all[index]!.get(name) ?? computed.shift()!);
@@ -99,6 +106,19 @@ export class BatchedMap {
       return columnOf(kind === "list" ? listOf(columns) : { names, columns });
     });
     return { columns, rows };
+  }
+
+  /** Undefined unless one call can stand for all rows with the same values. */
+  #onceForEach(plan: Plan, batch: Batch, base: number): Computed | undefined {
+    const distinct = plan.loop && this.#distinct?.of(batch, plan.uses);
+    if (distinct === undefined) return undefined;
+    const { rows, computed } = computedOf(plan, withRows(batch, distinct), base);
+    const firsts = this.#distinct!.firsts.subarray(0, batch.rows.at(-1)! + 1);
+    if (rows.length === distinct.length && !computed.some(hasObjects))
+      return { rows: batch.rows, computed: computed.map((it) => gathered(it, firsts)) };
+    this.#distinct = undefined;
+    this.#held.bytes = 0;
+    return undefined;
   }
 
   #plan(found: readonly Found[], areColumns: readonly boolean[][]): Plan | undefined {
@@ -139,6 +159,16 @@ export class BatchedMap {
     const loop = lines.length === 0 ? undefined : loopOf(progress, { id, given, body }, uses);
     return { uses, loop, results, names };
   }
+}
+
+interface Computed {
+  readonly rows: Int32Array;
+  readonly computed: Column[];
+}
+
+function computedOf({ loop, results }: Plan, batch: Batch, base: number): Computed {
+  const rows = loop ? batch.rows.subarray(0, loop(batch, base)) : batch.rows;
+  return { rows, computed: results.map((result) => result.take(rows)) };
 }
 
 /** Whether two of these columns stand for the same objects. */

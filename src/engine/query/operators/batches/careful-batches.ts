@@ -9,7 +9,7 @@ import { has } from "../../expressions/walk.ts";
 import { functionsAt, type Graph, type Operator } from "../../physical/operators.ts";
 import type { Sink } from "../flow-task.ts";
 import type { Taker } from "./batch-ways.ts";
-import { asColumn, innerOf, withNested } from "./columns.ts";
+import { asColumn, withNested } from "./columns.ts";
 
 /** No key or record of such strings reaches a limit. */
 const TEXT_BYTES_MAX = 4096;
@@ -42,7 +42,7 @@ function isHarmless(column: Column, rows: Int32Array): boolean {
     const { places, codes } = column;
     for (let i = 0; i < rows.length; i++)
       if (places[2 * (codes ? codes[rows[i]!]! : rows[i]!) + 1]! > TEXT_BYTES_MAX) return false;
-  } else if (column.kind === "values" && innerOf(column) === undefined) {
+  } else if (column.kind === "values" && !column.inner && !column.longs) {
     for (let i = 0; i < rows.length; i++) if (!isSmall(column.at(rows[i]!))) return false;
   }
   return true;

@@ -26,7 +26,8 @@ export function castColumn(
 function isUnchanged(column: Column, cast: Cast | null | undefined): boolean {
   if (!cast || (column.kind === "values" && column.decimals !== undefined)) return true;
   if (cast.to === "unscaled") return false;
-  if (cast.to === "order") return column.kind !== "text" && column.kind !== "values";
+  if (cast.to === "order")
+    return column.kind === "values" ? column.longs !== undefined : column.kind !== "text";
   const items = column.kind === "values" ? column.inner?.columns : undefined;
   return items?.every((item, index) => isUnchanged(item, cast.items[index])) === true;
 }

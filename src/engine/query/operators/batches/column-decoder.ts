@@ -4,11 +4,19 @@
  * field, and texts stay in their bytes. Values without a common kind are decoded one by one.
  */
 
-import { BATCH_ROWS_MAX, type Column, columnOfDecimals, FLAGS } from "../../../../api/batch.ts";
+import {
+  BATCH_ROWS_MAX,
+  type Column,
+  columnOfBigints,
+  columnOfDecimals,
+  columnOfLongs,
+  FLAGS,
+} from "../../../../api/batch.ts";
 import { viewOf } from "../../../../base/bytes/byte-views.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
+import { clearLong, lacksLong, setNanos, setTime } from "../../../../base/longs.ts";
 import { EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
-import type { RecordDecoder } from "../encoding/record-decoder.ts";
+import { type RecordDecoder, readNumber } from "../encoding/record-decoder.ts";
 import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
 import { columnOf, columnOfFlags, listOf, textAt } from "./columns.ts";
 
@@ -68,7 +76,9 @@ export class ColumnDecoder {
     else if (tag === TAG.false || tag === TAG.true) column = this.#flags();
     else if (tag === TAG.decimal) column = this.#decimals();
     else if (tag === TAG.int64) column = this.#bigints();
-    else if (isNumber || tag === TAG.date) column = this.#numbers(isNumber ? "number" : "date");
+    else if (isNumber) column = this.#numbers("number");
+    else if (tag === TAG.date || tag === TAG.fineDate)
+      column = this.#numbers("date") ?? this.#nanos();
     if (column === undefined) return this.#values(decoder);
     [this.cursors, this.#moved] = [this.#moved, cursors];
     this.#taken++;
@@ -103,13 +113,41 @@ export class ColumnDecoder {
   #bigints(): Column | undefined {
     const view = viewOf(this.#reader.bytes);
     const [{ cursors }, moved, rows, room] = [this, this.#moved, this.#rows, this.#room];
+    const words = room.places;
+    let [mayLack, hasLeast] = [false, false];
     for (let i = 0; i < rows.length; i++) {
       const at = cursors[i]!;
-      if (view.getUint8(at) !== TAG.int64) return undefined;
-      room.bigints[rows[i]!] = view.getBigInt64(at + 1, true);
-      moved[i] = at + 9;
+      const row = rows[i]!;
+      const tag = view.getUint8(at);
+      if (tag === TAG.int64) {
+        words[2 * row] = view.getInt32(at + 1, true);
+        words[2 * row + 1] = view.getInt32(at + 5, true);
+        hasLeast ||= lacksLong(words, row);
+      } else if (tag === TAG.undefined) {
+        clearLong(words, row);
+        mayLack = true;
+      } else return undefined;
+      moved[i] = tag === TAG.int64 ? at + 9 : at + 1;
     }
-    return { kind: "bigint", values: room.bigints };
+    return mayLack && hasLeast ? undefined : columnOfBigints(room.bigints, mayLack);
+  }
+
+  #nanos(): Column | undefined {
+    const [{ cursors }, moved, rows, room] = [this, this.#moved, this.#rows, this.#room];
+    const [reader, words] = [this.#reader, room.places];
+    for (let i = 0; i < rows.length; i++) {
+      const tag = reader.bytes[cursors[i]!];
+      reader.position = cursors[i]! + 1;
+      if (tag === TAG.fineDate) {
+        if (!setNanos(words, rows[i]!, readNumber(reader), readNumber(reader))) return undefined;
+      } else if (tag === TAG.date) {
+        const time = readNumber(reader);
+        if (Number.isNaN(time) || !setTime(words, rows[i]!, time)) return undefined;
+      } else if (tag === TAG.undefined) clearLong(words, rows[i]!);
+      else return undefined;
+      moved[i] = reader.position;
+    }
+    return columnOfLongs("date", room.bigints);
   }
 
   #decimals(): Column | undefined {

@@ -7,15 +7,18 @@ import {
   type Batch,
   type Column,
   columnOfDecimals,
+  columnOfLongs,
   type Decimals,
   type Fields,
   FLAGS,
   type InnerColumns,
+  longsOf,
   type NumberColumn,
   rowRange,
   valueAt,
 } from "../../../../api/batch.ts";
 import { readWtf8 } from "../../../../api/codec/wtf8.ts";
+import { lacksLong, nearestLong, timeOfNanos, wordsOf } from "../../../../base/longs.ts";
 import type { NodeBuffer } from "../../../../base/platform-types.ts";
 import { type MakeRow, rowMaker } from "../../../../formats/rows/make-row.ts";
 import { EXACT_POWERS } from "../../../../types/decimal.ts";
@@ -71,9 +74,23 @@ export function nearestOf({ unscaled, scale }: Decimals, rows: Int32Array): Colu
   return { kind: "number", values, mayLack: unscaled.mayLack };
 }
 
-/** The two halves of each value, the lower one first. */
-export function wordsOf({ buffer, byteOffset, length }: BigInt64Array): Int32Array {
-  return new Int32Array(buffer, byteOffset, 2 * length);
+/** The type of all values that are not missing, if kernels know it. */
+export function scalarKindOf(column: Column): Exclude<Column["kind"], "values"> | undefined {
+  return column.kind === "values" ? column.longs?.kind : column.kind;
+}
+
+/** The nearest numbers or times of 64-bit integers, in an array of their own. */
+export function nearestOfLongs(column: Column, rows: Int32Array): NumberColumn | undefined {
+  const longs = longsOf(column);
+  if (longs === undefined) return undefined;
+  const [values, words] = [new Float64Array((rows.at(-1) ?? 0) + 1), wordsOf(longs.values)];
+  const [isDate, mayLack] = [longs.kind === "date", column.kind !== "bigint"];
+  for (let i = 0; i < rows.length; i++) {
+    const row = rows[i]!;
+    if (mayLack && lacksLong(words, row)) values[row] = Number.NaN;
+    else values[row] = isDate ? timeOfNanos(words, row) : nearestLong(words, row);
+  }
+  return { kind: isDate ? "date" : "number", values, mayLack };
 }
 
 /** The fields of a column of records or lists, if no row lacks one. */
@@ -173,6 +190,8 @@ export function hasObjects(column: Column): boolean {
 export function presentRows(column: Column, rows: Int32Array): Int32Array {
   if (column.kind === "bigint") return rows;
   if (column.kind === "values") {
+    const words = column.longs && wordsOf(column.longs.values);
+    if (words) return rowsWhere(rows, (row) => !lacksLong(words, row));
     const columns = fieldsOf(column)?.columns;
     if (columns === undefined) return rowsWhere(rows, (row) => column.at(row) != null);
     return columns.reduce((left, each) => presentRows(each, left), rows);
@@ -208,7 +227,17 @@ const NEW_BUFFERS: Buffers = { takeBuffer: (bytes) => new ArrayBuffer(bytes) };
 
 /** The column whose row `i` is the row `from[i]` of this one. It shares the objects of `at`. */
 export function gathered(column: Column, from: Int32Array, buffers: Buffers = NEW_BUFFERS): Column {
-  const { length } = from;
+  const [{ length }, longs] = [from, longsOf(column)];
+  if (longs !== undefined) {
+    const values = new BigInt64Array(
+      pairsAt(wordsOf(longs.values), from, buffers).buffer,
+      0,
+      length,
+    );
+    return column.kind === "bigint"
+      ? { kind: "bigint", values }
+      : columnOfLongs(longs.kind, values);
+  }
   if (column.kind === "values") {
     const { inner, isPrimitive, isData, flags, decimals } = column;
     if (decimals !== undefined)
@@ -229,13 +258,10 @@ export function gathered(column: Column, from: Int32Array, buffers: Buffers = NE
     if (codes) return { kind: "text", bytes, places, codes: intsAt(codes, from, buffers), at };
     return { kind: "text", bytes, places: pairsAt(places, from, buffers), codes: undefined, at };
   }
-  if (column.kind === "bigint") {
-    const { buffer } = pairsAt(wordsOf(column.values), from, buffers);
-    return { kind: "bigint", values: new BigInt64Array(buffer, 0, length) };
-  }
+  const { kind, values: all, mayLack } = column as NumberColumn;
   const values = new Float64Array(buffers.takeBuffer(8 * length), 0, length);
-  gatherDoubles(column.values, from, rowRange(0, length), values);
-  return { kind: column.kind, values, mayLack: column.mayLack };
+  gatherDoubles(all, from, rowRange(0, length), values);
+  return { kind, values, mayLack };
 }
 
 function intsAt(all: Int32Array, from: Int32Array, buffers: Buffers): Int32Array {

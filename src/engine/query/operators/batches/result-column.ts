@@ -3,12 +3,20 @@
  * generated loop stores numbers itself, and calls `keep` for any other value.
  */
 
-import { BATCH_ROWS_MAX, type Column, type TextColumn } from "../../../../api/batch.ts";
+import {
+  BATCH_ROWS_MAX,
+  type Column,
+  columnOfBigints,
+  columnOfLongs,
+  type TextColumn,
+} from "../../../../api/batch.ts";
 import { isWellFormed, writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
-import { isOfDate } from "../frozen-values.ts";
+import { copyDate } from "../../../../base/fine-date.ts";
+import { NO_LONG, wordsOf } from "../../../../base/longs.ts";
+import { isLong, isNanos, putNanos, timeOf } from "./column-values.ts";
 
-const [MISSING, TEXT, DATE, PRIMITIVE, OBJECT] = [1, 2, 4, 8, 16];
+const [MISSING, TEXT, DATE, PRIMITIVE, OBJECT, LONG, NANOS] = [1, 2, 4, 8, 16, 32, 64];
 
 /** About the size of a small object, and of a value in a list. */
 const VALUE_BYTES = 32;
@@ -31,6 +39,7 @@ export class ResultColumn {
   /** The kinds of the other values as bits, and how many there are. */
   #kinds = 0;
   #count = 0;
+  #wide: BigInt64Array | undefined;
   #bytes: ByteWriter | undefined;
   #places: Int32Array | undefined;
 
@@ -56,19 +65,21 @@ export class ResultColumn {
       if (this.#held) this.#held.bytes += value.length;
     } else if (value === undefined) this.#kinds |= MISSING;
     else if (value === null || typeof value === "boolean") this.#kinds |= PRIMITIVE;
+    else if (isLong(value)) this.#kinds |= LONG;
     else if (typeof value === "number" || typeof value === "bigint") this.#kinds |= PRIMITIVE;
     else this.#keepObject(row, value as object);
   }
 
   #keepObject(row: number, value: object): void {
-    const isDate = this.#takesDates && isOfDate(Object.getPrototypeOf(value));
-    const time = isDate ? (value as Date).getTime() : Number.NaN;
-    this.#kinds |= Number.isNaN(time) ? OBJECT : DATE;
+    let kind = OBJECT;
+    if (this.#takesDates && value instanceof Date)
+      kind = !Number.isNaN(timeOf(value)) ? DATE : isNanos(value) ? NANOS : OBJECT;
+    this.#kinds |= kind;
     const held = this.#held;
     if (held === undefined) return;
     if (!this.#hasEffects) held.bytes += VALUE_BYTES * (Array.isArray(value) ? value.length : 1);
-    else if (Number.isNaN(time)) Object.assign(held, { bytes: Infinity, hasChangeable: true });
-    else this.#others[row] = new Date(time);
+    else if (kind === OBJECT) Object.assign(held, { bytes: Infinity, hasChangeable: true });
+    else this.#others[row] = copyDate(value as Date);
   }
 
   /** The column of these rows, which are all that were given. It begins the next batch. */
@@ -80,13 +91,27 @@ export class ResultColumn {
     if (kinds === 0) return { kind: "number", values, mayLack };
     if (kinds === TEXT && !hasNumbers) return this.#texts(rows);
     if (kinds === DATE && !hasNumbers) {
-      for (const row of rows) values[row] = (others[row] as Date | undefined)?.getTime() ?? NaN;
+      for (const row of rows) values[row] = timeOf(others[row]);
       return { kind: "date", values, mayLack };
     }
+    const mayBeLongs = !hasNumbers && (kinds === LONG || (kinds & ~DATE) === NANOS);
+    const longs = mayBeLongs ? this.#longs(rows, kinds === LONG, mayLack) : undefined;
+    if (longs !== undefined) return longs;
     const at = hasNumbers
       ? (row: number) => (Number.isNaN(values[row]) ? others[row] : values[row])
       : (row: number) => others[row];
-    return { kind: "values", at, isPrimitive: (kinds & (DATE | OBJECT)) === 0 };
+    return { kind: "values", at, isPrimitive: (kinds & (DATE | NANOS | OBJECT)) === 0 };
+  }
+
+  /** Undefined if a date is out of their range. */
+  #longs(rows: Int32Array, areBigints: boolean, mayLack: boolean): Column | undefined {
+    this.#wide ??= new BigInt64Array(BATCH_ROWS_MAX);
+    const [values, words, others] = [this.#wide, wordsOf(this.#wide), this.#others];
+    for (let i = 0; i < rows.length; i++) {
+      if (areBigints) values[rows[i]!] = (others[rows[i]!] as bigint | undefined) ?? NO_LONG;
+      else if (!putNanos(words, rows[i]!, others[rows[i]!])) return undefined;
+    }
+    return areBigints ? columnOfBigints(values, mayLack) : columnOfLongs("date", values);
   }
 
   /** The texts become bytes only if a kernel wants them. */

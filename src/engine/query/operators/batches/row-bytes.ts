@@ -3,8 +3,7 @@
  * shuffle or for a run. The bytes are those that the encoders in `encoding/` would write.
  */
 
-import type { Column, TextColumn } from "../../../../api/batch.ts";
-import { BATCH_ROWS_MAX } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, type Column, longsOf, type TextColumn } from "../../../../api/batch.ts";
 import { bytesOf, copyBytes } from "../../../../base/bytes/copy-bytes.ts";
 import { code } from "../../../../kernels/generated/rows.ts";
 import {
@@ -17,6 +16,7 @@ import {
 } from "../../../../kernels/row-lists.ts";
 import { COLUMNS_SCRATCH, DICTIONARIES_SCRATCH } from "../../../../kernels/scratch.ts";
 import { currentSlotMemory, PerMemory, type SlotMemory } from "../../../../kernels/slot-memory.ts";
+import { scalarKindOf } from "./columns.ts";
 import { copyTexts, gatherPlaces, longestEntry, SPARE_BYTES, type Texts } from "./gather.ts";
 
 /** How a column is written: as a record has it, as a key in either order, or as its own bytes. */
@@ -28,7 +28,7 @@ export type RowPart = { readonly column: Column; readonly form: Form } | Uint8Ar
 
 /** Longer rows take the plain path, which checks the limits. */
 export const ROW_BYTES_MAX: number = 32 * 1024;
-const NUMBER_BYTES_MAX = { value: 10, key: 20 };
+const NUMBER_BYTES_MAX = { value: 10, nanos: 15, key: 20 };
 /** Up to so many bytes are copied whole for the texts among them. */
 const SCATTERED_BYTES = 128 * 1024;
 /** To copy so many bytes for each row is faster than to find those that the rows have. */
@@ -41,7 +41,7 @@ interface Functions {
   begin(count: number, starts: number, ends: number, first: number, stride: number): void;
   putBytes(count: number, ends: number, from: number, length: number): void;
   putNumbers(...numbers: number[]): void;
-  putBigints(...numbers: number[]): void;
+  putLongs(...numbers: number[]): void;
   putTexts(...numbers: number[]): void;
   longest(count: number, rows: number, places: number, codes: number): number;
   endRecords(...numbers: number[]): number;
@@ -77,10 +77,10 @@ export class RowBytes {
   readonly #placed = new Map<ArrayBufferView, number | undefined>();
   /** Whether a dictionary has found no room. */
   #isCrowded = false;
-  /** The address of the batch's `rows`, and their number. */
+  /** The address of the batch's rows, their number, and the rows themselves. */
   rows = 0;
   count = 0;
-  #given: Int32Array = new Int32Array(0);
+  given: Int32Array = new Int32Array(0);
 
   private constructor(memory: SlotMemory, functions: Functions) {
     this.memory = memory;
@@ -108,7 +108,7 @@ export class RowBytes {
       this.#dictionaries = new WeakMap();
     }
     if (this.#placed.size > 0) this.#placed.clear();
-    this.#given = rows;
+    this.given = rows;
     this.count = rows.length;
     this.rows = this.place(rows)!;
   }
@@ -130,8 +130,8 @@ export class RowBytes {
 
   /** As `place`, for an array with `size` numbers for each row. Only the batch's are copied. */
   placeRows(all: Float64Array | BigInt64Array | Int32Array, size = 1): number | undefined {
-    const first = size * (this.#given[0] ?? 0);
-    const at = this.place(all.subarray(first, size * ((this.#given.at(-1) ?? -1) + 1)));
+    const first = size * (this.given[0] ?? 0);
+    const at = this.place(all.subarray(first, size * ((this.given.at(-1) ?? -1) + 1)));
     return at && at - first * all.BYTES_PER_ELEMENT;
   }
 
@@ -151,12 +151,12 @@ export class RowBytes {
     if (codes !== undefined) {
       const dictionary = this.#placeDictionary(bytes, places);
       if (dictionary !== undefined) return [...dictionary, this.placeColumn(codes)];
-      gatherPlaces(places, codes, this.#given, decodedPlaces);
+      gatherPlaces(places, codes, this.given, decodedPlaces);
       return this.placeTexts({ bytes, places: decodedPlaces, codes: undefined });
     }
     if (bytes.buffer === this.memory.buffer)
       return [bytes.byteOffset, this.placeRows(places, 2), 0];
-    const rows = this.#given;
+    const rows = this.given;
     if (bytes.length <= Math.min(DENSE_ROW_BYTES * rows.length, 2 * SCATTERED_BYTES))
       return [this.#placeOnce(bytes), this.placeRows(places, 2), 0];
     const span = Int32Array.of(bytes.length, 0);
@@ -195,7 +195,7 @@ export class RowBytes {
 
   /** Copies texts one by one that lie far apart, as those of a join's side do. */
   #gatherTexts(bytes: Uint8Array, places: Int32Array, sum: number): (number | undefined)[] {
-    const rows = this.#given;
+    const rows = this.given;
     const [own, start] = [this.#take(8 * (rows.at(-1)! + 1)), this.#take(sum)];
     if (own === undefined || start === undefined) return [undefined];
     copyTexts({ bytes, places, codes: undefined }, rows, this.bytes, start);
@@ -257,14 +257,18 @@ export class RowBytes {
         steps.push(texts.put);
       } else {
         const { column, form } = part;
-        const values = column.kind === "values" ? undefined : this.placeColumn(column.values);
+        const longs = longsOf(column);
+        const all = column.kind === "values" ? longs?.values : column.values;
+        const values = all && this.placeColumn(all);
         if (values === undefined) return undefined;
         address = values;
-        const isDate = Number(column.kind === "date");
-        stride += form === FORM.value ? NUMBER_BYTES_MAX.value : NUMBER_BYTES_MAX.key;
+        const isDate = Number(scalarKindOf(column) === "date");
+        const mayLack = Number(column.kind !== "bigint");
+        stride +=
+          NUMBER_BYTES_MAX[form !== FORM.value ? "key" : longs && isDate ? "nanos" : "value"];
         steps.push((rows, count) =>
-          column.kind === "bigint"
-            ? functions.putBigints(count, LIST.ends, rows, values, form)
+          longs
+            ? functions.putLongs(count, LIST.ends, rows, values, isDate, mayLack, form)
             : functions.putNumbers(count, LIST.ends, rows, values, isDate, form),
         );
       }

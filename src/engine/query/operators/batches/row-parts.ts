@@ -13,10 +13,18 @@ import {
   type ValueColumn,
 } from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { wordsOf } from "../../../../base/longs.ts";
 import { LIST_KEY, objectKeyOf, writeKey, writeSortKey } from "../encoding/keys.ts";
 import type { RecordEncoder } from "../encoding/record-encoder.ts";
 import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
-import { columnNamed, fieldsOf, NO_COLUMN, nearestOf, presentRows, wordsOf } from "./columns.ts";
+import {
+  columnNamed,
+  fieldsOf,
+  NO_COLUMN,
+  nearestOf,
+  presentRows,
+  scalarKindOf,
+} from "./columns.ts";
 import { FORM, type Form, type RowPart } from "./row-bytes.ts";
 
 /** No error with this place is shown. */
@@ -60,7 +68,7 @@ function decimalParts({ unscaled, scale }: Decimals, rows: Int32Array): RowPart[
 /** As `writeSortKey` would write them. */
 export function orderedKeyParts(column: Column, rows: Int32Array, isDescending = false): RowPart[] {
   const fields = fieldsOf(column);
-  if (!isDescending && fields?.isList && fields.columns.every(({ kind }) => kind !== "values")) {
+  if (!isDescending && fields?.isList && fields.columns.every(scalarKindOf)) {
     const parts = fields.columns.map((each) => ({ column: each, form: FORM.key }));
     return [LIST_KEY.before, ...parts, LIST_KEY.after];
   }
@@ -86,7 +94,7 @@ function partOf(
   form: Form,
   write: (to: ByteWriter, value: unknown) => void,
 ): RowPart {
-  if (column.kind !== "values") return { column, form };
+  if (column.kind !== "values" || column.longs) return { column, form };
   // Such a decimal has the key of its nearest number.
   if (column.decimals && form !== FORM.value)
     return { column: nearestOf(column.decimals, rows), form };

@@ -3,16 +3,22 @@
  * change a record that it has given.
  */
 
-import { BATCH_ROWS_USUAL, type Batch, type Column, rowRange } from "../../../../api/batch.ts";
+import {
+  BATCH_ROWS_USUAL,
+  type Batch,
+  type Column,
+  columnOfLongs,
+  rowRange,
+} from "../../../../api/batch.ts";
 import type { FoundWords } from "../../../../api/words/found-words.ts";
 import { compiled } from "../../../../base/compiled.ts";
+import { NO_LONG } from "../../../../base/longs.ts";
 import type { Getter } from "../../physical/operators.ts";
+import { putNanos } from "../batches/column-values.ts";
 import { asBatch, columnOf, listOf, NO_COLUMN } from "../batches/columns.ts";
-import { fieldsOfArray } from "../encoding/record-format.ts";
 import type { Push } from "../flow-task.ts";
-import { isOfDate } from "../frozen-values.ts";
 import { JoinedTexts } from "./joined-texts.ts";
-import { checksOf, type Layout, type Leaf } from "./layout.ts";
+import { CHECKS, checksOf, type Layout, type Leaf } from "./layout.ts";
 
 /** A record with more may be too large for the shuffle, and is left to the sink's own checks. */
 const ROW_CHARS_MAX = 4096;
@@ -24,7 +30,7 @@ const SLICED_CHARS_MIN = 13;
 const SLICED_ROWS_MAX = 32;
 
 /** Where the values of a leaf are. */
-type Cells = Float64Array | JoinedTexts | unknown[] | undefined;
+type Cells = Float64Array | BigInt64Array | Int32Array | JoinedTexts | unknown[] | undefined;
 
 /** How the rows are made, if they are lists of what functions pick from records. */
 export interface Picking {
@@ -75,8 +81,8 @@ export class CollectedRows {
         ...[
           "held",
           "onFull",
-          "isOfDate",
-          "fieldsOfArray",
+          `{ ${Object.keys(CHECKS)} }`,
+          "putNanos",
           "other",
           "{ ordinal, ordinals }",
           ...getters.map((_, index) => `get${index}`),
@@ -91,8 +97,8 @@ export class CollectedRows {
     [this.add, this.pick] = make(
       this,
       onFull,
-      isOfDate,
-      fieldsOfArray,
+      CHECKS,
+      putNanos,
       other,
       noted ?? {},
       ...getters,
@@ -135,6 +141,9 @@ export class CollectedRows {
       }
       const cells = this.#cells[leaves++];
       if (cells instanceof JoinedTexts) return cells.take(count);
+      if (cells instanceof BigInt64Array) return columnOfLongs("bigint", cells);
+      if (cells instanceof Int32Array)
+        return columnOfLongs("date", new BigInt64Array(cells.buffer));
       if (cells instanceof Float64Array)
         return { kind: part as "number" | "date", values: cells, mayLack };
       return cells ? { kind: "values", at: (row) => cells[row], isPrimitive: true } : NO_COLUMN;
@@ -167,6 +176,8 @@ function codeOf(
 function cellsOf(leaf: Leaf): Cells {
   if (leaf === "text") return new JoinedTexts();
   if (leaf === "flag") return new Array(BATCH_ROWS_USUAL).fill(undefined);
+  if (leaf === "bigint") return new BigInt64Array(BATCH_ROWS_USUAL);
+  if (leaf === "nanos") return new Int32Array(2 * BATCH_ROWS_USUAL);
   return leaf === "nothing" ? undefined : new Float64Array(BATCH_ROWS_USUAL);
 }
 
@@ -175,6 +186,8 @@ function storeOf(leaf: Leaf, it: string, cells: string): string {
   if (leaf === "nothing") return "";
   if (leaf === "flag") return `${cells}[row] = ${it};`;
   if (leaf === "text") return `${cells}.add(row, ${it});`;
-  return `if (${it} !== undefined) ${cells}[row] = ${leaf === "date" ? `${it}.getTime()` : it};
+  if (leaf === "bigint") return `${cells}[row] = ${it} ?? ${NO_LONG}n;`;
+  if (leaf === "nanos") return `putNanos(${cells}, row, ${it});`;
+  return `if (${it} !== undefined) ${cells}[row] = ${leaf === "date" ? `timeOf(${it})` : it};
     else { ${cells}[row] = NaN; held.mayLack = true; }`;
 }

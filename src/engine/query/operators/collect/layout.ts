@@ -3,11 +3,11 @@
  * records of such a layout. Names of fields appear in the code only as string literals.
  */
 
+import { isLong, isNanos, timeOf } from "../batches/column-values.ts";
 import { fieldsOfArray } from "../encoding/record-format.ts";
-import { isOfDate } from "../frozen-values.ts";
 
 /** Each also allows `undefined`, and "flag" allows booleans and `null`. */
-export type Leaf = "number" | "text" | "date" | "flag" | "nothing";
+export type Leaf = "number" | "text" | "date" | "nanos" | "bigint" | "flag" | "nothing";
 
 interface Nested {
   /** Of "fields", only these are read, and the value need not be a plain object. */
@@ -49,14 +49,16 @@ export function layoutOf(
     if (typeof value === "number") return "number";
     if (typeof value === "string") return "text";
     if (typeof value === "boolean") return "flag";
-    if (typeof value !== "object") return undefined;
+    if (typeof value !== "object") return isLong(value) ? "bigint" : undefined;
+    if (value instanceof Date) {
+      if (old === "nanos" && isNanos(value)) return old;
+      return !Number.isNaN(timeOf(value)) ? "date" : isNanos(value) ? "nanos" : undefined;
+    }
     if (Array.isArray(value))
       return value.length > LIST_LENGTH_MAX || fieldsOfArray(value)
         ? undefined
         : nested("list", Array.from(value.keys(), String), value, old);
-    const prototype: unknown = Object.getPrototypeOf(value);
-    if (isOfDate(prototype)) return "date";
-    if (prototype !== Object.prototype) return undefined;
+    if (Object.getPrototypeOf(value) !== Object.prototype) return undefined;
     return nested("object", Object.keys(value), value, old);
   };
   if (fields === undefined) return find(record, before);
@@ -68,7 +70,7 @@ export function layoutOf(
  * Code that runs `refusal` unless `record` has the layout, and the variables that it fills. With
  * `areLiterals`, the record is a list whose values are in `record_0`, `record_1` and so on. It says
  * for each whether it always has the same fields; V8 then need not make the object. The code needs
- * `isOfDate` and `fieldsOfArray`.
+ * the functions in `CHECKS`.
  */
 export function checksOf(
   layout: Layout,
@@ -108,11 +110,15 @@ export function checksOf(
   return { code: lines.join("\n"), leaves };
 }
 
+export const CHECKS: Readonly<Record<string, unknown>> = { fieldsOfArray, isLong, isNanos, timeOf };
+
 /** In a column, NaN stands for `undefined`. */
 const TESTS: Readonly<Record<Leaf, string>> = {
   number: 'typeof $ === "number" && $ === $',
   text: 'typeof $ === "string"',
-  date: "$ instanceof Date && isOfDate(Object.getPrototypeOf($)) && $.getTime() > -1 / 0",
+  date: "timeOf($) > -1 / 0",
+  nanos: "isNanos($)",
+  bigint: "isLong($)",
   flag: 'typeof $ === "boolean" || $ === null',
   nothing: "false",
 };

@@ -2,6 +2,7 @@
 
 import type { Column, NumberColumn, TextColumn, ValueColumn } from "../../../../api/batch.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
+import { lacksLong, timeOfNanos, wordsOf } from "../../../../base/longs.ts";
 import { CodeWriter } from "../../expressions/code-writer.ts";
 import type { Expression } from "../../expressions/expression.ts";
 import type { Inference } from "../../expressions/typing.ts";
@@ -69,7 +70,7 @@ export class CellWriter extends CodeWriter {
   }
 
   protected isMissing(e: Expression): string {
-    const { kind, type } = this.slot(e)!;
+    const { kind, type, isLong } = this.slot(e)!;
     if (!type.isNullable) return this.isOrphan(e);
     if (kind === "record")
       return this.unlessOrphan(
@@ -78,12 +79,19 @@ export class CellWriter extends CodeWriter {
         `${this.cell(e, "present", (it) => innerOf(it)!.present)}[row] < 0`,
       );
     if (kind === "text") return this.shared(`${this.length(e)} < 0`);
+    if (isLong) return this.unlessOrphan(e, "true", this.#ofWords(e, lacksLong));
     if (kind !== "number" && kind !== "date") return this.shared(`${this.value(e)} == null`);
     const number = this.number(e);
     return this.shared(`${number} !== ${number}`);
   }
 
+  #ofWords(e: Expression, read: (words: Int32Array, row: number) => unknown): string {
+    const words = this.cell<ValueColumn>(e, "words", (it) => wordsOf(it.longs!.values));
+    return `${this.constant(read)}(${words}, row)`;
+  }
+
   protected number(e: Expression): string {
+    if (this.slot(e)!.isLong) return this.unlessOrphan(e, "NaN", this.#ofWords(e, timeOfNanos));
     return this.unlessOrphan(
       e,
       "NaN",
@@ -113,8 +121,8 @@ export class CellWriter extends CodeWriter {
     return `${all}, ${this.unlessOrphan(e, "0", this.#place(e, 0))}, ${this.length(e)}`;
   }
 
-  protected load(e: Expression, { kind }: Slot): string {
-    if (kind !== "number" && kind !== "date" && kind !== "bigint")
+  protected load(e: Expression, { kind, isLong }: Slot): string {
+    if (isLong || (kind !== "number" && kind !== "date" && kind !== "bigint"))
       return this.unlessOrphan(e, "undefined", `${this.column(e)}.at(row)`);
     const [isMissing, number] = [this.isMissing(e), this.number(e)];
     const value = kind === "date" ? `${this.constant(dateAt)}(${number})` : number;

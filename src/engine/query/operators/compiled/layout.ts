@@ -21,6 +21,8 @@ export interface Slot {
   readonly kind: "number" | "date" | "bigint" | "text" | "record" | "primitives" | "objects";
   readonly type: ValueType;
   readonly fields: ReadonlyMap<string, Slot>;
+  /** Set if its bigints or dates are `Longs`. */
+  readonly isLong?: boolean | undefined;
   /** Set if its objects are `Decimals`. */
   readonly scale?: number | undefined;
   /**
@@ -87,6 +89,7 @@ export class Layout {
         column.isPrimitive,
         isData(column),
         column.decimals?.scale,
+        column.longs?.kind,
         column.inner && !column.inner.present,
       );
     else if (column.kind === "text") signature.push(dictionaryOf(column));
@@ -120,6 +123,10 @@ export class Layout {
         kind: column.kind,
         type: { kind: column.kind, isNullable: column.mayLack },
       };
+    if (column.longs) {
+      const { kind } = column.longs;
+      return { index, fields, kind, isLong: true, type: { kind, isNullable: true } };
+    }
     // Other objects may come from a user's function, and have getters or methods.
     if (inner === undefined)
       return {

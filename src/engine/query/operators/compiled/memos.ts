@@ -42,6 +42,8 @@ export function dependenciesOf(root: Expression, input: Slot): Map<Expression, D
     if (slot?.dictionary === "small" || (slot?.dictionary === "joined" && needsString))
       return { path, key: "entry" };
     const isDate = slot?.kind === "date" || (isDateOfValue(path) && !has(path, "count"));
+    // Only this method shows the nanoseconds, which a memo does not know.
+    if (slot?.isLong && parent.kind === "call" && parent.name === "toJSON") return undefined;
     return found.get(path) ?? (isDate ? periodOfCall(parent, path) : undefined);
   };
   for (const e of nodesOf(root)) {

@@ -43,7 +43,9 @@ export class ResultWriter extends ColumnWriter {
 
   /** Whether `storeTime` takes this date. */
   isTime(e: Expression): boolean {
-    return this.#outcomes(e).every((it) => this.hasTime(it) || isConstant(it, undefined));
+    return this.#outcomes(e).every(
+      (it) => (this.hasTime(it) && !this.slot(it)?.isLong) || isConstant(it, undefined),
+    );
   }
 
   storeTime(whole: Expression, out: string): void {

@@ -114,6 +114,7 @@ export async function groupReducer(
     callsUser: typeof each === "function",
     key: () => key,
     ...(typeof each === "number" && names && { reduceBatch: firstRecordsInBatches(each) }),
+    passesAll: each === Number.POSITIVE_INFINITY && names !== undefined,
     reduce(groups) {
       records?.close();
       groups.next();

@@ -12,7 +12,7 @@ import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { joinProjection } from "../../physical/projections.ts";
 import { keyNames } from "../../physical/schema/casts.ts";
-import { fieldsOf, listOf, presentRows } from "../batches/columns.ts";
+import { fieldsOf, listOf, presentRows, scalarKindOf } from "../batches/columns.ts";
 import { orderedKeyParts, valueParts } from "../batches/row-parts.ts";
 import { writeOrderedKey } from "../encoding/keys.ts";
 import { writeNumber } from "../encoding/record-encoder.ts";
@@ -64,7 +64,7 @@ export function asOfSink(task: FlowTask, join: Join, port: number, writer: Chann
     if (highOf) return false;
     const list = fieldsOf(values[0]!);
     const parts = list?.isList ? list.columns : values;
-    const isPlain = parts.length > 0 && parts.every(({ kind }) => kind !== "values");
+    const isPlain = parts.length > 0 && parts.every(scalarKindOf);
     if (!isPlain || presentRows(values[0]!, rows).length < rows.length) return false;
     const tag = Uint8Array.of(tagOf(valueAt(parts.at(-1)!, rows[0]!)));
     const isSent = sends?.send(rows, {

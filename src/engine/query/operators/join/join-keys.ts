@@ -10,9 +10,10 @@ import { ByteViews } from "../../../../base/bytes/byte-views.ts";
 import { ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
 import { hashView, hashWords } from "../../../../base/bytes/hash.ts";
 import { restNanos, timeValue } from "../../../../base/fine-date.ts";
+import { lacksLong, wordsOf } from "../../../../base/longs.ts";
 import { LIST } from "../../../../kernels/row-lists.ts";
 import { Decimal, exactNumber, powerOfTen } from "../../../../types/decimal.ts";
-import { fieldsOf, presentRows, wordsOf } from "../batches/columns.ts";
+import { fieldsOf, presentRows, scalarKindOf } from "../batches/columns.ts";
 import { RowBytes } from "../batches/row-bytes.ts";
 import { orderedKeyParts } from "../batches/row-parts.ts";
 import { writeOrderedKey } from "../encoding/keys.ts";
@@ -65,7 +66,9 @@ class JoinKeys {
     else if (column.kind === "date")
       for (const row of rows) this.#setTime(row, column.values[row]!);
     else if (column.kind === "text") this.#setTexts(column, rows);
-    else if (column.kind === "bigint") this.#setBigints(column.values, rows);
+    else if (column.kind === "bigint") this.#setBigints(column.values, rows, false);
+    else if (column.kind === "values" && column.longs?.kind === "bigint")
+      this.#setBigints(column.longs.values, rows, true);
     else if (!fields?.isList || !this.#setTuples(column, fields.columns, rows))
       for (let i = 0; i < rows.length; i++) this.#setValue(rows[i]!, valueAt(column, rows[i]!));
     return this;
@@ -139,11 +142,12 @@ class JoinKeys {
     } else for (let i = 0; i < rows.length; i++) this.#setNumber(rows[i]!, values[rows[i]!]!);
   }
 
-  #setBigints(values: BigInt64Array, rows: Int32Array): void {
+  #setBigints(values: BigInt64Array, rows: Int32Array, mayLack: boolean): void {
     const words = wordsOf(values);
     for (let i = 0; i < rows.length; i++) {
       const row = rows[i]!;
-      this.#setLong(row, words[2 * row]!, words[2 * row + 1]!);
+      if (mayLack && lacksLong(words, row)) this.#set(row, MISSING, 0, 0, 0);
+      else this.#setLong(row, words[2 * row]!, words[2 * row + 1]!);
     }
   }
 
@@ -209,9 +213,9 @@ class JoinKeys {
 
   /** False if they must be taken one by one. */
   #setTuples(column: Column, parts: readonly Column[], rows: Int32Array): boolean {
-    if (parts.some(({ kind }) => kind === "values")) return false;
+    if (!parts.every(scalarKindOf)) return false;
     const [a, b] = parts;
-    const isNumeric = ({ kind }: Column) => kind === "number" || kind === "bigint";
+    const isNumeric = (part: Column) => /^(number|bigint)$/.test(scalarKindOf(part)!);
     const mayBePair = parts.length === 2 && parts.every(isNumeric);
     if (mayBePair && a?.kind === "number" && b?.kind === "number") {
       if (toIntegers(a.values, rows, this.lows) && toIntegers(b.values, rows, this.highs)) {

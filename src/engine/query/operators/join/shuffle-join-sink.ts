@@ -73,7 +73,7 @@ export function shuffleJoinSink(
       if (columns === undefined) return false;
       const key = columns.values[0]!;
       const parts = fieldsOf(key)?.isList ? fieldsOf(key)!.columns : [key];
-      if (parts.some((it) => it.kind === "values" && !it.isPrimitive)) return false;
+      if (parts.some((it) => it.kind === "values" && !it.isPrimitive && !it.longs)) return false;
       const entries = columnOf(listOf([key, projector.column(columns.record)]));
       counters.JOIN_INPUT_RECORDS += batch.rows.length;
       for (const row of buffer.append(

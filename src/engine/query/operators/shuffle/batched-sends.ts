@@ -13,6 +13,7 @@ import {
 } from "../../../../kernels/group-table.ts";
 import { LIST, SLICE_ROWS } from "../../../../kernels/row-lists.ts";
 import { BEST_MAX } from "../../physical/operators.ts";
+import { nearestOfLongs } from "../batches/columns.ts";
 import { KeyCodes } from "../batches/key-codes.ts";
 import { FORM, RowBytes, type RowPart } from "../batches/row-bytes.ts";
 import type { FlowTask } from "../flow-task.ts";
@@ -142,8 +143,10 @@ interface Order {
 
 function numbersOf(part: RowPart | undefined, rows: RowBytes): Order | undefined {
   if (typeof part !== "object" || !("column" in part)) return undefined;
-  if (part.column.kind !== "number" && part.column.kind !== "date") return undefined;
-  const values = rows.placeColumn(part.column.values);
+  // Rounding makes ties at worst, and a row that ties is kept.
+  const column = nearestOfLongs(part.column, rows.given) ?? part.column;
+  if (column.kind !== "number" && column.kind !== "date") return undefined;
+  const values = rows.placeColumn(column.values);
   const sign = part.form === FORM.descending ? 1 : -1;
-  return values === undefined ? undefined : { kind: part.column.kind, values, sign };
+  return values === undefined ? undefined : { kind: column.kind, values, sign };
 }

@@ -6,7 +6,7 @@
 import { BATCH_ROWS_MAX, type Column, type TextColumn, valueAt } from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { selectRank } from "../../aggregates/values/select-rank.ts";
-import { fieldsOf } from "../batches/columns.ts";
+import { fieldsOf, nearestOfLongs } from "../batches/columns.ts";
 
 /** So many bytes of a text fit a number. */
 const RANKED_BYTES = 6;
@@ -35,6 +35,8 @@ function ranksOf(key: Column, rows: Int32Array): Float64Array {
   if (key.kind === "number" || key.kind === "date") return key.values;
   if (key.kind === "text") return ranksOfTexts(key, rows);
   if (key.kind === "values" && key.decimals) return key.decimals.unscaled.values;
+  const nearest = nearestOfLongs(key, rows);
+  if (nearest) return nearest.values;
   const list = fieldsOf(key);
   if (list?.isList && list.columns[0]) return ranksOf(list.columns[0], rows);
   for (let i = 0; i < rows.length; i++) {

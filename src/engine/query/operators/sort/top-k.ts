@@ -7,7 +7,7 @@ import { timeValue } from "../../../../base/fine-date.ts";
 import { MIB } from "../../../../base/limits.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
-import { pickedColumns } from "../batches/columns.ts";
+import { nearestOfLongs, pickedColumns } from "../batches/columns.ts";
 import { RecordCopier } from "../encoding/record-decoder.ts";
 import { makerOf, type Push, type Sink } from "../flow-task.ts";
 import { selectUpTo, unbeaten } from "./beaten-rows.ts";
@@ -73,8 +73,11 @@ export function bestSink(
   const withinBound = (column: Column, rows: Int32Array): Int32Array => {
     if (column.kind === "text" && typeof bound === "string")
       return selectTextsUpTo(column, rows, sign, bound, passed);
-    if (column.kind === "date" && bound instanceof Date)
-      return selectUpTo(column.values, rows, sign, sign * timeValue(bound), true, passed);
+    const nearest = nearestOfLongs(column, rows) ?? column;
+    if (nearest.kind === "date" && bound instanceof Date)
+      return selectUpTo(nearest.values, rows, sign, sign * timeValue(bound), true, passed);
+    if (nearest.kind === "number" && typeof bound === "bigint")
+      return selectUpTo(nearest.values, rows, sign, sign * Number(bound), true, passed);
     if (column.kind !== "number" || typeof bound !== "number") return rows;
     // With one key, a row that equals the worst comes after it.
     return selectUpTo(column.values, rows, sign, sign * bound, descending.length > 1, passed);

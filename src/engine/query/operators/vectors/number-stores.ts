@@ -9,10 +9,10 @@ import {
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
-import { dateAt, FineDate, restNanos, timeValue } from "../../../../base/fine-date.ts";
+import { dateAt } from "../../../../base/fine-date.ts";
 import { Decimal, EXACT_DIGITS } from "../../../../types/decimal.ts";
+import { timeOf } from "../batches/column-values.ts";
 import { gatherDoubles, gatherWidened } from "../batches/gather.ts";
-import { isOfDate } from "../frozen-values.ts";
 import {
   type Budget,
   CACHED_VALUES_MAX,
@@ -171,13 +171,6 @@ export class DecimalStore extends NumberStore {
   }
 }
 
-/** NaN unless the value is a date that one number holds. */
-function timeOf(value: unknown): number {
-  if (!(value instanceof Date)) return Number.NaN;
-  if (isOfDate(Object.getPrototypeOf(value))) return value.getTime();
-  return value instanceof FineDate && restNanos(value) === 0 ? timeValue(value) : Number.NaN;
-}
-
 function copyRows(from: Float64Array, rows: Int32Array, to: Float64Array, start: number): void {
   for (let i = 0; i < rows.length; i++) to[start + i] = from[rows[i]!]!;
 }
@@ -203,70 +196,4 @@ function pack(from: Float64Array, to: Float64Array): number {
     form = NULLABLE_DOUBLES;
   }
   return form;
-}
-
-export class BigintStore implements Store {
-  readonly layout = "bigint";
-  #values: BigInt64Array;
-  #gathered: BigInt64Array | undefined;
-
-  constructor(budget: Budget) {
-    this.#values = new BigInt64Array(budget.takeBuffer());
-  }
-
-  #reserve(length: number): BigInt64Array {
-    const old = this.#values;
-    if (length <= old.length) return old;
-    this.#values = new BigInt64Array(Math.max(length, 2 * old.length));
-    this.#values.set(old);
-    return this.#values;
-  }
-
-  add(value: unknown, length: number): boolean {
-    if (typeof value !== "bigint" || BigInt.asIntN(64, value) !== value) return false;
-    this.#reserve(length + 1)[length] = value;
-    return true;
-  }
-
-  append(column: Column, rows: Int32Array, length: number): boolean {
-    if (column.kind !== "bigint") return false;
-    const [from, to] = [column.values, this.#reserve(length + rows.length)];
-    for (let i = 0; i < rows.length; i++) to[length + i] = from[rows[i]!]!;
-    return true;
-  }
-
-  at(index: number): unknown {
-    return this.#values[index];
-  }
-
-  slice(start: number, end: number): Column {
-    return { kind: "bigint", values: this.#values.subarray(start, end) };
-  }
-
-  gather(indices: Int32Array, rows: Int32Array): Column {
-    this.#gathered ??= new BigInt64Array(BATCH_ROWS_MAX);
-    const [from, values] = [this.#values, this.#gathered];
-    for (let i = 0; i < rows.length; i++) values[rows[i]!] = from[indices[rows[i]!]!]!;
-    return { kind: "bigint", values };
-  }
-
-  scatter(targets: Int32Array): void {
-    scatterWords(this.#values, targets);
-  }
-
-  share(length: number): BigInt64Array {
-    return sharedCopy(this.#values.subarray(0, length));
-  }
-
-  adopt(values: BigInt64Array): void {
-    this.#values = values;
-  }
-
-  encode(start: number, end: number, to: ByteWriter): void {
-    writeArray(to, this.#values.subarray(start), 8 * (end - start));
-  }
-
-  decode(from: ByteReader, count: number): void {
-    readArray(from, this.#reserve(count), 8 * count);
-  }
 }

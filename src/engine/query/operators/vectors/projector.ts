@@ -43,8 +43,8 @@ export class Projector {
 
   column(column: Column): Column {
     const [fields, items] = [this.#fields, this.#items];
-    if (fields === undefined || column.kind !== "values" || column.isPrimitive || column.decimals)
-      return column;
+    if (fields === undefined || column.kind !== "values" || column.isPrimitive) return column;
+    if (column.decimals || column.longs) return column;
     if (!column.inner) return { kind: "values", at: (row) => this.value(column.at(row)) };
     const { names, columns, isList, present } = column.inner;
     if (isList) {

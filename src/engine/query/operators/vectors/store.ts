@@ -11,6 +11,8 @@ export type Layout =
   | "number"
   | "date"
   | "bigint"
+  | "bigint?"
+  | "nanos"
   | "flag"
   | "text"
   | { readonly scale: number }

@@ -15,6 +15,7 @@ const odd = fc.constantFrom<unknown>(
   ...[
     new FineDate(5, 7),
     new FineDate(5, 7000),
+    -(2n ** 63n),
     [1, [2]],
     { b: 1 },
     new Set([1]),
@@ -27,6 +28,7 @@ const fields = {
   a: mostly(fc.integer()),
   b: mostly(fc.constantFrom("", "a", "é😀")),
   c: mostly(fc.date({ noInvalidDate: true })),
+  g: mostly(fc.nat(999).map((nanos) => new FineDate(17e11, nanos % 3 ? nanos * 1000 : nanos))),
   d: mostly(fc.bigInt(-5n, 5n)),
   e: mostly(fc.boolean()),
   f: mostly(fc.bigInt(-(10n ** 15n), 10n ** 15n).map((digits) => new Decimal(digits, 2))),

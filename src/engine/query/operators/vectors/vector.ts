@@ -18,7 +18,8 @@ import { gatherInts } from "../batches/gather.ts";
 import { fieldsOfArray } from "../encoding/record-format.ts";
 import { EncodedStore } from "./byte-stores.ts";
 import { FlagStore } from "./flag-store.ts";
-import { BigintStore, DecimalStore, NumberStore } from "./number-stores.ts";
+import { LongStore } from "./long-stores.ts";
+import { DecimalStore, NumberStore } from "./number-stores.ts";
 import { Budget, type Layout, readArray, type Store, scatterInts, writeArray } from "./store.ts";
 import { TextStore } from "./text-store.ts";
 
@@ -89,9 +90,9 @@ export class Vector {
   add(value: unknown): void {
     this.budget.spend(VALUE_BYTES);
     if (!this.#store.add(value, this.length)) {
-      const typed = this.#store === MISSING ? this.#storeFor(value) : undefined;
-      if (typed === undefined || !this.#moveTo(typed, value))
-        this.#moveTo(new EncodedStore(this.budget, this.#mayBeTuple), value);
+      let typed = this.#store === MISSING ? this.#storeFor(value) : this.#wider(this.#store);
+      while (typed !== undefined && !this.#moveTo(typed, value)) typed = this.#wider(typed);
+      if (typed === undefined) this.#moveTo(new EncodedStore(this.budget, this.#mayBeTuple), value);
     }
     this.length++;
   }
@@ -105,7 +106,8 @@ export class Vector {
     else if (column.kind === "text" && store instanceof TextStore) {
       const at = 2 * (column.codes?.[row] ?? row);
       store.addBytes(column.bytes, column.places[at]!, column.places[at + 1]!, this.length++);
-    } else return this.add(valueAt(column, row));
+    } else if (store instanceof LongStore && store.addFrom(column, row, this.length)) this.length++;
+    else return this.add(valueAt(column, row));
     this.budget.spend(VALUE_BYTES);
   }
 
@@ -127,6 +129,14 @@ export class Vector {
     if (!store.add(next, this.length)) return false;
     this.#store = store;
     return true;
+  }
+
+  /** The store to try when this one has refused a value. */
+  #wider(store: Store): Store | undefined {
+    if (store instanceof LongStore)
+      return store.layout === "bigint" ? new LongStore("bigint?", this.budget) : undefined;
+    const isDate = store instanceof NumberStore && store.layout === "date";
+    return isDate ? new LongStore("nanos", this.budget) : undefined;
   }
 
   #storeFor(value: unknown): Store | undefined {
@@ -192,7 +202,8 @@ export class Vector {
 
 function scalarStore(layout: Extract<Layout, string>, budget: Budget): Store {
   if (layout === "number" || layout === "date") return new NumberStore(layout, budget);
-  if (layout === "bigint") return new BigintStore(budget);
+  if (layout === "bigint" || layout === "bigint?" || layout === "nanos")
+    return new LongStore(layout, budget);
   if (layout === "flag") return new FlagStore();
   return layout === "text" ? new TextStore(budget, "") : MISSING;
 }

@@ -19,6 +19,7 @@ import {
   gathered,
   listOf,
   pickedColumns,
+  scalarKindOf,
 } from "../batches/columns.ts";
 import { keyParts, valueParts } from "../batches/row-parts.ts";
 import { isPlainObject } from "../encoding/record-format.ts";
@@ -64,14 +65,15 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
   };
   const areValid = (values: readonly Column[]): boolean =>
     ranges.every(
-      ({ frame }) => values[firstOrder]!.kind === (frame === "range" ? "number" : "date"),
+      ({ frame }) => scalarKindOf(values[firstOrder]!) === (frame === "range" ? "number" : "date"),
     ) &&
     measures.every(({ kind }, at) => {
       const column = values[first + at]!;
       if (AGGREGATES[kind].callsUser) return false;
       if (column.kind === "values" && column.decimals) return true;
-      if (AGGREGATES[kind].takes === "numbers") return /^(number|bigint)$/.test(column.kind);
-      return column.kind !== "values" || column.isPrimitive === true;
+      if (AGGREGATES[kind].takes === "numbers")
+        return /^(number|bigint)$/.test(scalarKindOf(column) ?? "");
+      return column.kind !== "values" || column.isPrimitive === true || column.longs !== undefined;
     });
   return {
     ...sendingSink(writer, picked, write, () => false),

@@ -1,0 +1,31 @@
+/** The values that columns of numbers can hold, so that they give equal values back. */
+
+import { FineDate, nanosOf, restNanos, timeValue } from "../../../../base/fine-date.ts";
+import { clearLong, NO_LONG, setNanos } from "../../../../base/longs.ts";
+import { isOfDate } from "../frozen-values.ts";
+
+/** NaN unless the value is a date that one number holds. */
+export function timeOf(value: unknown): number {
+  if (!(value instanceof Date)) return Number.NaN;
+  if (isOfDate(Object.getPrototypeOf(value))) return value.getTime();
+  return value instanceof FineDate && restNanos(value) === 0 ? timeValue(value) : Number.NaN;
+}
+
+/** Stores a date as nanoseconds, or `undefined`. False for any other value. */
+export function putNanos(words: Int32Array, row: number, value: unknown): boolean {
+  if (value === undefined) clearLong(words, row);
+  if (!(value instanceof Date)) return value === undefined;
+  const isKnown = value instanceof FineDate || isOfDate(Object.getPrototypeOf(value));
+  return isKnown && setNanos(words, row, value.getTime(), nanosOf(value));
+}
+
+const SPARE = new Int32Array(2);
+
+export function isNanos(value: unknown): boolean {
+  return putNanos(SPARE, 0, value);
+}
+
+/** Whether it is a bigint that `Longs` can hold. */
+export function isLong(value: unknown): value is bigint {
+  return typeof value === "bigint" && BigInt.asIntN(64, value) === value && value !== NO_LONG;
+}

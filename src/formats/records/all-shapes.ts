@@ -1,0 +1,141 @@
+/** Derives the columns of an output from what all its tasks have noted (`shapes.ts`). */
+
+import { jobInvalid } from "../../base/error.ts";
+import { show } from "../../base/wording/show.ts";
+import { nearest } from "../../base/wording/suggest.ts";
+import { type DataType, isComplete, STRING, structOf } from "../../types/data-type.ts";
+import { DECIMAL_DIGITS_MAX } from "../../types/decimal.ts";
+import { typeNamed } from "../../types/type-names.ts";
+import { givenTypes, plannedFields, type WrittenColumn } from "./column-types.ts";
+import type { Destination } from "./destination.ts";
+import { isNested } from "./record-values.ts";
+import { Shape, type Summary, statement } from "./shapes.ts";
+import { storedName, withTableType } from "./table-types.ts";
+
+/** What all tasks have seen together. */
+export class AllShapes {
+  readonly #root = new Shape();
+  readonly #destination: Destination;
+  readonly #misfits: ReadonlySet<string>;
+
+  constructor(destination: Destination, summaries: readonly unknown[]) {
+    this.#destination = destination;
+    this.#misfits = new Set((summaries as Summary[]).flatMap(({ misfits = [] }) => misfits));
+    for (const summary of summaries) this.#root.merge(summary as Summary);
+  }
+
+  /** For the format "piped": whether no record holds a list or an object. */
+  get isFlat(): boolean {
+    return this.#root.examples.size === 0;
+  }
+
+  get hasFields(): boolean {
+    return this.#root.fields.size > 0;
+  }
+
+  /** The planned fields, if the records do not show their order. */
+  #leading(): string[] {
+    const [{ schema }, found] = [this.#destination, this.#root.fields];
+    const planned = plannedFields(this.#destination).map(({ name }) => name);
+    if (schema.kind !== "struct" || schema.isPartial) return [];
+    if (!schema.isOpen || found.size === 0) return planned;
+    // An object has the names that are integers first.
+    return planned.some((name) => /^\d+$/.test(name)) ? planned.filter((it) => found.has(it)) : [];
+  }
+
+  /** The columns of the output, in their order. @throws SheafError `JOB_INVALID`. */
+  names(): string[] {
+    const { columns = [], partitionBy } = this.#destination;
+    const seen = [...new Set([...this.#leading(), ...this.#root.fields.keys()])];
+    const missing = partitionBy.find((name) => seen.length > 0 && !seen.includes(name));
+    if (missing !== undefined) throw noSuchField("partitionBy", missing, seen);
+    return [...new Set([...seen, ...columns.map(([name]) => name), ...partitionBy])];
+  }
+
+  /** @throws SheafError `JOB_INVALID` for a field with mixed types. */
+  columns(names: readonly string[]): WrittenColumn[] {
+    const fitting = plannedFields(this.#destination)
+      .filter(({ name, type }) => isComplete(type) && !this.#misfits.has(name))
+      .map(({ name, type }) => [name, type] as const);
+    const types = new Map([...fitting, ...givenTypes(this.#destination)]);
+    const stated = new Map(this.#destination.columns);
+    const { format, tableFields = [] } = this.#destination;
+    const inTable = new Map(tableFields.map(({ name, type }) => [name, type]));
+    return names.map((name) => {
+      const [shape, table] = [this.#root.fields.get(name), inTable.get(name)];
+      const found = (empty: DataType) =>
+        types.get(name) ?? typeOf(shape, { name, format, empty }, name);
+      // Where the records have no value to tell a type, the table's holds.
+      const adopted = table && withTableType(found({ kind: "null" }), table);
+      const isAdopted = table !== undefined && storedName(adopted!) === storedName(table);
+      return {
+        name,
+        type: isAdopted ? adopted! : found(STRING),
+        isAdopted,
+        isStated: stated.has(name),
+        isVerbatim: this.#destination.verbatim?.includes(name),
+      };
+    });
+  }
+}
+
+export function noSuchField(option: string, name: string, names: readonly string[]): Error {
+  const meant = nearest(name, names);
+  return jobInvalid(
+    `write() cannot take ${show(name)} in ${option}: the records have no such field. ` +
+      (meant === undefined ? `They have ${show(names)}.` : `Did you mean ${show(meant)}?`),
+  );
+}
+
+export function nothingLeft(): Error {
+  return jobInvalid(
+    "write() cannot partition by all fields: they are in the names of folders, and the files " +
+      "would have no columns. Leave one out of partitionBy.",
+  );
+}
+
+function typeOf(
+  shape: Shape | undefined,
+  field: { name: string; format: string; empty: DataType },
+  path: string,
+): DataType {
+  const examples = new Map(shape?.examples);
+  if (examples.has("float") || examples.has("bigint") || examples.has("decimal"))
+    examples.delete("int");
+  const [kind = "null", other] = examples.keys();
+  if (other !== undefined) {
+    const way = isNested(kind) || isNested(other) || path !== field.name ? "json" : "string";
+    throw jobInvalid(
+      `Cannot write the field ${show(path)} to ${field.format === "parquet" ? "Parquet" : "Arrow"}, where a column has one type: it holds ` +
+        `both ${examples.get(kind)} and ${examples.get(other)}. Convert its values with map(), ` +
+        `or state its type: ${statement(field.name, way, field.format)}.`,
+    );
+  }
+  switch (kind) {
+    case "null":
+      return field.empty;
+    case "date":
+      return { kind: "timestamp", unit: shape!.digits[1] > 6 ? "ns" : "us", isUtc: true };
+    case "decimal": {
+      const [whole, scale] = shape!.digits;
+      // Most readers take 38 digits at most.
+      const precision = whole + scale > 38 ? DECIMAL_DIGITS_MAX : 38;
+      return { kind, precision, scale: Math.min(scale, precision) };
+    }
+    case "list":
+      return { kind, item: typeOf(shape!.item, field, `${path}[]`) };
+    case "map": {
+      const key = typeOf(shape!.key, field, `${path}.key`);
+      return { kind, key, item: typeOf(shape!.item, field, `${path}.value`) };
+    }
+    case "object": {
+      const fields = Array.from(shape!.fields, ([name, inner]) => {
+        return { name, type: typeOf(inner, field, `${path}.${name}`) };
+      });
+      // Parquet has no group without fields.
+      return fields.length === 0 ? { kind: "json" } : structOf(fields);
+    }
+    default:
+      return typeNamed(kind).type;
+  }
+}

@@ -36,7 +36,7 @@ import {
 import { leavesOf, type SchemaNode, type StoredColumn } from "./parquet-schema.ts";
 import { readPageIndex } from "./pruning/page-index.ts";
 import { zoneOf } from "./pruning/zones.ts";
-import { isPlainStruct, StructColumn } from "./struct-column.ts";
+import { isPlainStruct, nestedConversion, StructColumn } from "./struct-column.ts";
 import { textOf } from "./values/texts.ts";
 import type { Convert } from "./values/unfit-value.ts";
 import { bytesType, unmarkedType } from "./values/value-types.ts";
@@ -240,9 +240,7 @@ export class ParquetFile {
       if (!isNested) return flatOf(node, field);
       if (isTwin(field.name) || !isPlainStruct(node))
         return new NestedColumn(node, leaves[index]!.map(pagesOf), isTwin(field.name));
-      return new StructColumn(node, (leaf) =>
-        flatOf(leaf, { convert: leaf.type!.nested ?? leaf.type!.usual, kind: undefined }),
-      );
+      return new StructColumn(node, (leaf) => flatOf(leaf, nestedConversion(leaf)));
     });
   }
 

@@ -6,7 +6,7 @@
 import { BATCH_ROWS_MAX, type Column, valueAt } from "../../api/batch.ts";
 import { type MakeRow, rowMaker } from "../rows/make-row.ts";
 import { CodedNumbers, type GroupColumn, type Piece } from "./column-piece.ts";
-import type { FlatColumn } from "./flat-column.ts";
+import type { Conversion, FlatColumn } from "./flat-column.ts";
 import { levelsDisagree } from "./leaf-cursor.ts";
 import { groupOf, type SchemaNode } from "./parquet-schema.ts";
 
@@ -21,6 +21,12 @@ export function isPlainStruct(node: SchemaNode): boolean {
     names.every((name, index) => name === keys[index]) &&
     node.children.every((it) => (it.type ? it.repetition === 0 : isPlainStruct(it)))
   );
+}
+
+/** A nested 64-bit integer is a bigint, also where a number would be exact. */
+export function nestedConversion({ element, type }: SchemaNode): Conversion {
+  const isLong = element.type === "INT64" && /signed$/.test(type!.meaning?.name ?? "");
+  return { convert: type!.nested ?? type!.usual, kind: isLong ? "bigint" : undefined };
 }
 
 export class StructColumn implements GroupColumn {

@@ -16,6 +16,7 @@ export type FastPath =
   | "key codes"
   | "lazy lists"
   | "longs"
+  | "merged choices"
   | "merged states"
   | "repeated rows"
   | "scanned keys"

@@ -52,6 +52,46 @@ const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
         })),
   ],
   [
+    "merged choices",
+    "keys that tie, are missing, or are numbers here and dates there",
+    (rows) =>
+      rows
+        .concat(rows.map((it) => ({ ...it, id: it.id + 1500, price: it.shop })))
+        .groupBy((it) => ({ key: it.id % 7000 }))
+        .aggregate((of) => ({
+          first: of.first("shop"),
+          last: of.last("items"),
+          dearest: of.maxBy("id", "price"),
+          earliest: of.minBy((it) => `n${it.id}`, "at"),
+          mixed: of.maxBy("id", (it) => (it.id === 8000 ? it.at : it.id % 3)),
+        })),
+  ],
+  [
+    "key codes",
+    "labels of a flatMap, which later turn out to be many",
+    (rows) =>
+      rows
+        .flatMap((it) =>
+          (it.items ?? []).map((item) => ({
+            sku: it.id < 8500 ? (item?.sku ?? undefined) : `${it.id}`,
+          })),
+        )
+        .groupBy("sku")
+        .count(),
+  ],
+  [
+    "batch",
+    "an opaque function of a list, beside a date that it only copies",
+    (rows) =>
+      rows
+        .filter((it) => (it.items ?? []).reduce((sum, item) => sum + (item?.units ?? 0), 0) > 1)
+        .map((it) => ({
+          at: it.at,
+          first: it.items!.toSorted((a, b) => (a?.units ?? 0) - (b?.units ?? 0))[0],
+        }))
+        .filter((it) => it.first !== undefined),
+  ],
+  [
     "hash shuffle",
     "states that continue in further records",
     (rows) =>
@@ -339,6 +379,40 @@ test("an opaque function of dictionaries runs once for each value, unless that c
   });
   const { counters } = await run(counting, { ...OPTIONS, output: folder.at("none.csv") });
   expect(counters.user.calls).toBe(ROWS);
+});
+
+test("a map of plain values is made on request, whatever its keys are", async () => {
+  const key = fc.constantFrom("a", "b", "7", "__proto__", "toString", "");
+  const maps = fc.sample(
+    maybe(
+      fc.array(fc.tuple(key, maybe(fc.constantFrom("x", "y"), null)), { maxLength: 3 }),
+      undefined,
+    ),
+    500,
+  );
+  using folder = new RunFolder({});
+  const all = maps.map((pairs) => ({ map: pairs && new Map(pairs) }));
+  await run(from(all), { output: folder.at("a.parquet"), slots: 1, mapTasks: 1 });
+  let taken = 0;
+  onFastPath("lazy lists", (rows) => {
+    taken += rows;
+  });
+  const found = await from(parquet({ columns: { map: "json?" } }), {
+    path: folder.at("a.parquet"),
+  }).toArray(OPTIONS);
+  expect(taken).toBeGreaterThan(400);
+  expect(found.map(({ map }) => map && Object.entries(map))).toEqual(
+    maps.map((pairs) => pairs && Object.entries(Object.fromEntries(pairs))),
+  );
+});
+
+test("a 64-bit integer is a bigint in a struct as in a list, however small it is", async () => {
+  using folder = new RunFolder({});
+  const all = [1n, 2n].map((n) => ({ struct: { signed: n, unsigned: n }, list: [n] }));
+  const columns = { struct: { signed: "int64", unsigned: "uint64" } } as const;
+  const path = folder.at("a.parquet");
+  await run(from(all).write({ format: "parquet", columns }), { output: path, slots: 1 });
+  expect(await from(parquet(), { path }).toArray(OPTIONS)).toEqual(all);
 });
 
 test("a sample has the same rows from batches as from single records", async () => {

@@ -70,7 +70,7 @@ class ZstdStream {
     this.#structs = zstd.malloc(STRUCTS_BYTES + INPUT_BYTES + OUTPUT_BYTES);
   }
 
-  /** Decompresses the first of these bytes. */
+  /** Decompresses the first of these bytes. The result is valid until the next call. */
   next(bytes: Uint8Array): Uint8Array {
     const zstd = this.#zstd;
     const structs = this.#structs;
@@ -88,7 +88,7 @@ class ZstdStream {
     this.usedBytes = used;
     this.atFrameEnd = result === 0;
     this.isFull = !this.atFrameEnd && written === OUTPUT_BYTES;
-    return new Uint8Array(zstd.memory.buffer, output, written).slice();
+    return new Uint8Array(zstd.memory.buffer, output, written);
   }
 
   close(): void {
@@ -108,7 +108,7 @@ export async function* unpackZstd(stored: StoredBytes): AsyncGenerator<Uint8Arra
       stored.start += stream.usedBytes;
       bytesLeft -= piece.length;
       if (bytesLeft < 0) throw windowTooLarge();
-      yield piece;
+      yield piece.slice();
     }
     if (!stream.atFrameEnd) throw new Error("unexpected end of file");
   } finally {
@@ -116,13 +116,20 @@ export async function* unpackZstd(stored: StoredBytes): AsyncGenerator<Uint8Arra
   }
 }
 
-/** Decompresses bytes in memory, as far as they go. Throws a `RangeError` beyond `bytesMax`. */
-export type Unzstd = (packed: Buffer, bytesMax: number) => { bytes: Buffer; isCut: boolean };
+/**
+ * Decompresses bytes in memory, as far as they go, perhaps into `to`. Throws a `RangeError` beyond
+ * `bytesMax`.
+ */
+export type Unzstd = (
+  packed: Buffer,
+  bytesMax: number,
+  to?: Buffer,
+) => { bytes: Buffer; isCut: boolean };
 
 export async function loadUnzstd(): Promise<Unzstd> {
   library ??= load();
   const zstd = await library;
-  return (packed, bytesMax) => {
+  return (packed, bytesMax, to) => {
     const stream = new ZstdStream(zstd);
     try {
       const pieces: Uint8Array[] = [];
@@ -131,9 +138,10 @@ export async function loadUnzstd(): Promise<Unzstd> {
         const piece = stream.next(packed.subarray(at));
         length += piece.length;
         if (length > bytesMax) throw new RangeError("it is too long");
-        pieces.push(piece);
+        if (to) to.set(piece, length - piece.length);
+        else pieces.push(piece.slice());
       }
-      return { bytes: Buffer.concat(pieces), isCut: !stream.atFrameEnd };
+      return { bytes: to?.subarray(0, length) ?? Buffer.concat(pieces), isCut: !stream.atFrameEnd };
     } finally {
       stream.close();
     }

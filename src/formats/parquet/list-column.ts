@@ -1,7 +1,7 @@
 /**
- * Reads a list of plain values, or of structs of them, as the bounds of its rows, and makes an
- * array only when a function asks for it. `nested-column.ts` defines the values, and reads the last
- * row of each page.
+ * Reads a list of plain values or of structs of them, or a map of such values, as the bounds of its
+ * rows, and makes a value only when a function asks for it. `nested-column.ts` defines the values,
+ * and reads the last row of each page.
  */
 
 import { BATCH_ROWS_USUAL } from "../../api/batch.ts";
@@ -20,7 +20,9 @@ interface LeafRows {
   readonly valueAt: LoadedPage["valueAt"];
 }
 
-type MakeList = (leaves: readonly LeafRows[], row: number) => unknown[] | undefined;
+type MakeList = (leaves: readonly LeafRows[], row: number) => unknown;
+/** Makes a map of its pairs. */
+type MakeMap = (pairs: [key: unknown, value: unknown][]) => unknown;
 
 export class PlainLists {
   readonly #cursors: readonly LeafCursor[];
@@ -44,13 +46,24 @@ export class PlainLists {
   }
 
   /** Undefined for any other column. */
-  static of(node: SchemaNode, cursors: readonly LeafCursor[]): PlainLists | undefined {
+  static of(
+    node: SchemaNode,
+    cursors: readonly LeafCursor[],
+    makeMap: MakeMap,
+  ): PlainLists | undefined {
     const group = groupOf(node);
-    const item = group.kind === "list" ? (group.item ?? node.children[0]) : undefined;
+    const isMap = group.kind === "map";
+    const item =
+      group.kind === "list"
+        ? (group.item ?? node.children[0])
+        : isMap
+          ? node.children[0]
+          : undefined;
     if (item === undefined || isSwitchedOff()) return undefined;
-    const leaves = item.type || groupOf(item).kind !== "struct" ? [item] : item.children;
+    const leaves =
+      item.type || (!isMap && groupOf(item).kind !== "struct") ? [item] : item.children;
     const isPlain = leaves.length > 0 && leaves.every((it) => it.type && it.repetition === 1);
-    const make = isPlain ? listMaker(node, item, leaves) : undefined;
+    const make = isPlain ? listMaker(node, item, leaves, isMap ? makeMap : undefined) : undefined;
     return make && new PlainLists(node, item, cursors, make);
   }
 
@@ -92,6 +105,7 @@ function listMaker(
   list: SchemaNode,
   item: SchemaNode,
   leaves: readonly SchemaNode[],
+  makeMap: MakeMap | undefined,
 ): MakeList | undefined {
   const isBelow = (at: number, { definition }: SchemaNode) =>
     `levels${at} !== undefined && levels${at}[entry${at} + i] < ${definition}`;
@@ -101,19 +115,22 @@ function listMaker(
   ]);
   const values = leaves.map((leaf, at) => `${isBelow(at, leaf)} ? null : at${at}(value${at}++)`);
   const names = leaves.map(({ element }) => element.name);
-  const value = item.type
-    ? values[0]
-    : `${isBelow(0, item)} ? undefined : ${literal(names, values)}`;
-  return compiled<MakeList>(
-    ["leaves", "row"],
-    `${cursors.join("\n")}
-    let i = 0;
-    if (${isBelow(0, list.children[0]!)}) return ${isBelow(0, list)} ? undefined : [];
-    const items = new Array(starts0[2 * row + 2] - entry0);
-    for (; i < items.length; i++) items[i] = ${value};
-    return items;`,
-  );
+  const struct = `${isBelow(0, item)} ? undefined : ${literal(names, values)}`;
+  const value = makeMap ? `[${values}]` : item.type ? values[0] : struct;
+  return compiled<(finish: MakeMap) => MakeList>(
+    ["finish"],
+    `return (leaves, row) => {
+      ${cursors.join("\n")}
+      let i = 0;
+      if (${isBelow(0, list.children[0]!)}) return ${isBelow(0, list)} ? undefined : finish([]);
+      const items = new Array(starts0[2 * row + 2] - entry0);
+      for (; i < items.length; i++) items[i] = ${value};
+      return finish(items);
+    };`,
+  )?.(makeMap ?? asList);
 }
+
+const asList = (items: unknown[]): unknown => items;
 
 /** Whether two fields agree on the lengths of the lists, and on which structs are missing. */
 function haveSameItems(one: LeafRows, other: LeafRows, rows: number, struct: number): boolean {

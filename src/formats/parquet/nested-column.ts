@@ -26,6 +26,7 @@ export class NestedColumn implements GroupColumn {
   readonly #read: Read;
   /** An object would reorder keys that are integers, and a decoded variant loses its types. */
   readonly #isVerbatim: boolean;
+  readonly #makeMap: (pairs: readonly Pair[]) => unknown;
   readonly #lists: PlainLists | undefined;
   /** The values of the rows [#start, #end), unless `#lists` has them. */
   #values: unknown[] | undefined;
@@ -35,10 +36,11 @@ export class NestedColumn implements GroupColumn {
   /** `leaves` has the pages of each leaf of the column. */
   constructor(node: SchemaNode, leaves: readonly ChunkPages[], isVerbatim = false) {
     this.#isVerbatim = isVerbatim;
+    this.#makeMap = isVerbatim ? verbatimMapOf : mapOf;
     this.#cursors = leaves.map((pages) => new LeafCursor(pages, isVerbatim));
     this.#byLeaf = new Map(leaves.map(({ leaf }, at) => [leaf, this.#cursors[at]!]));
     this.#read = this.#field(node);
-    this.#lists = PlainLists.of(node, this.#cursors);
+    this.#lists = PlainLists.of(node, this.#cursors, this.#makeMap);
   }
 
   load(row: number, rowsEnd: number): number | Promise<number> {
@@ -129,7 +131,7 @@ export class NestedColumn implements GroupColumn {
     if (group.kind === "map") {
       const [key, value] = [this.#field(group.key), this.#field(group.item)];
       const pairs = this.#repeated(inner, () => [key(), value() ?? null]);
-      return this.#isVerbatim ? () => new Map(pairs() as Pair[]) : () => mapOf(pairs() as Pair[]);
+      return () => this.#makeMap(pairs() as Pair[]);
     }
     const fields = children.map((child) => this.#field(child));
     const make = rowMaker(children.map((child) => child.element.name));
@@ -147,6 +149,20 @@ type Pair = readonly [key: unknown, value: unknown];
 
 /** An object; a Map if a key has no text that tells it from the others, as a structure has none. */
 export function mapOf(pairs: readonly Pair[]): unknown {
+  const object: Record<string, unknown> = {};
+  for (let i = 0; i < pairs.length; i++) {
+    const key = pairs[i]![0];
+    if (typeof key !== "string" || key in Object.prototype) return mapOfAny(pairs);
+    object[key] = pairs[i]![1];
+  }
+  return object;
+}
+
+function verbatimMapOf(pairs: readonly Pair[]): unknown {
+  return new Map(pairs);
+}
+
+function mapOfAny(pairs: readonly Pair[]): unknown {
   const named = pairs.map(([key, value]): Pair => [nameOf(key), value]);
   const haveNames = named.every(([name]) => typeof name === "string");
   return haveNames ? Object.fromEntries(named) : new Map(pairs);

@@ -5,6 +5,7 @@
  */
 
 import { jsonText } from "../../api/json/json-text.ts";
+import { FineDate, finerDigits } from "../../base/fine-date.ts";
 import type { Row } from "../rows/make-row.ts";
 import { kindOf, unwritable } from "./record-values.ts";
 
@@ -21,7 +22,10 @@ export function rowJson(row: Row, without: readonly string[], depth = 0): string
   let text = "";
   for (const name of Object.keys(row)) {
     if (without.includes(name)) continue;
-    text += `${text === "" ? "" : ","}${keyOf(name)}${textOf(row[name], name, depth + 1)}`;
+    const value = row[name];
+    const isQuick = depth === 0 && typeof value === "object" && isExact(value, 1);
+    const json = isQuick ? JSON.stringify(value) : textOf(value, name, depth + 1);
+    text += `${text === "" ? "" : ","}${keyOf(name)}${json}`;
   }
   return `{${text}}`;
 }
@@ -32,8 +36,11 @@ let lastDay = { day: Number.NaN, text: "" };
 
 /** What `toJSON` gives. That is slow, so it is asked once for dates that follow on one day. */
 export function dateText(date: Date): string {
-  // A time from Parquet may have more digits.
-  if (date.toJSON !== Date.prototype.toJSON) return date.toJSON();
+  if (date instanceof FineDate) return `${isoText(date).slice(0, -1)}${finerDigits(date.nanos)}Z`;
+  return date.toJSON === Date.prototype.toJSON ? isoText(date) : date.toJSON();
+}
+
+function isoText(date: Date): string {
   const day = Math.floor(date.getTime() / DAY_MS);
   if (day !== lastDay.day) {
     const text = date.toISOString();

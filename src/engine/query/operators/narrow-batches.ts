@@ -107,12 +107,13 @@ function callingBatches(
   if (kind === "filter") {
     const use: FieldUse = graph.uses.get(f) ?? "kept";
     const uses = field === undefined ? graph.uses.get(f) : new Map([[field, use]]);
-    if (uses === undefined || !(isLast || graph.effects.get(f)?.isPure)) return undefined;
+    const isPure = graph.effects.get(f)?.isPure === true;
+    if (uses === undefined || !(isLast || isPure)) return undefined;
     const isTrue = (verdict: unknown) => settled(verdict, "filter", site);
     return filterLoop(
       progress,
       id,
-      { f, field, scope, isTrue, isRepeatable: isRepeatable(graph, f) },
+      { f, field, scope, isTrue, isPure, isRepeatable: isRepeatable(graph, f) },
       uses,
     );
   }

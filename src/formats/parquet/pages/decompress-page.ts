@@ -10,14 +10,15 @@ import { snappyUncompress } from "hyparquet/src/snappy.js";
 import { Lz4Blocks } from "../../../files/unpack/lz4.ts";
 import { kernelOf, type Room } from "../../../kernels/page-memory.ts";
 
-type Decompress = (bytes: Buffer, size: number) => Uint8Array;
+/** It may use `room` for its result. */
+type Decompress = (bytes: Buffer, size: number, room: Room) => Uint8Array;
 
 const CODECS: Readonly<Partial<Record<CompressionCodec, Decompress>>> = {
   UNCOMPRESSED: (bytes) => bytes,
   SNAPPY: snappy,
   GZIP: (bytes, size) => zlib.gunzipSync(bytes, limitsOf(size)),
   BROTLI: (bytes, size) => zlib.brotliDecompressSync(bytes, limitsOf(size)),
-  ZSTD: (bytes, size) => zstd!(bytes, size),
+  ZSTD: (bytes, size, room) => zstd!(bytes, size, room),
   LZ4: (bytes, size) => hadoopLz4(bytes) ?? lz4(bytes, size),
   LZ4_RAW: lz4,
 };
@@ -41,7 +42,7 @@ async function loadZstd(): Promise<Decompress> {
   }
   try {
     const unzstd = await (await import("../../../files/unpack/zstd-wasm.ts")).loadUnzstd();
-    return (bytes, size) => unzstd(bytes, size).bytes;
+    return (bytes, size, room) => unzstd(bytes, size, room.bytes(size)).bytes;
   } catch {
     return (bytes) => plainZstd(bytes);
   }
@@ -69,9 +70,10 @@ export function decompressPage(
     // If the page is damaged, the library says how.
     if (kernelOf(bytes, page)?.uncompress(at, at + bytes.length, to, to + size)) return page;
   }
-  const page = CODECS[codec]!(bytes, size);
+  const page = CODECS[codec]!(bytes, size, room);
   if (page.length !== size) throw new Error(`a page has ${page.length} bytes instead of ${size}`);
-  return room.copyOf(page);
+  const own = room.bytes(size);
+  return page.buffer === own.buffer && page.byteOffset === own.byteOffset ? own : room.copyOf(page);
 }
 
 /** With a chunk that is larger than the page, Node decompresses it in one call. */

@@ -20,6 +20,7 @@ import { ResultColumn } from "../batches/result-column.ts";
 import type { ChannelReducer } from "../shuffle/channel.ts";
 import type { WholeGroups } from "../shuffle/whole-groups.ts";
 import { CONTINUED, EncodedStates } from "./accumulators.ts";
+import { MergedChoices } from "./merged-choices.ts";
 
 export function finalInBatches(
   grouping: Grouping,
@@ -28,6 +29,7 @@ export function finalInBatches(
 ): NonNullable<ChannelReducer["reduceBatch"]> {
   const keys = new ColumnDecoder();
   const results = accumulators.map(() => new ResultColumn(true));
+  const choices = measures.map((it) => AGGREGATES[it.kind].chooses && new MergedChoices(it));
   const value = new ByteReader();
   let known: { keyNames: readonly string[]; names: readonly string[] } | undefined;
   const mayContinue = accumulators.some((it) => it.writeMore);
@@ -53,13 +55,9 @@ export function finalInBatches(
     const states = new EncodedStates(value, () => decoder.read(value));
     const measured = accumulators.map((accumulator, index) => {
       const [result, own] = [results[index]!, starts.subarray(0, count + 1)];
-      const column = mergedByKernel(
-        measures[index]!,
-        accumulator,
-        keys.cursors,
-        own,
-        result.numbers,
-      );
+      const column = choices[index]
+        ? choices[index].merge(bytes, keys.cursors, own, decoder)
+        : mergedByKernel(measures[index]!, accumulator, keys.cursors, own, result.numbers);
       if (column !== undefined) return column;
       mergeAll(accumulator, states, keys.cursors, own, result);
       return result.take(rows);

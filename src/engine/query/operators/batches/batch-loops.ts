@@ -195,6 +195,7 @@ export interface Filter {
   readonly field: string | undefined;
   readonly scope: object;
   readonly isTrue: (verdict: unknown) => unknown;
+  readonly isPure: boolean;
   /** Set if the verdict follows from the fields that it uses, and a call leaves no trace. */
   readonly isRepeatable: boolean;
 }
@@ -203,7 +204,7 @@ export interface Filter {
 export function filterLoop(
   progress: ProgressCells,
   id: number,
-  { field, isRepeatable, ...filter }: Filter,
+  { field, isPure, isRepeatable, ...filter }: Filter,
   uses: FieldUses,
 ): (batch: Batch, base: number) => Batch | undefined {
   const passed = new Int32Array(BATCH_ROWS_MAX);
@@ -213,7 +214,8 @@ export function filterLoop(
   const loop = loopOf(progress, { id, given: { ...filter, passed }, body }, uses);
   const distinct = isRepeatable ? new DistinctRows() : undefined;
   return (batch, base) => {
-    if (!hasAll(batch, uses) || changeableColumns(batch, uses).length > 0) return undefined;
+    if (!hasAll(batch, uses) || (!isPure && changeableColumns(batch, uses).length > 0))
+      return undefined;
     const rows = distinct?.of(batch, uses);
     const kept = passed.subarray(0, loop(rows ? withRows(batch, rows) : batch, base));
     return withRows(batch, rows ? distinct!.withEqual(kept, batch.rows, passed) : kept);

@@ -15,6 +15,7 @@ import {
   gathered,
   hasObjects,
   innerOf,
+  isData,
   listOf,
   withNested,
 } from "./columns.ts";
@@ -90,7 +91,11 @@ export class BatchedMap {
     );
     // Each column makes objects of its own, so a change of one would not show in another.
     const changeable = changeableColumns(batch, plan.uses);
-    const isReached = (it: Column) => changeable.includes(it) || (hasObjects(it) && !innerOf(it));
+    const mayShare = changeable.some(
+      (it) => it.kind === "values" && !it.inner && hasObjects(it) && !isData(it),
+    );
+    const isReached = (it: Column) =>
+      changeable.includes(it) || (mayShare && hasObjects(it) && !innerOf(it));
     if (changeable.length > 0 && copied.flat().some(isReached)) return undefined;
     if (!this.#options.isLast && copied.some(repeatsObject)) return undefined;
     if (this.#held.bytes > 0)

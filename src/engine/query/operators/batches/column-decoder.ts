@@ -17,7 +17,7 @@ import { ByteReader } from "../../../../base/bytes/bytes.ts";
 import { clearLong, lacksLong, setNanos, setTime } from "../../../../base/longs.ts";
 import { EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { type RecordDecoder, readNumber } from "../encoding/record-decoder.ts";
-import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
+import { isNumberTag, SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
 import { columnOf, columnOfFlags, listOf, textAt } from "./columns.ts";
 
 /** Further values are decoded one by one. */
@@ -61,7 +61,6 @@ export class ColumnDecoder {
     let first = 0;
     while (first < this.#rows.length - 1 && bytes[cursors[first]!] === TAG.undefined) first++;
     const [tag, second] = [bytes[cursors[first]!]!, bytes[cursors[first]! + 1]!];
-    const isNumber = tag >= SMALL_NUMBERS || (tag >= TAG.uint16 && tag <= TAG.double);
     let column: Column | undefined;
     if (this.#taken >= COLUMNS_MAX || this.#rows.length === 0) column = undefined;
     else if (tag >= SHAPES) {
@@ -76,7 +75,7 @@ export class ColumnDecoder {
     else if (tag === TAG.false || tag === TAG.true) column = this.#flags();
     else if (tag === TAG.decimal) column = this.#decimals();
     else if (tag === TAG.int64) column = this.#bigints();
-    else if (isNumber) column = this.#numbers("number");
+    else if (isNumberTag(tag)) column = this.#numbers("number");
     else if (tag === TAG.date || tag === TAG.fineDate)
       column = this.#numbers("date") ?? this.#nanos();
     if (column === undefined) return this.#values(decoder);

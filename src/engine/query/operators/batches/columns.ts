@@ -15,6 +15,7 @@ import {
   longsOf,
   type NumberColumn,
   rowRange,
+  type ValueColumn,
   valueAt,
 } from "../../../../api/batch.ts";
 import { readWtf8 } from "../../../../api/codec/wtf8.ts";
@@ -180,6 +181,11 @@ export interface Origin {
 
 /** By column. A column keeps its origin for as long as operators only pass it on. */
 export const origins: WeakMap<Column, Origin> = new WeakMap();
+
+/** Whether a reader makes its values. */
+export function isData(column: ValueColumn): boolean {
+  return column.isData === true || column.decimals !== undefined || column.at.json !== undefined;
+}
 
 /** Whether a function could change a value of the column. */
 export function hasObjects(column: Column): boolean {

@@ -1,6 +1,7 @@
 /**
  * Makes a column of texts. They are joined, and one native call encodes many: a loop over the
  * characters of each takes 1.4 times as long for words. A text of `words` has its bytes already.
+ * For as long as the texts are a few labels, they get a dictionary instead.
  */
 
 import { BATCH_ROWS_USUAL, type Column } from "../../../../api/batch.ts";
@@ -11,12 +12,15 @@ import { viewOf } from "../../../../base/bytes/byte-views.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { FOUND_FIELDS } from "../../../../kernels/table-places.ts";
 import { textAt } from "../batches/columns.ts";
+import { ResultDictionary } from "../compiled/result-dictionary.ts";
 
 const WORD_BYTES = 16;
+const LABELS_MAX = 512;
 /** For fewer characters, a loop is faster than a native call. */
 const NATIVE_CHARS_MIN = 24;
 
 export class JoinedTexts {
+  #labels: ResultDictionary | undefined = new ResultDictionary(LABELS_MAX);
   /** The texts that are not encoded yet. */
   #joined = "";
   /** As those of a `TextColumn`. Of a text in `#joined`, it has only the length, in characters. */
@@ -33,10 +37,25 @@ export class JoinedTexts {
   #toBytes = 0;
 
   add(row: number, text: string | undefined): void {
+    if (this.#labels !== undefined) {
+      try {
+        this.#labels.codes[row] = this.#labels.codeOf(text);
+        return;
+      } catch {
+        this.#dropLabels(row);
+      }
+    }
     const word = lastWord;
     if (word.value !== undefined && text === word.value && this.#addWord(row, word)) return;
     this.#places[2 * row + 1] = text === undefined ? -1 : text.length;
     if (text !== undefined) this.#joined += text;
+  }
+
+  /** Adds the texts of the rows before `end` again. */
+  #dropLabels(end: number): void {
+    const labels = this.#labels?.take();
+    this.#labels = undefined;
+    for (let row = 0; labels && row < end; row++) this.add(row, labels.at(row));
   }
 
   /** It copies the same number of bytes for any word, which needs no branch on its length. */
@@ -64,6 +83,7 @@ export class JoinedTexts {
     first: number,
   ): number {
     if (found[first]! >= textEnd) return firstRow;
+    this.#dropLabels(firstRow);
     if (this.#encodedRows < firstRow) this.encode(firstRow);
     const writer = this.#writer;
     const places = this.#places;
@@ -87,6 +107,7 @@ export class JoinedTexts {
 
   /** Encodes the texts of the rows before `end`. */
   encode(end: number): void {
+    if (this.#labels !== undefined) return;
     const [joined, places] = [this.#joined, this.#places];
     const [writer, first] = [this.#writer, this.#encodedRows];
     this.#joined = "";
@@ -112,6 +133,7 @@ export class JoinedTexts {
 
   /** The column of so many rows. It is valid until the next text is added. */
   take(count: number): Column {
+    if (this.#labels !== undefined) return this.#labels.take();
     this.encode(count);
     const [places, { bytes, position }, isText] = [this.#places, this.#writer, this.#isWellFormed];
     this.#writer.position = this.#encodedRows = 0;

@@ -3,7 +3,7 @@
  * one layout, and serves all batches that have it, in all tasks of a thread.
  */
 
-import type { Batch, Column, Fields, ValueColumn } from "../../../../api/batch.ts";
+import type { Batch, Column, Fields } from "../../../../api/batch.ts";
 import type { Expression } from "../../expressions/expression.ts";
 import {
   ANY,
@@ -13,7 +13,7 @@ import {
   STRING,
   type ValueType,
 } from "../../expressions/value-type.ts";
-import { asColumn, innerOf, isWhole, origins } from "../batches/columns.ts";
+import { asColumn, innerOf, isData, isWhole, origins } from "../batches/columns.ts";
 
 export interface Slot {
   /** Its place among the flattened columns. */
@@ -147,10 +147,6 @@ export class Layout {
       type: nullable(type, column.inner?.present !== undefined),
     };
   }
-}
-
-function isData(column: ValueColumn): boolean {
-  return column.isData === true || column.decimals !== undefined || column.at.json !== undefined;
 }
 
 function areEqual(one: readonly unknown[], other: readonly unknown[]): boolean {

@@ -7,8 +7,6 @@ import { BATCH_ROWS_MAX, type TextColumn } from "../../../../api/batch.ts";
 import { isWellFormed } from "../../../../api/codec/wtf8.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 
-const ENTRIES_MAX = 16_384;
-const PLACES = 16_384;
 const CHARS_MAX = 64;
 
 export class ResultDictionary {
@@ -16,12 +14,19 @@ export class ResultDictionary {
   /** Set once a value did not fit. */
   isFull = false;
   readonly #byText = new Map<unknown, number>();
-  readonly #lastTexts: unknown[] = new Array(PLACES).fill("");
-  readonly #lastCodes = new Int32Array(PLACES).fill(-1);
+  readonly #lastTexts: unknown[];
+  readonly #lastCodes: Int32Array;
   readonly #texts: (string | undefined)[] = [];
   readonly #bytes = new ByteWriter();
-  readonly #places = new Int32Array(2 * ENTRIES_MAX);
+  readonly #places: Int32Array;
   #column: TextColumn | undefined;
+
+  /** `entriesMax` is a power of two. */
+  constructor(entriesMax = 16_384) {
+    this.#lastTexts = new Array(entriesMax).fill("");
+    this.#lastCodes = new Int32Array(entriesMax).fill(-1);
+    this.#places = new Int32Array(2 * entriesMax);
+  }
 
   /** Throws if the value does not fit. */
   codeOf(text: unknown): number {
@@ -30,7 +35,7 @@ export class ResultDictionary {
 
   /** The same without hashing, for a text that mostly follows from `key`. */
   codeBy(key: number, text: unknown): number {
-    const place = key & (PLACES - 1);
+    const place = key & (this.#lastCodes.length - 1);
     if (this.#lastTexts[place] !== text || this.#lastCodes[place]! < 0) {
       this.#lastCodes[place] = this.codeOf(text);
       this.#lastTexts[place] = text;
@@ -43,7 +48,7 @@ export class ResultDictionary {
     const fits =
       text === undefined ||
       (typeof text === "string" && text.length <= CHARS_MAX && isWellFormed.call(text));
-    this.isFull = !fits || size === ENTRIES_MAX;
+    this.isFull = !fits || size === this.#lastCodes.length;
     if (this.isFull) throw new RangeError("The dictionary is full.");
     const [bytes, start] = [this.#bytes, this.#bytes.position];
     bytes.writeText((text as string | undefined) ?? "");

@@ -12,7 +12,7 @@ import { dateAt, FineDate } from "../../../../base/fine-date.ts";
 import { literal, rowMaker } from "../../../../formats/rows/make-row.ts";
 import { Decimal } from "../../../../types/decimal.ts";
 import { RecordEncoder, type Shape } from "./record-encoder.ts";
-import { BYTE_ARRAYS, SHAPES, SMALL_NUMBERS, TAG } from "./record-format.ts";
+import { BYTE_ARRAYS, isNumberTag, SHAPES, SMALL_NUMBERS, TAG } from "./record-format.ts";
 
 /** A shape gets a generated function after this many objects. Most rare shapes never do. */
 const PLAIN_READS_MAX = 32;
@@ -41,8 +41,7 @@ export class RecordDecoder {
       reader.position = position + 2 + bytes[position + 1]!;
       return readWtf8(bytes, position + 2, reader.position);
     }
-    const isNumber = tag >= SMALL_NUMBERS || (tag >= TAG.uint16 && tag <= TAG.double);
-    return isNumber ? readNumber(reader) : this.#readOther(reader, tag);
+    return isNumberTag(tag) ? readNumber(reader) : this.#readOther(reader, tag);
   }
 
   /** Moves past a value, mostly without making it. Returns whether it is an object. */
@@ -56,15 +55,17 @@ export class RecordDecoder {
     } else if (tag >= SHAPES) {
       reader.position += 2;
       left = this.shapes[((tag - SHAPES) << 8) | bytes[position + 1]!]!.length;
+    } else if (tag === TAG.shortText) {
+      reader.position = position + 2 + bytes[position + 1]!;
+      return false;
+    } else if (tag === TAG.date || tag === TAG.fineDate) {
+      reader.position++;
+      left = tag === TAG.date ? 1 : 2;
     } else {
       const value = this.read(reader);
       return typeof value === "object" && value !== null;
     }
-    for (; left > 0; left--) {
-      const at = reader.position;
-      if (bytes[at] === TAG.shortText) reader.position = at + 2 + bytes[at + 1]!;
-      else this.skip(reader);
-    }
+    for (; left > 0; left--) this.skip(reader);
     return true;
   }
 

@@ -65,6 +65,10 @@ export const TAG = {
 export const SMALL_NUMBERS = 0x40;
 export const SHAPES = 0x80;
 
+export function isNumberTag(tag: number): boolean {
+  return tag >= SMALL_NUMBERS ? tag < SHAPES : tag >= TAG.uint16 && tag <= TAG.double;
+}
+
 export const BYTE_ARRAYS: readonly { readonly prototype: ArrayBufferView }[] = [
   ...[Buffer, Uint8Array, Float32Array, Float64Array, Int8Array, Int16Array, Int32Array],
   ...[Uint16Array, Uint32Array, Uint8ClampedArray, BigInt64Array, BigUint64Array],

@@ -18,6 +18,7 @@ export type FastPath =
   | "longs"
   | "merged choices"
   | "merged states"
+  | "padded decimals"
   | "repeated rows"
   | "scanned keys"
   | "side lookups"

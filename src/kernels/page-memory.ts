@@ -42,6 +42,7 @@ export interface ParquetKernel {
   fromInt32(at: number, to: number, count: number, isSigned: boolean): number;
   fromInt64(at: number, to: number, count: number, isSigned: boolean): number;
   fromBigEndian(at: number, to: number, count: number, width: number): number;
+  fromPadded(at: number, to: number, count: number, width: number, scale: number): number;
   fromFloat(at: number, to: number, count: number, width: number, areWhole: boolean): number;
   fromTicks(at: number, to: number, count: number, perMs: number, mayRound: boolean): number;
   fromInt96(at: number, to: number, count: number, mayRound: boolean): number;

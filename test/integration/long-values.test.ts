@@ -1,8 +1,8 @@
-/** Optional bigints and nanoseconds stay columns through each operator, and keep every digit. */
+/** Optional bigints, nanoseconds and padded decimals stay columns, and keep every digit. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import fc from "fast-check";
-import { csv, type Dataset, from, parquet, run } from "sheaf";
+import { csv, type Dataset, Decimal, from, parquet, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import type { FastPath } from "../../src/base/fast-paths.ts";
@@ -186,5 +186,48 @@ test.each(["csv", "ndjson", "parquet"] as const)(
       expect(fast.length).toBeGreaterThan(29 * by.length);
       expect(fast).toEqual(plain);
     }
+  },
+);
+
+test.each([
+  ["decimal(38,18)", 18],
+  ["decimal(38,22)", 22],
+  ["decimal(24,9)", 9],
+] as const)(
+  "the values and sums of a %s with few digits are exact as numbers",
+  async (type, scale) => {
+    const digits = fc
+      .integer({ min: 1, max: 11 })
+      .chain((n) => fc.bigInt(-(10n ** BigInt(n)), 10n ** BigInt(n)));
+    const amounts = fc.sample(fc.noBias(digits), ROWS).map((it) => new Decimal(it, 2));
+    // The second page has a value with too many digits for the others' zeros.
+    const all = amounts
+      .with(-1, new Decimal(1n, scale))
+      .map((amount, id) => ({ key: id % 7, amount }));
+    const path = folder.at(`${scale}.parquet`);
+    folder.write(
+      `${scale}.csv`,
+      `key,amount\n${all.map((it) => `${it.key},${it.amount}\n`).join("")}`,
+    );
+    const written = from(csv({ columns: { key: "int", amount: type } }), {
+      path: folder.at(`${scale}.csv`),
+    });
+    await run(written, { output: path, slots: 1, mapTasks: 1 });
+    const rows = from(parquet({ columns: { key: "int", amount: "number" } }), { path });
+    const taken = counted("padded decimals");
+    const sums = await rows
+      .groupBy("key")
+      .aggregate((of) => ({ sum: of.sum("amount") }))
+      .sortBy("key")
+      .toArray(OPTIONS);
+    expect(taken.rows).toBeGreaterThan(ROWS / 2);
+    const totalOf = (key: number) =>
+      all.reduce((sum, it) => (it.key === key ? sum.plus(it.amount) : sum), Decimal.from(0));
+    expect(sums.map(({ sum }) => Number(sum))).toEqual(
+      sums.map((_, key) => totalOf(key).toNumber()),
+    );
+    expect(await rows.map((it) => it.amount).toArray(OPTIONS)).toEqual(
+      all.map((it) => it.amount.toNumber()),
+    );
   },
 );

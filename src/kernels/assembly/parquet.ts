@@ -13,6 +13,7 @@ export {
   fromInt32,
   fromInt64,
   fromInt96,
+  fromPadded,
   fromTicks,
   gather,
   scale,

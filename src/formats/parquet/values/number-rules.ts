@@ -77,7 +77,11 @@ function fillOf(leaf: SchemaNode, kind: TypeName | undefined): Fill | undefined 
       if (power === undefined || (kind === "int" && scale > 0)) return undefined;
       const digits = digitsOf(leaf);
       // A division of two exact numbers is rounded as the decimal's text is.
-      return digits && scaled(digits, 10 ** EXACT_DIGITS - 1, 1, power);
+      const short = digits && scaled(digits, 10 ** EXACT_DIGITS - 1, 1, power);
+      const { type_length: width = 0 } = leaf.element;
+      if (!short || type !== "FIXED_LEN_BYTE_ARRAY" || width < 8 || width > 16) return short;
+      return (kernel, ...range) =>
+        short(kernel, ...range) || kernel.fromPadded(...range, width, scale);
     }
     case "day":
       return type === "INT32"

@@ -46,6 +46,39 @@ export function fromBigEndian(at: usize, to: usize, count: u32, width: u32): boo
   return true;
 }
 
+const WORD: f64 = 4_294_967_296;
+const DIGITS_END: f64 = 1e15;
+/** A multiple of a greater power of ten is not known by its lower 64 bits. */
+const ZEROS_MAX: u32 = 19;
+
+/**
+ * Decimals of 8 to 16 bytes and a scale of at most 22, as the nearest doubles. Each must have at
+ * most 15 digits without the zeros that pad its fraction.
+ */
+export function fromPadded(at: usize, to: usize, count: u32, width: u32, scale: u32): bool {
+  const upperBits: i64 = 8 * (width - 8);
+  let unit: f64 = 1;
+  for (let i: u32 = 0; i < scale; i++) unit *= 10;
+  for (const stop = to + 8 * count; to < stop; to += 8, at += width) {
+    const first = bswap<i64>(load<i64>(at));
+    const sign = first >> 63;
+    const low = <u64>((bswap<i64>(load<i64>(at + width - 8)) ^ sign) - sign);
+    const upper = upperBits === 0 ? sign : first >> (64 - upperBits);
+    const high = <u64>(upper ^ sign) + u64(sign !== 0 && low === 0);
+    const size = <f64>high * WORD * WORD + <f64>low;
+    let zeros: u32 = 0;
+    let power: u64 = 1;
+    while (size >= DIGITS_END * <f64>power && zeros < min(scale, ZEROS_MAX)) {
+      zeros++;
+      power *= 10;
+    }
+    const digits = nearest(size / <f64>power);
+    if (digits >= DIGITS_END || <u64>digits * power !== low) return false;
+    store<f64>(to, (sign === 0 ? digits : -digits) / (unit / <f64>power));
+  }
+  return true;
+}
+
 /** Floats of 4 or 8 bytes. NaN is refused, because it stands for a null in a batch. */
 export function fromFloat(at: usize, to: usize, count: u32, width: u32, areWhole: bool): bool {
   for (const stop = to + 8 * count; to < stop; to += 8, at += width) {

@@ -3,7 +3,7 @@
 import type { ExactSum } from "../../../../api/aggregates/exact-sum.ts";
 import type { MeasureKind } from "../../../../api/dataset/nodes.ts";
 import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
-import { Decimal } from "../../../../types/decimal.ts";
+import { Decimal, powerOfTen } from "../../../../types/decimal.ts";
 import type { Kernel } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import { writeNumber } from "../encoding/record-encoder.ts";
@@ -22,7 +22,7 @@ const { COUNT, CHOSEN, ENCODED, SUM, SQUARES } = STEP;
 export const WRITTEN_STEP = -16;
 /** What the step `ENCODED` holds after its key and its length. */
 export const ENCODED_BYTES_MAX = 63;
-/** In the place of a scale: the digits are those of bigints. */
+/** In the place of a scale: the digits are those of bigints. Each step below it adds a zero. */
 export const BIGINTS = -1;
 export const STEPS: Record<Kernel, readonly number[]> = {
   ...{ count: [COUNT], least: [CHOSEN], most: [CHOSEN] },
@@ -90,5 +90,5 @@ export function exactOf(
   const parts = isChosen ? [doubles[at]!] : [doubles[at + 1]!, doubles[at + 2]!];
   if (!isChosen) rests.get(8 * (at + COUNT))?.eachPart((part) => parts.push(part));
   const digits = parts.reduce((sum, part) => sum + BigInt(part), 0n);
-  return scale === BIGINTS ? digits : new Decimal(digits, scale);
+  return scale <= BIGINTS ? digits * powerOfTen(BIGINTS - scale) : new Decimal(digits, scale);
 }

@@ -1,11 +1,19 @@
 /** The batch form of the casts in `physical/schema/casts.ts`. */
 
-import { BATCH_ROWS_MAX, type Column, valueAt } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, type Column, type Decimals, valueAt } from "../../../../api/batch.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import type { Cast } from "../../physical/operators.ts";
 import { converterOf } from "../../physical/schema/casts.ts";
 
 /** The result of each cast, which is valid until its next batch. */
 const results = new WeakMap<Cast, Float64Array>();
+
+/** By a column of unscaled values that no double holds: those without their last zeros. */
+export const shortened: WeakMap<Column, Omit<Decimals, "scale"> & { readonly zeros: number }> =
+  new WeakMap();
+/** The zeros of each cast. They stay for as long as they fit, since a change empties a table. */
+const zerosOfCasts = new WeakMap<Cast, number>();
 
 export function castColumn(
   column: Column,
@@ -13,14 +21,30 @@ export function castColumn(
   cast: Cast | null | undefined,
 ): Column {
   if (!cast || isUnchanged(column, cast)) return column;
-  if (cast.to === "unscaled" && column.kind === "number" && cast.scale <= 22) {
-    if (!results.has(cast)) results.set(cast, new Float64Array(BATCH_ROWS_MAX));
-    const values = results.get(cast)!;
-    if (unscale(column.values, rows, Number(`1e${cast.scale}`), values))
-      return { ...column, values };
-  }
   const convert = converterOf(cast);
-  return { kind: "values", at: (row) => convert(valueAt(column, row)) };
+  const byRow: Column = { kind: "values", at: (row) => convert(valueAt(column, row)) };
+  if (cast.to !== "unscaled" || column.kind !== "number" || cast.scale >= EXACT_POWERS.length)
+    return byRow;
+  if (!results.has(cast)) results.set(cast, new Float64Array(BATCH_ROWS_MAX));
+  const unscaled = { ...column, values: results.get(cast)! };
+  const fits = (zeros: number) =>
+    unscale(column.values, rows, EXACT_POWERS[cast.scale - zeros]!, unscaled.values);
+  let zeros = zerosOfCasts.get(cast) ?? 0;
+  if (!fits(zeros)) {
+    zeros = zerosFor(column.values, rows, cast.scale);
+    if (!fits(zeros)) return byRow;
+    zerosOfCasts.set(cast, zeros);
+  }
+  if (zeros === 0) return unscaled;
+  noteFastPath("padded decimals", rows.length);
+  shortened.set(byRow, { unscaled, zeros });
+  return byRow;
+}
+
+/** So many zeros must go from the unscaled form of the greatest value. */
+function zerosFor(values: Float64Array, rows: Int32Array, scale: number): number {
+  const most = rows.reduce((size, row) => Math.max(size, Math.abs(values[row]!) || 0), 1);
+  return Math.max(0, Math.min(scale, Math.floor(Math.log10(most)) + 1 + scale - EXACT_DIGITS));
 }
 
 function isUnchanged(column: Column, cast: Cast | null | undefined): boolean {

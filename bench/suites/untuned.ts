@@ -11,7 +11,7 @@ import { NO_CONTENDERS, type Setting, type SuiteMaker } from "./setting.ts";
 
 /** At the default size. */
 export const LINE_ITEMS = 6e6;
-const RIDES = 10e6;
+const ROWS = { rides: 10e6, builds: 4e6 };
 
 export const TPCH_QUERIES = "tpch/queries.sql";
 
@@ -40,19 +40,21 @@ export function tpchTables({ data, tools }: Setting, scale: number): string {
   return data.folder(`tpch-tables-${rows}`, (folder) => tools.tpchgen.write(folder, rows));
 }
 
-export const everyday = onRides("Everyday queries", "rides/queries.sql");
-export const windows = onRides("Windows and as-of joins", "rides/windows.sql");
+export const everyday = onTables("Everyday queries", "rides", "queries.sql");
+export const windows = onTables("Windows and as-of joins", "rides", "windows.sql");
+export const nested = onTables("Nested data", "builds", "queries.sql");
 
-function onRides(title: string, file: string): SuiteMaker {
+/** `name` is that of the largest table, and of the folder with the queries. */
+function onTables(title: string, name: keyof typeof ROWS, file: string): SuiteMaker {
   return {
     make(setting) {
       const { sizeBytes, data, tools, isPresent } = setting;
-      const rows = Math.round((RIDES * sizeBytes) / USUAL_BYTES);
-      const input = `${rows.toLocaleString("en")} rides, and [smaller tables](rides/tables.sql)`;
+      const rows = Math.round((ROWS[name] * sizeBytes) / USUAL_BYTES);
+      const input = `${rows.toLocaleString("en")} ${name}, and [smaller tables](${name}/tables.sql)`;
       if (!isPresent(tools.duckdb)) return { title, input, ...NO_CONTENDERS, inputPaths: [] };
-      const sql = [`SET VARIABLE rows = ${rows}`, read("rides/tables.sql", setting)];
-      const cwd = data.folder(`rides-${rows}`, (folder) => tools.duckdb.run(folder, sql));
-      return { title, input, ...queriesOf(file, cwd, setting) };
+      const sql = [`SET VARIABLE rows = ${rows}`, read(`${name}/tables.sql`, setting)];
+      const cwd = data.folder(`${name}-${rows}`, (folder) => tools.duckdb.run(folder, sql));
+      return { title, input, ...queriesOf(`${name}/${file}`, cwd, setting) };
     },
   };
 }

@@ -37,11 +37,19 @@ const GAP_BYTES_MAX = 256;
 /** Larger texts and nested values come as records. */
 const TEXT_BYTES_MAX = 16 * 1024 * 1024;
 
+/** What the feeds of one part share. */
+export interface Sizes {
+  /** Those of the latest nested value. `store` adds to them. */
+  bytes: number;
+  /** Those of all values of the batch that were converted one by one. */
+  heldBytes: number;
+}
+
 export class ColumnFeed {
   readonly #type: DataType;
   readonly #cells: ColumnCells;
   readonly #store: (value: unknown) => unknown;
-  readonly #size: { bytes: number };
+  readonly #size: Sizes;
   /** For the numbers, or the places of texts. */
   readonly #values: Room;
   readonly #codes: Room;
@@ -49,13 +57,13 @@ export class ColumnFeed {
   /** The dictionary that the rooms hold. */
   #dictionary: { readonly source: Int32Array; bytes: Buffer; places: Buffer } | undefined;
 
-  /** `store` converts a value of a record, or throws. It adds the bytes of a nested one to `size`. */
+  /** `store` converts a value of a record, or throws. */
   constructor(
     memory: PageMemory,
     type: DataType,
     cells: ColumnCells,
     store: (value: unknown) => unknown,
-    size: { bytes: number },
+    size: Sizes,
   ) {
     this.#size = size;
     this.#type = type;
@@ -122,13 +130,13 @@ export class ColumnFeed {
     const [cells, size, length] = [this.#cells, this.#size, all.at(-1)! + 1];
     const [stored, sizes] = [new Array<unknown>(length), new Int32Array(length)];
     try {
-      for (let i = 0, total = 0; i < all.length; i++) {
+      for (let i = 0; i < all.length; i++) {
         size.bytes = 0;
         const value = this.#store(valueAt(source, all[i]!));
         if (cells instanceof TextCells && value !== null)
           size.bytes = Buffer.byteLength(value as string);
-        total += size.bytes;
-        if (total > TEXT_BYTES_MAX) return undefined;
+        size.heldBytes += size.bytes;
+        if (size.heldBytes > TEXT_BYTES_MAX) return undefined;
         stored[all[i]!] = value;
         sizes[all[i]!] = size.bytes;
       }

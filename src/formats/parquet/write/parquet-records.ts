@@ -26,7 +26,7 @@ export function parquetEncoder(
   const columns = given.map(asStored);
   const elements = columns.map(elementsOf);
   // Only nested values are counted here. The cells of the others know their size.
-  const size = { bytes: 0 };
+  const size = { bytes: 0, heldBytes: 0 };
   const stores = columns.map((column, index): Store => {
     if (!isScalar(column.type)) return storeOf(column, size);
     const store = quickly(column.type, storeOf(column, { bytes: 0 }));
@@ -59,6 +59,7 @@ export function parquetEncoder(
           const rows = room.int32s(batch.rows.length);
           rows.set(batch.rows);
           const feedings: Feeding[] = [];
+          size.heldBytes = 0;
           for (const [index, { name }] of columns.entries()) {
             const feeding = feeds[index]!.prepare(batch.columns[sources.get(name) ?? -1], rows);
             if (feeding === undefined) return false;

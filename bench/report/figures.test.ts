@@ -24,7 +24,7 @@ test("figures: sizes are decimal, seconds lose digits as they grow", () => {
 });
 
 test("figures: bars are exact to an eighth of a character, and none is empty", () => {
-  expect(barText(1)).toBe("█".repeat(20));
-  expect(barText(0.53)).toBe(`${"█".repeat(10)}▋`);
+  expect(barText(1)).toBe("█".repeat(10));
+  expect(barText(0.53)).toBe(`${"█".repeat(5)}▎`);
   expect(barText(0)).toBe("▏");
 });

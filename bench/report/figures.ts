@@ -30,10 +30,10 @@ export function peakText(bytes: number | undefined): string {
   return bytes === undefined ? "–" : String(Math.round(bytes / 1e6));
 }
 
-const BAR_CELLS = 20;
+const BAR_CELLS = 10;
 const EIGHTHS = ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"];
 
-/** A bar for a share from 0 to 1. The bar for 1 has 20 characters. */
+/** A bar for a share from 0 to 1. The bar for 1 has 10 characters. */
 export function barText(share: number): string {
   const eighths = Math.max(1, Math.round(share * BAR_CELLS * 8));
   return "█".repeat(eighths >> 3) + EIGHTHS[eighths & 7]!;

@@ -38,7 +38,7 @@ export function copyDate(date: Date): Date {
 }
 
 /** Up to the year 2109, a double tells the microseconds of a millisecond apart. */
-const FRACTIONS_END_MS = 2 ** 42;
+export const FRACTIONS_END_MS: number = 2 ** 42;
 
 /**
  * A date as batches, keys and records hold it: milliseconds, with the microseconds as a fraction if

@@ -3,14 +3,14 @@
  * bigints, or the nanoseconds since 1970 of dates before 2109, whose `timeValue` has microseconds.
  */
 
-import { FineDate } from "./fine-date.ts";
+import { FineDate, FRACTIONS_END_MS } from "./fine-date.ts";
 
 /** Stands for a missing value. */
 export const NO_LONG: bigint = -(2n ** 63n);
 export const NO_HIGH: number = -(2 ** 31);
 const WORD = 2 ** 32;
-/** The end of `timeValue`'s fractions, and the upper half of its nanoseconds. */
-const [END_MS, END_HIGH] = [2 ** 42, 1_024_000_000];
+/** The upper half of the nanoseconds at `FRACTIONS_END_MS`. */
+const END_HIGH = (FRACTIONS_END_MS / WORD) * 1_000_000;
 
 /** The two halves of each value, the lower one first. */
 export function wordsOf({ buffer, byteOffset, length }: BigInt64Array): Int32Array {
@@ -60,7 +60,7 @@ export function setNanos(words: Int32Array, row: number, ms: number, nanos: numb
   const low = (Math.imul(ms, 1_000_000) + nanos) >>> 0;
   words[2 * row] = low;
   words[2 * row + 1] = Math.round((ms * 1_000_000 + nanos - low) / WORD);
-  return ms >= 0 && ms < END_MS;
+  return ms >= 0 && ms < FRACTIONS_END_MS;
 }
 
 /** As `setNanos`, for a `timeValue`. NaN is a missing date. */

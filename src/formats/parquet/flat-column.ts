@@ -17,7 +17,7 @@ import {
   type Piece,
   ValuePiece,
 } from "./column-piece.ts";
-import { copyLongs, followRule, type LongRule, longPiece, longRuleOf } from "./long-pieces.ts";
+import { copyLongs, fitRule, type LongRule, longPiece, longRuleOf } from "./long-pieces.ts";
 import {
   type ChunkPages,
   columnEndsEarly,
@@ -187,7 +187,7 @@ export class FlatColumn implements GroupColumn {
         stored.bytes.subarray(8 * from, 8 * (from + count)),
         room.float64s(rows),
       );
-      if (followRule(this.#longs, words, count)) {
+      if (fitRule(this.#longs, words, count)) {
         if (mayLack) spreadPairs(words, count, levels, NO_HIGH);
         return longPiece(this.#longs, words, mayLack);
       }
@@ -239,7 +239,7 @@ export class FlatColumn implements GroupColumn {
         });
       }
       const words = longs && copyLongs(stored.bytes.subarray(0, 8 * size), numbers);
-      if (!words || !followRule(longs, words, size)) return dictionary(oneByOne);
+      if (!words || !fitRule(longs, words, size)) return dictionary(oneByOne);
       clearLong(words, size);
       return dictionary((codes, mayLack) => {
         const values = gather(words, codes);

@@ -24,7 +24,7 @@ export function longRuleOf(leaf: SchemaNode, kind: TypeName | undefined): LongRu
 }
 
 /** Whether the first `count` values can be in a piece. */
-export function followRule(rule: LongRule, words: Int32Array, count: number): boolean {
+export function fitRule(rule: LongRule, words: Int32Array, count: number): boolean {
   if (rule === "date") return areNanos(words, count);
   for (let row = 0; row < count; row++) {
     const high = words[2 * row + 1]!;

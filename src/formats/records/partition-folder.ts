@@ -53,7 +53,7 @@ export class PartitionFolders {
   }
 
   /** How many of a batch's first rows have one folder, as far as its columns show. */
-  runOf({ names, columns, rows }: Batch): number {
+  rowsInFolder({ names, columns, rows }: Batch): number {
     const own = columns
       .filter((_, at) => this.#fields.includes(names[at]!))
       // The times of dates tell as much as they do.
@@ -68,8 +68,8 @@ export class PartitionFolders {
     return rows.length;
   }
 
-  /** The folder of a run, and the run without these fields. Undefined if its records must tell. */
-  ofRun({ names, columns, rows, recordAt }: Batch): [folder: string, rest: Batch] | undefined {
+  /** The folder of such rows, and them without these fields. Undefined if records must tell. */
+  ofBatch({ names, columns, rows, recordAt }: Batch): [folder: string, rest: Batch] | undefined {
     if (recordAt !== undefined || !this.#fields.every((it) => names.includes(it))) return undefined;
     const values = this.#fields.map((it) => [it, valueAt(columns[names.indexOf(it)]!, rows[0]!)]);
     const isKept = (_: unknown, at: number) => !this.#fields.includes(names[at]!);

@@ -45,7 +45,7 @@ export interface RecordWriter {
   check(record: unknown): void;
   write(record: unknown): void;
   /** How many of its first rows go to one folder. `writeBatch` takes no more at once. */
-  runOf(batch: Batch): number;
+  rowsInFolder(batch: Batch): number;
   /** Writes all records of a batch. False if it took none: the caller then gives them to `write`. */
   writeBatch(batch: Batch, placed?: PlacedColumns): boolean;
   /** Completes the parts. */
@@ -154,13 +154,13 @@ class PartsWriter implements RecordWriter {
     part.records++;
   }
 
-  runOf(batch: Batch): number {
-    return this.#folders?.runOf(batch) ?? batch.rows.length;
+  rowsInFolder(batch: Batch): number {
+    return this.#folders?.rowsInFolder(batch) ?? batch.rows.length;
   }
 
   writeBatch(given: Batch, placed?: PlacedColumns): boolean {
     if (given.rows.length === 0) return true;
-    const [folder, batch] = this.#folders ? (this.#folders.ofRun(given) ?? []) : ["", given];
+    const [folder, batch] = this.#folders ? (this.#folders.ofBatch(given) ?? []) : ["", given];
     if (batch === undefined) return false;
     const part = this.#part?.folder === folder ? this.#part! : this.#open(folder!, this.#encoder);
     if (batch.recordAt && !(batch.recordAt.json && part.encoder.takesJson)) return false;

@@ -55,7 +55,7 @@ export interface Sink {
   /** False if it has taken no record of the batch, and must get them one by one. */
   takeBatch?(batch: Batch, base?: number): boolean;
   /** Set if it takes a batch in pieces. Gives the first of them. */
-  readonly firstRun?: (batch: Batch) => Batch & { readonly left?: Int32Array | undefined };
+  readonly firstPiece?: (batch: Batch) => Batch & { readonly left?: Int32Array | undefined };
   /** Called after the last record. */
   finish?(): void | Promise<void>;
   /** Closes its files after a failure. */

@@ -91,8 +91,8 @@ export class Flow {
       const connect = async () => {
         const sink = await outputSink(task, operator, open);
         const push = this.#entryOf(sink);
-        if (sink.firstRun === undefined) return push;
-        return this.#ways.add(push, this.#ways.changing(operator, sink.firstRun, push));
+        if (sink.firstPiece === undefined) return push;
+        return this.#ways.add(push, this.#ways.changing(operator, sink.firstPiece, push));
       };
       branches.push({ push: await this.#measured(operator.id, to, connect) });
     }

@@ -47,8 +47,8 @@ export async function outputSink(
     check: atLineOf(operator, (record) => writer.check(record)),
     push: atLineOf(operator, (record) => writer.write(record)),
     takeBatch: (batch) => writer.writeBatch(batch, RowBytes.current()),
-    firstRun: (batch) =>
-      mappedOf(withRows(batch, batch.rows.subarray(0, writer.runOf(batch))), batch.rows)!,
+    firstPiece: (batch) =>
+      mappedOf(withRows(batch, batch.rows.subarray(0, writer.rowsInFolder(batch))), batch.rows)!,
     finish: () => writer.finish(),
     discard: () => writer.discard(),
   };

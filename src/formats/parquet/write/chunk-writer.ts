@@ -194,10 +194,10 @@ export class ChunkWriter {
   }
 
   /** The repetition levels, if the leaf has any, and then the definition levels. */
-  #levelsOf({ firstRow, levels }: PageCells, nested: NestedLeaf | undefined): Buffer {
+  #levelsOf({ firstCell, levels }: PageCells, nested: NestedLeaf | undefined): Buffer {
     const bytes = this.#levels.bytes(2 * (RUN_HEAD_BYTES + 2 * (levels.length + 8)));
     if (nested === undefined) return bytes.subarray(0, writeLevels(levels, 1, bytes, 0));
-    const ofPage = (all: Uint16Array) => all.subarray(firstRow, firstRow + levels.length);
+    const ofPage = (all: Uint16Array) => all.subarray(firstCell, firstCell + levels.length);
     const { definition, repetition } = nested.most;
     const start = repetition && writeLevels(ofPage(nested.repetitions), repetition, bytes, 0);
     return bytes.subarray(0, writeLevels(ofPage(nested.definitions), definition, bytes, start));

@@ -9,7 +9,7 @@ const PAGE_ROWS = 2 * BATCH_ROWS_USUAL;
 
 export interface PageCells {
   /** The index of its first cell in the chunk. In a list, each item has a cell. */
-  readonly firstRow: number;
+  readonly firstCell: number;
   /** One for each cell. */
   readonly levels: Buffer;
   /** The index of its first value in the chunk, and the number of its values. */
@@ -35,7 +35,7 @@ export function pagesOf(
     if (needsValues)
       end =
         cells instanceof TextCells ? endOfTexts(values, start, count) : start + CELL_BYTES * count;
-    pages.push({ firstRow: row, levels, first, count, values: values.subarray(start, end) });
+    pages.push({ firstCell: row, levels, first, count, values: values.subarray(start, end) });
     [row, first, start] = [next, first + count, end];
   }
   return pages;

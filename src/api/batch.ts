@@ -68,12 +68,27 @@ export interface ValueColumn {
   readonly isData?: boolean | undefined;
   /** Set if the values are records or lists whose fields are columns too. */
   readonly inner?: InnerColumns | undefined;
+  /** Set if the values are lists whose items are the rows of another column. */
+  readonly items?: Items | undefined;
   /** Set if the values are booleans: the index of each in `FLAGS`. */
   readonly flags?: Int32Array | undefined;
   /** Set if the values are such decimals. */
   readonly decimals?: Decimals | undefined;
   /** Set if the values are such bigints or dates. */
   readonly longs?: Longs | undefined;
+}
+
+export interface Items {
+  /** Two numbers for each list: the row of its first item, and its length; -1 for `undefined`. */
+  readonly places: Int32Array;
+  /** False if no list is missing. */
+  readonly mayLack: boolean;
+  /** A reader makes its values. */
+  readonly column: Column;
+}
+
+export function itemsOf(column: Column): Items | undefined {
+  return column.kind === "values" ? column.items : undefined;
 }
 
 export const FLAGS: readonly (boolean | undefined)[] = [false, true, undefined];

@@ -23,6 +23,7 @@ export type FastPath =
   | "scanned keys"
   | "side lookups"
   | "sort ranges"
+  | "unnested rows"
   | "window rows";
 
 const notes: Channel = channel("sheaf:fast-path");

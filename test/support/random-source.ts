@@ -17,13 +17,19 @@ function touch(o) { o.n = "touched"; return 1; }
 function tier(v) { for (const { from, name } of TIERS) if (v >= from) return name; }
 `;
 
-/** `<N>` stands for a number, `<S>` a string, `<D>` a date, `<B>` a test, `<A>` anything, `<T>` a statement. */
+/**
+ * `<N>` stands for a number, `<S>` a string, `<D>` a date, `<B>` a test, `<A>` anything, `<T>` a statement,
+ * `<L>` a list of objects, and `<P>` a statement that adds to a function's results. `it` and `v` are
+ * an item and a number in callbacks, and else constants.
+ */
 const LEAVES: Record<string, string> = {
-  N: "r.n § r.m § r.n § r.m § x § r.o?.n § r.pair[0] § 0 § -0 § 1 § 2.5 § NaN § LIMIT § net(r) § r.o.n",
-  S: 'r.s § r.c § r.s § r.c § r.o?.c § r.pair[1] § "a" § "" § "é" § "ab" § "\\ud83d" § "2"',
-  D: 'r.d § r.e § r.d § r.o?.d § DAY § new Date("2020-03-01")',
+  N: "r.n § r.m § it.n § v § v § x § r.o?.n § r.pair[0] § 0 § -0 § 1 § 2.5 § NaN § LIMIT § net(r) § r.o.n",
+  S: 'r.s § r.c § r.s § it.c § it?.c § r.o?.c § r.pair[1] § "a" § "" § "é" § "ab" § "\\ud83d" § "2"',
+  D: 'r.d § r.e § it.d § r.d § r.o?.d § DAY § new Date("2020-03-01")',
   B: "r.o § r.s § r.n § r.e § r.v § true § false",
-  A: "r.v § r.paid § r.big § r.none § r.o § y § null § void 0 § 2n § r.s § r.m § r.e § r.c",
+  A: "r.v § r.paid § r.big § r.none § r.o § y § null § void 0 § 2n § r.s § r.m § r.e § r.c § it § r.ts",
+  L: "r.os",
+  P: "ADD({ n: <N>, s: <S> }); § ADD(<A>);",
   T: 'x++; § x += r.n; § y = r.s; § count("a"); § ;',
 };
 const BRANCHES: Record<string, string> = {
@@ -33,7 +39,10 @@ const BRANCHES: Record<string, string> = {
     + <D> § Number(<N>.toFixed(1)) § + <A>.toFixed() § Number(r.paid) § r.paid.toNumber() § r.paid?.times(<N>).compare("1.5") § r.paid * <N> §
     <D>.getHours() § <D>.getMinutes() § <D>.getSeconds() § <D>.getDate() - r.d.getUTCDate() §
     <D>.getUTCHours() § <D>.getUTCSeconds() § RATES[<S>] § tools.twice(<N>) § total(<N>, <N>) § ignore(<A>, <N>) §
-    x = <N> § x ||= <N> § must(<N>) § ({ a: <A>, b: <N> }).b § [1, 2][<N>] § TIERS.findIndex((t) => t.from < r.m)`,
+    x = <N> § x ||= <N> § must(<N>) § ({ a: <A>, b: <N> }).b § [1, 2][<N>] § TIERS.findIndex((t) => t.from < r.m) §
+    <L>.length § <L>.reduce((v, it) => v + <N>, <N>) § <L>.findIndex((it, v) => <B>) § <L>.find((it) => <B>)?.n §
+    Math.max(...r.ns) § Math.min(...<L>.map((it) => <N>)) § r.ns[1] § r.ns.at(-1) § r.ts?.length § r.os[0].n §
+    r.ns.filter((v) => <B>).map((v) => <N>).reduce((a, v, i) => a + v * i, 0) § r.ns.reduce((a, v) => <A>, <A>)`,
   S: `<S> + <A> § \`\${<A>}-\${<N>}\` § <S>.slice(0, 2) § <S>?.slice(1, 3) § <S>.toUpperCase() § <S> || <S> § <S> ?? <S> §
     <B> ? <S> : <S> § <D>.toISOString().slice(0, 7) § <D>.toISOString().slice(5, 13) § <D>?.toISOString().split("T")[0] §
     <S>?.trim().toLowerCase() § <S>.slice(-3) § <S>.slice(1, -1) § <S> + <S> § <S> + <N> § <B> ? <S> : null §
@@ -41,8 +50,13 @@ const BRANCHES: Record<string, string> = {
     <D>.toLocaleString("de", { day: "numeric", hour: "2-digit", timeZone: "Asia/Kathmandu" }) §
     <D>.toLocaleTimeString("en", { hour: "numeric", minute: "numeric" }) § <D>.toJSON() § typeof <A> § String(<A>) § <N>.toFixed(1) § NAMES.get(<A>) § tier(<N>) § <S>.replace(ALL, "b") §
     <S>.split("a")[1] § <S>.split("é😀")[0] § (([a, , b]) => b ?? a)(<S>.split(".")) §
-    <S>[0] § <S>.match(/(a)|(b)/)?.[2] § ({ a: "x" })[<S>] § TIERS.find((t) => r.n >= t.from)?.name`,
-  D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D> § <B> ? <D> : void 0 § <D> || <D> § new Date(r.e.getFullYear(), r.e.getMonth()) § new Date(r.c) § new Date(<A>) § new Date(<D>) § new Date(<D> - <N> * 4e7) § monday(<D>)",
+    <S>[0] § <S>.match(/(a)|(b)/)?.[2] § ({ a: "x" })[<S>] § TIERS.find((t) => r.n >= t.from)?.name §
+    r.ts?.[0] § r.ts.at(-2) § <L>.map((it) => <S>).join() § r.ts.find((t) => t > <S>) § r.os.at(1)?.c`,
+  D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D> § <B> ? <D> : void 0 § <D> || <D> § new Date(r.e.getFullYear(), r.e.getMonth()) § new Date(r.c) § new Date(<A>) § new Date(<D>) § new Date(<D> - <N> * 4e7) § monday(<D>) § r.os[1]?.d § <L>.find((it) => <B>).d",
+  L: `<L>.filter((it) => <B>) § <L>.filter((it, v) => <B>) § <L>.map((it, v) => ({ ...it, n: <N> })) § r.os ?? [] § <B> ? <L> : [] §
+    r.ns.map((v) => ({ n: v, c: <S>, d: <D> })) § r.ts?.map((c) => ({ c, n: <N> })) ?? [] § <L>.flatMap((it) => <B> ? [it, it] : [])`,
+  P: `if (<B>) <P> § if (<B>) { <T> <P> } else <P> § { <P> <P> } § for (const it of <L>) <P> § for (const it of r.os) <P> §
+    for (const v of r.ns) { if (<B>) continue; <P> }`,
   B: `<N> < <N> § <N> >= <N> § <N> === <N> § <S> === <S> § <S> != <S> § <S> < <S> § <D> <= <D> § <D> === <D> § <A> == <A> §
     [1, 2, 3, 4, 5, "2", "é", "", "\\ud83d", void 0].includes(<S>) § r.s > "\uff21" § "a" <= r.s §
     r.s <= r.c § r.o?.c > r.s § <A> !== undefined § <A> === null § <A> != null § ! <B> § <B> && <B> § <B> && <B> && <B> § <B> || <B> § <S>.includes(<S>) §
@@ -51,15 +65,19 @@ const BRANCHES: Record<string, string> = {
     r.pair.some((it) => it > 1) § <S>.split("a").every((w) => w.length < 2) § [<A>, <A>].filter(Boolean).length > 1 §
     <A>.find((it) => it.x) === 1 § <S>.split("").pop() === "a" § Object.assign({ n: 1 }, <A>, r).n > 0 § <S> in RATES §
     [<A>, <A>].every(Boolean) § r.v !== undefined && r.v.length § r.s !== undefined && r.s.length > 1 § r.o && r.o.n > 0 §
-    typeof r.v === "string" && r.v.trim() § <B> ? false : <B> § <B> ? <B> : true § <B> ? true : <A> § count("b", 2), <B>`,
+    typeof r.v === "string" && r.v.trim() § <B> ? false : <B> § <B> ? <B> : true § <B> ? true : <A> § count("b", 2), <B> §
+    <L>.some((it) => <B>) § <L>.every((it, v) => <B>) § r.ts.includes("a") § r.ts?.includes(<S>) § r.ns.includes(-0) § r.ts §
+    r.c.split("a").some((w) => w > <S>) § it === r.os[0] § r.os.indexOf(it) > 0 § r.os.find((it) => <B>) === r.os[0] § it.d === r.os[1]?.d`,
   A: `<N> § <S> § <D> § <B> § [<A>, [<S>, <N>]] § { n: <N>, s: <S>, 1: <B> } § { ...r, n: <N> } § { n: <A>, ...r.o } §
-    { a: { b: r.s, d: <D> } } § <A> && <A> § <A> ?? <A> § y ??= <A> § (({ n, ...rest }) => rest)(r) § r.big * 2n`,
+    { a: { b: r.s, d: <D> } } § <A> && <A> § <A> ?? <A> § y ??= <A> § (({ n, ...rest }) => rest)(r) § r.big * 2n §
+    <L> § r.os[0] § r.ts.flatMap((t) => <A>) § new Set(r.ns.map(() => r.d)).size § r.ts.map(Number)`,
   T: `{ const o = { ...r.o, s: <S> }; if (<B>) o.n = <N>; o.s += <S>; y = o.n; if (<B>) return o; } §
     { const o = {}; y = [<B> ? o : 1].includes(o); } § x = <N>; § y = <A>; § if (<B>) <T> § if (<B>) { <T> <T> } else <T> § if (<B>) return <A>; § if (<B>) return false; §
     { const d = new Date(<D>); x = d.getDay(); if (<B>) x = d.setUTCMonth(<N>, d.setUTCHours(<A>) % 9); y = <B> ? d : d.getTime(); } §
     { const unused = <A>; } § { const [a, b = <S>] = r.pair; y = b; } § { const { n: x } = r.o ?? {}; y = x; } §
     switch (<S>) { case "a": <T> default: <T> break; case <S>: <T> } § for (let i = 0; i < 2; i++) { if (<B>) continue; <T> } §
-    for (const w of WORDS) { if (w === r.s) break; x += w.length; } § { const o = [<N>]; y = (<B> ? o : []) === o; }`,
+    for (const w of WORDS) { if (w === r.s) break; x += w.length; } § { const o = [<N>]; y = (<B> ? o : []) === o; } §
+    for (const it of <L>) <T> § for (const v of r.ns) { if (<B>) continue; x += v; y = x; } § for (const [k, v] of NAMES) y = v;`,
 };
 /** What cannot be an expression, or only seems to be a constant. */
 const TRAPS: Record<string, string> = {
@@ -78,12 +96,18 @@ const TRAPS: Record<string, string> = {
 export function randomSource(next: () => number): string {
   const pick = (all: readonly string[]) => all[Math.floor(next() * all.length)]!.trim();
   const fill = (text: string, depth: number): string =>
-    text.replace(/<([NSDBAT])>/g, (_, wanted: string) => {
-      const kind = wanted !== "T" && next() < 0.05 ? "A" : wanted;
+    text.replace(/<([NSDBATLP])>/g, (_, wanted: string) => {
+      const kind = !/[TP]/.test(wanted) && next() < 0.05 ? "A" : wanted;
       const table = depth <= 0 || next() < 0.2 ? LEAVES : next() < 0.04 ? TRAPS : BRANCHES;
-      const code = fill(pick(table[kind]!.split("§")), depth - 1);
-      return kind === "T" ? code : `(${code})`;
+      const code = fill(pick((table[kind] ?? BRANCHES[kind])!.split("§")), depth - 1);
+      return /[TP]/.test(kind) ? code : `(${code})`;
     });
-  const body = `${pick(["", "", "<T>", "<T> <T>"])} return ${pick(["<A>", "<B>", "[<N>, <S>]", "[<D>, <S>]", "<B> ? [<A>] : []", "{ x, y }"])};`;
-  return `(r, { count }) => { let x = 0, y; ${fill(body, 1 + Math.floor(next() * 3))} }`;
+  const [depth, style] = [1 + Math.floor(next() * 3), next()];
+  const start = `(r, { count }) => { const it = r.o, v = 1; let x = 0, y; ${pick(["", "", "<T>", "<T> <T>"])}`;
+  if (style < 0.1)
+    return fill(`${start} const out = []; <P> return out; }`, depth).replaceAll("ADD", "out.push");
+  if (style < 0.2)
+    return fill(`function* ${start.replace("=>", "")} <P> }`, depth).replaceAll("ADD", "yield ");
+  const results = "<A> § <B> § [<N>, <S>] § [<D>, <S>] § <B> ? [<A>] : [] § { x, y } § <L> § <N>";
+  return fill(`${start} return ${pick(results.split("§"))}; }`, depth);
 }

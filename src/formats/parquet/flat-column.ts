@@ -1,83 +1,30 @@
-/**
- * Reads a leaf that is in no list, page by page. Numbers, dates, texts and booleans become pieces
- * without an object for any value. Other values, pieces with an unusual one, and numbers without
- * kernels are converted one by one.
- */
+/** Reads a leaf that is in no list, page by page. */
 
-import { FLAGS, type NumberColumn } from "../../api/batch.ts";
-import { clearLong, NO_HIGH } from "../../base/longs.ts";
-import { kernelOf } from "../../kernels/page-memory.ts";
-import type { TypeName } from "../../types/type-names.ts";
-import { exactColumn } from "../rows/exact-columns.ts";
-import {
-  CodedNumbers,
-  DecimalPiece,
-  FlagPiece,
-  type GroupColumn,
-  type Piece,
-  ValuePiece,
-} from "./column-piece.ts";
-import { copyLongs, fitRule, type LongRule, longPiece, longRuleOf } from "./long-pieces.ts";
-import {
-  type ChunkPages,
-  columnEndsEarly,
-  hasIndices,
-  type RowsPage,
-} from "./pages/chunk-pages.ts";
+import { type GroupColumn, type Piece, ValuePiece } from "./column-piece.ts";
+import { type Conversion, PageValues } from "./page-values.ts";
+import { type ChunkPages, columnEndsEarly, type RowsPage } from "./pages/chunk-pages.ts";
 import { countOf } from "./pages/data-page.ts";
-import { ByteArrays, FixedValues, type StoredValues } from "./pages/decode-values.ts";
 import type { Rooms } from "./pages/rooms.ts";
-import { spread, spreadCodes, spreadPairs } from "./pages/spread-values.ts";
-import { TextPiece, type Texts, textsOf, uuidTextsOf } from "./text-piece.ts";
-import { type NumberRule, numberRuleOf } from "./values/number-rules.ts";
-import { textOf, uuidOf } from "./values/texts.ts";
-import { type Convert, UnfitValue } from "./values/unfit-value.ts";
-import { textType } from "./values/value-types.ts";
-
-/** How a job reads a column. */
-export interface Conversion {
-  readonly convert: Convert;
-  readonly kind: TypeName | undefined;
-  /** Whether a "date" keeps its digits after the millisecond. */
-  readonly isFine?: boolean;
-  /** Whether `convert` moves times to a zone, which no kernel does. */
-  readonly isZoned?: boolean;
-}
-
-/** A dictionary has one more entry than the file stores, which stands for null. */
-interface ColumnDictionary {
-  readonly stored: StoredValues;
-  pieceOf(codes: Int32Array, mayLack: boolean): Piece;
-}
+import { UnfitValue } from "./values/unfit-value.ts";
 
 /** How many rows `beginsWithUnfit` looks at. */
 const SAMPLE_ROWS = 2048;
 
 export class FlatColumn implements GroupColumn {
   readonly #pages: ChunkPages;
-  readonly #convert: (stored: unknown) => unknown;
   readonly #rooms: Rooms;
-  readonly #rule: NumberRule | undefined;
-  readonly #isText: boolean;
-  readonly #longs: LongRule | undefined;
-  #dictionary: ColumnDictionary | undefined;
+  readonly #values: PageValues;
   #page: RowsPage | undefined;
   /** For each row of a page with nulls: 1 if it has a value, and else 0. */
   #levels: Int32Array | undefined;
-  /** The page has either indices into the dictionary, or values. Nulls have neither. */
-  #indices: Int32Array | undefined;
-  #stored: StoredValues = [];
   /** The row after the last piece, and the index of its value in the page. */
   #nextRow = 0;
   #nextValue = 0;
 
-  constructor(pages: ChunkPages, { convert, kind, isFine, isZoned }: Conversion, rooms: Rooms) {
+  constructor(pages: ChunkPages, conversion: Conversion, rooms: Rooms) {
     this.#pages = pages;
-    this.#convert = convert as (stored: unknown) => unknown;
     this.#rooms = rooms;
-    this.#rule = isZoned ? undefined : numberRuleOf(pages.leaf, isFine ? undefined : kind);
-    this.#isText = convert === textOf || convert === textType.usual;
-    this.#longs = isZoned ? undefined : longRuleOf(pages.leaf, isFine ? undefined : kind);
+    this.#values = new PageValues(pages, conversion, rooms);
   }
 
   load(row: number): number | Promise<number> {
@@ -102,27 +49,14 @@ export class FlatColumn implements GroupColumn {
     const from = this.#nextValue;
     const count = countOf(all, 1, rows);
     this.#nextValue += count;
-    const levels = count === rows ? undefined : all;
-    if (this.#indices === undefined) return this.#plainPiece(from, count, levels);
-    const { stored, pieceOf } = this.#dictionary!;
-    const indices = this.#indices.subarray(from, from + count);
-    if (levels === undefined) return pieceOf(indices, false);
-    const codes = this.#rooms.codes.int32s(rows);
-    spreadCodes(indices, levels, stored.length, codes);
-    return pieceOf(codes, true);
+    return this.#values.piece(from, count, count === rows ? undefined : all);
   }
 
   /** Whether one of the first values is unfit, or one in the dictionary of a page without nulls. */
   async beginsWithUnfit(): Promise<boolean> {
     const end = Math.min(SAMPLE_ROWS, await this.load(0));
-    const isWhole = this.#indices !== undefined && this.#page!.definitions === undefined;
-    const { stored, pieceOf } = isWhole ? this.#dictionary! : {};
-    const piece = stored
-      ? pieceOf!(
-          new Int32Array(stored.length).map((_, code) => code),
-          false,
-        )
-      : this.take(0, end);
+    const entries = this.#page!.definitions ? undefined : this.#values.entries();
+    const piece = entries ?? this.take(0, end);
     return piece instanceof ValuePiece && piece.values.some((value) => value instanceof UnfitValue);
   }
 
@@ -137,139 +71,8 @@ export class FlatColumn implements GroupColumn {
         : definitions;
     this.#nextValue = 0;
     this.#nextRow = page.firstRow;
-    if (hasIndices(page)) {
-      this.#dictionary ??= this.#dictionaryOf(this.#pages.valuesOf(await this.#pages.dictionary()));
-      this.#indices = this.#pages.indicesOf(page, this.#dictionary.stored.length);
-    } else {
-      this.#indices = undefined;
-      this.#stored = this.#pages.valuesOf(page, this.#rooms.indices);
-    }
+    await this.#values.open(page);
     return page.endRow;
-  }
-
-  #textsOf(from: number, to: number, places: Int32Array): Texts | undefined {
-    const stored = this.#stored;
-    if (stored instanceof ByteArrays)
-      return this.#isText ? textsOf(stored, from, to, places) : undefined;
-    const areUuids = stored instanceof FixedValues && this.#convert === uuidOf;
-    return areUuids ? uuidTextsOf(stored.bytes.subarray(16 * from, 16 * to), places) : undefined;
-  }
-
-  /** The piece with `count` values of the page. `levels` is set if there are nulls between them. */
-  #plainPiece(from: number, count: number, levels: Int32Array | undefined): Piece {
-    const stored = this.#stored;
-    const room = this.#rooms.values;
-    const rows = levels?.length ?? count;
-    const mayLack = levels !== undefined;
-    if (stored instanceof FixedValues && this.#rule !== undefined) {
-      const values = room.float64s(rows);
-      if (this.#fill(stored, from, count, values)) {
-        if (mayLack) spread(values, count, levels);
-        return this.#typed({ kind: this.#rule.kind, values, mayLack });
-      }
-    } else if (this.#convert === Boolean) {
-      const flags = room.int32s(2 * rows);
-      // The `at` of a typed array takes 40 ns.
-      if (stored instanceof Int32Array) flags.set(stored.subarray(from, from + count));
-      else for (let i = 0; i < count; i++) flags[i] = stored.at(from + i) as number;
-      if (!mayLack) return new FlagPiece(flags.subarray(0, rows), false);
-      spreadCodes(flags, levels, FLAGS.indexOf(undefined), flags.subarray(rows));
-      return new FlagPiece(flags.subarray(rows), true);
-    } else if (this.#isText || this.#convert === uuidOf) {
-      const texts = this.#textsOf(from, from + count, room.int32s(2 * rows));
-      if (texts !== undefined) {
-        if (mayLack) spreadPairs(texts.places, count, levels, -1);
-        return new TextPiece(texts, undefined, mayLack);
-      }
-    }
-    if (stored instanceof FixedValues && this.#longs !== undefined) {
-      const words = copyLongs(
-        stored.bytes.subarray(8 * from, 8 * (from + count)),
-        room.float64s(rows),
-      );
-      if (fitRule(this.#longs, words, count)) {
-        if (mayLack) spreadPairs(words, count, levels, NO_HIGH);
-        return longPiece(this.#longs, words, mayLack);
-      }
-    }
-    const values = new Array<unknown>(rows);
-    for (let row = 0, index = from; row < rows; row++) {
-      values[row] = levels?.[row] === 0 ? undefined : this.#convert(stored.at(index++));
-    }
-    return new ValuePiece(values);
-  }
-
-  #typed(numbers: NumberColumn): Piece {
-    const { scale } = this.#rule!;
-    return scale === undefined ? numbers : new DecimalPiece(numbers, scale);
-  }
-
-  /** Converts values to the first of these numbers; false if that cannot be done at once. */
-  #fill({ bytes, width }: FixedValues, from: number, count: number, to: Float64Array): boolean {
-    const kernel = kernelOf(bytes, to);
-    const at = bytes.byteOffset + from * width;
-    const { kind, fill, exact } = this.#rule!;
-    if (kernel === undefined || fill(kernel, at, to.byteOffset, count) === 0) return false;
-    const numbers = { kind, values: to.subarray(0, count), mayLack: false };
-    return exact === undefined || exactColumn(numbers, exact) !== undefined;
-  }
-
-  #dictionaryOf(stored: StoredValues): ColumnDictionary {
-    const { entries, values: room } = this.#rooms;
-    const size = stored.length;
-    const oneByOne = this.#converterOf(stored);
-    const dictionary = (pieceOf: ColumnDictionary["pieceOf"]) => ({ stored, pieceOf });
-    const gather = (from: ArrayBufferView, codes: Int32Array): Float64Array | undefined => {
-      const to = room.float64s(codes.length);
-      const kernel = kernelOf(from, codes) && kernelOf(codes, to);
-      kernel?.gather(from.byteOffset, codes.byteOffset, to.byteOffset, codes.length);
-      return kernel && to;
-    };
-    const [rule, longs] = [this.#rule, this.#longs];
-    if (stored instanceof FixedValues && (rule || longs)) {
-      const numbers = entries.float64s(size + 1);
-      if (rule && this.#fill(stored, 0, size, numbers)) {
-        numbers[size] = Number.NaN;
-        return dictionary((codes, mayLack) => {
-          const values = room.float64s(codes.length);
-          const hasKernel = kernelOf(numbers, codes) && kernelOf(codes, values);
-          return hasKernel
-            ? this.#typed(new CodedNumbers({ kind: rule.kind, values, mayLack }, numbers, codes))
-            : oneByOne(codes);
-        });
-      }
-      const words = longs && copyLongs(stored.bytes.subarray(0, 8 * size), numbers);
-      if (!words || !fitRule(longs, words, size)) return dictionary(oneByOne);
-      clearLong(words, size);
-      return dictionary((codes, mayLack) => {
-        const values = gather(words, codes);
-        return values === undefined ? oneByOne(codes) : longPiece(longs, values, mayLack);
-      });
-    }
-    if (!(stored instanceof ByteArrays && this.#isText)) return dictionary(oneByOne);
-    const places = entries.int32s(2 * size + 2);
-    places.set([0, -1], 2 * size);
-    const texts = textsOf(stored, 0, size, places);
-    return dictionary(texts ? (codes, mayLack) => new TextPiece(texts, codes, mayLack) : oneByOne);
-  }
-
-  /** Rows share the converted values of a dictionary, except objects, which `map` could change. */
-  #converterOf(stored: StoredValues): (codes: Int32Array) => Piece {
-    let shared: unknown[] | undefined;
-    return (codes) => {
-      shared ??= new Array(stored.length + 1);
-      const values = new Array<unknown>(codes.length);
-      for (let row = 0; row < codes.length; row++) {
-        const code = codes[row]!;
-        let value = shared[code];
-        if (value === undefined && code < stored.length) {
-          value = this.#convert(stored.at(code));
-          if (typeof value !== "object") shared[code] = value;
-        }
-        values[row] = value;
-      }
-      return new ValuePiece(values);
-    };
   }
 }
 

@@ -3,17 +3,23 @@
  * continue in later pages, so `load` reads ahead until the row is complete; the walk never waits.
  */
 
-import {
-  type ChunkPages,
-  columnEndsEarly,
-  hasIndices,
-  type RowsPage,
-} from "./pages/chunk-pages.ts";
-import type { StoredValues } from "./pages/decode-values.ts";
+import { CodedNumbers, type Piece } from "./column-piece.ts";
+import { type Conversion, PageValues } from "./page-values.ts";
+import { type ChunkPages, columnEndsEarly, type RowsPage } from "./pages/chunk-pages.ts";
+import type { Rooms } from "./pages/rooms.ts";
+import type { SchemaNode } from "./parquet-schema.ts";
 
-export interface LoadedPage {
-  readonly page: Pick<RowsPage, "entries" | "repetitions" | "definitions">;
-  readonly valueAt: (index: number) => unknown;
+/** The levels of some entries, as `DataPage` has them. */
+export interface Entries {
+  readonly length: number;
+  readonly repetitions: Int32Array | undefined;
+  readonly definitions: Int32Array | undefined;
+}
+
+interface LoadedPage extends Entries {
+  readonly valueCount: number;
+  /** Set for a copy of the rest of a page, whose rooms the next one has taken. */
+  readonly values?: readonly unknown[];
 }
 
 export class LeafCursor {
@@ -23,7 +29,8 @@ export class LeafCursor {
   /** How many entries were passed. */
   passed = 0;
   readonly #pages: ChunkPages;
-  readonly #convert: (stored: unknown) => unknown;
+  readonly #rooms: Rooms;
+  readonly #values: PageValues;
   readonly #valueLevel: number;
   /** The current page, and those after it. */
   readonly #loaded: LoadedPage[] = [];
@@ -31,22 +38,23 @@ export class LeafCursor {
   #completeEnd = -1;
   #entry = 0;
   #value = 0;
-  #dictionary: StoredValues | undefined;
-  /** The converted values of the dictionary that rows may share, because they are no objects. */
-  #shared: unknown[] = [];
 
-  constructor(pages: ChunkPages, isVerbatim: boolean) {
-    const { type, definition } = pages.leaf;
+  constructor(pages: ChunkPages, conversion: Conversion, rooms: Rooms) {
     this.#pages = pages;
-    const { usual, nested = usual, verbatim = nested } = type!;
-    this.#convert = (isVerbatim ? verbatim : nested) as (stored: unknown) => unknown;
-    this.#valueLevel = definition;
+    this.#rooms = rooms;
+    this.#values = new PageValues(pages, conversion, rooms);
+    this.#valueLevel = pages.leaf.definition;
+  }
+
+  get leaf(): SchemaNode {
+    return this.#pages.leaf;
   }
 
   /** Loads a row, and returns the end of the rows that are complete. The first call goes there. */
   async load(row: number): Promise<number> {
     if (this.#completeEnd === -1) await this.#goTo(row);
     while (this.#completeEnd <= row) {
+      this.#copyRest();
       const page = await this.#pages.next();
       if (page !== undefined) await this.#add(page);
       else this.#completeEnd = Number.POSITIVE_INFINITY;
@@ -57,7 +65,8 @@ export class LeafCursor {
   /** Returns the value of the current entry, and moves on. */
   take(): unknown {
     if (this.definition !== this.#valueLevel) throw levelsDisagree();
-    const value = this.#loaded[0]!.valueAt(this.#value);
+    const { values } = this.#loaded[0]!;
+    const value = values ? values[this.#value] : this.#values.at(this.#value);
     this.skip();
     return value;
   }
@@ -66,7 +75,7 @@ export class LeafCursor {
     if (this.definition === -1) throw columnEndsEarly();
     if (this.definition === this.#valueLevel) this.#value++;
     this.passed++;
-    if (++this.#entry === this.#loaded[0]!.page.entries) {
+    if (++this.#entry === this.#loaded[0]!.length) {
       this.#loaded.shift();
       this.#entry = 0;
       this.#value = 0;
@@ -74,25 +83,27 @@ export class LeafCursor {
     this.#readLevels();
   }
 
-  /**
-   * Finds up to `rowsMax` rows before the last that begins in the current page. For each, and for the
-   * next, `starts` gets the index of its first entry and of its first value.
-   */
-  findRows(rowsMax: number, starts: Int32Array): number {
-    const loaded = this.#loaded[0];
-    if (loaded === undefined) throw columnEndsEarly();
-    starts[0] = this.#entry;
-    starts[1] = this.#value;
-    return findRows(loaded.page, this.#valueLevel, rowsMax, starts);
+  /** At most so many entries from the current one on; undefined unless their page is the last. */
+  ahead(most: number): Entries | undefined {
+    const page = this.#loaded[0];
+    if (page === undefined) throw columnEndsEarly();
+    return page.values ? undefined : entriesOf(page, this.#entry, this.#entry + most);
   }
 
-  /** Moves past so many of these rows. */
-  takeRows(rows: number, starts: Int32Array): LoadedPage {
-    this.passed += starts[2 * rows]! - this.#entry;
-    this.#entry = starts[2 * rows]!;
-    this.#value = starts[2 * rows + 1]!;
+  /**
+   * Moves past so many of these entries, and returns the items among them: those of `level` or
+   * more. `count` of them have a value.
+   */
+  takeItems(entries: number, count: number, items: number, level: number): Piece {
+    const levels = count < items ? this.#rooms.items.int32s(items + 1) : undefined;
+    if (levels) flagItems(this.ahead(entries)!.definitions!, level, this.#valueLevel, levels);
+    const piece = this.#values.piece(this.#value, count, levels?.subarray(0, items));
+    if (piece instanceof CodedNumbers) piece.decode();
+    this.passed += entries;
+    this.#entry += entries;
+    this.#value += count;
     this.#readLevels();
-    return this.#loaded[0]!;
+    return piece;
   }
 
   async #goTo(row: number): Promise<void> {
@@ -103,58 +114,54 @@ export class LeafCursor {
     for (let begun = page.firstRow; this.repetition !== 0 || begun++ < row; ) this.skip();
   }
 
-  async #add(read: RowsPage): Promise<void> {
-    // The next page may be read into the same rooms while this one is still needed.
-    const { entries, repetitions, definitions, endRow } = read;
-    const page = { entries, repetitions: repetitions?.slice(), definitions: definitions?.slice() };
-    this.#loaded.push({ page, valueAt: await this.#valuesOf(read) });
+  async #add(page: RowsPage): Promise<void> {
+    const { entries: length, repetitions, definitions, valueCount, endRow } = page;
+    await this.#values.open(page);
+    this.#loaded.push({ length, repetitions, definitions, valueCount });
     this.#completeEnd = Math.max(0, endRow - (this.#pages.leaf.repetition === 0 ? 0 : 1));
     this.#readLevels();
   }
 
-  async #valuesOf(page: RowsPage): Promise<LoadedPage["valueAt"]> {
-    if (!hasIndices(page)) {
-      const { length } = page.valueBytes;
-      const valueBytes = length === 0 ? Buffer.alloc(0) : Buffer.alloc(length, page.valueBytes);
-      const stored = this.#pages.valuesOf({ ...page, valueBytes });
-      return (index) => this.#convert(stored.at(index));
-    }
-    if (this.#dictionary === undefined) {
-      this.#dictionary = this.#pages.valuesOf(await this.#pages.dictionary());
-      this.#shared = new Array(this.#dictionary.length);
-    }
-    const indices = this.#pages.indicesOf(page, this.#dictionary.length).slice();
-    return (index) => this.#shared[indices[index]!] ?? this.#convertFromDictionary(indices[index]!);
-  }
-
-  #convertFromDictionary(index: number): unknown {
-    const value = this.#convert(this.#dictionary!.at(index));
-    if (typeof value !== "object") this.#shared[index] = value;
-    return value;
+  /** What is left of the last page belongs to one row. */
+  #copyRest(): void {
+    const page = this.#loaded.pop();
+    if (page === undefined) return;
+    const isCurrent = this.#loaded.length === 0;
+    const [entry, value] = isCurrent ? [this.#entry, this.#value] : [0, 0];
+    const { length, repetitions, definitions } = entriesOf(page, entry, page.length);
+    const valueCount = page.valueCount - value;
+    const values = Array.from({ length: valueCount }, (_, at) => this.#values.at(value + at));
+    const levels = { repetitions: repetitions?.slice(), definitions: definitions?.slice() };
+    this.#loaded.push({ length, ...levels, valueCount, values });
+    if (isCurrent) this.#entry = this.#value = 0;
   }
 
   #readLevels(): void {
-    const page = this.#loaded[0]?.page;
+    const page = this.#loaded[0];
     this.repetition = page?.repetitions?.[this.#entry] ?? 0;
     this.definition =
       page === undefined ? -1 : (page.definitions?.[this.#entry] ?? this.#valueLevel);
   }
 }
 
-function findRows(
-  { entries, repetitions, definitions }: LoadedPage["page"],
-  valueLevel: number,
-  rowsMax: number,
-  starts: Int32Array,
-): number {
-  let rows = 0;
-  for (let entry = starts[0]! + 1, value = starts[1]!; entry < entries && rows < rowsMax; entry++) {
-    value += definitions === undefined ? 1 : Number(definitions[entry - 1] === valueLevel);
-    starts[2 * rows + 2] = entry;
-    starts[2 * rows + 3] = value;
-    rows += repetitions === undefined ? 1 : Number(repetitions[entry] === 0);
+function entriesOf(
+  { length, repetitions, definitions }: Entries,
+  start: number,
+  end: number,
+): Entries {
+  return {
+    length: Math.min(length, end) - start,
+    repetitions: repetitions?.subarray(start, end),
+    definitions: definitions?.subarray(start, end),
+  };
+}
+
+/** It writes one flag too many. */
+function flagItems(definitions: Int32Array, item: number, whole: number, to: Int32Array): void {
+  for (let entry = 0, at = 0; entry < definitions.length; entry++) {
+    to[at] = Number(definitions[entry] === whole);
+    at += Number(definitions[entry]! >= item);
   }
-  return rows;
 }
 
 /** The error for levels that describe no value of the schema. */

@@ -1,26 +1,21 @@
 /**
- * Reads a list of plain values or of structs of them, or a map of such values, as the bounds of its
- * rows, and makes a value only when a function asks for it. `nested-column.ts` defines the values,
+ * Reads a list of plain values or of structs of them, or a map of such values, as a column of its
+ * items, and makes a value only when a function asks for it. `nested-column.ts` defines the values,
  * and reads the last row of each page.
  */
 
-import { BATCH_ROWS_USUAL } from "../../api/batch.ts";
-import { compiled } from "../../base/compiled.ts";
+import { BATCH_ROWS_MAX, BATCH_ROWS_USUAL, type Column, valueAt } from "../../api/batch.ts";
+import { bytesOf } from "../../base/bytes/copy-bytes.ts";
+import { ownCopy } from "../../base/compiled.ts";
 import { noteFastPath } from "../../base/fast-paths.ts";
 import { isSwitchedOff } from "../../kernels/slot-memory.ts";
-import { literal } from "../rows/make-row.ts";
+import { rowOfColumnsMaker } from "../rows/make-row.ts";
 import type { Piece } from "./column-piece.ts";
-import { type LeafCursor, type LoadedPage, levelsDisagree } from "./leaf-cursor.ts";
+import { type Entries, type LeafCursor, levelsDisagree } from "./leaf-cursor.ts";
+import { countOf } from "./pages/data-page.ts";
 import { groupOf, type SchemaNode } from "./parquet-schema.ts";
+import { hasPlainNames, withNulls } from "./struct-column.ts";
 
-/** Some rows of a leaf; see `LeafCursor.findRows`. */
-interface LeafRows {
-  readonly starts: Int32Array;
-  readonly definitions: Int32Array | undefined;
-  readonly valueAt: LoadedPage["valueAt"];
-}
-
-type MakeList = (leaves: readonly LeafRows[], row: number) => unknown;
 /** Makes a map of its pairs. */
 type MakeMap = (pairs: [key: unknown, value: unknown][]) => unknown;
 
@@ -28,21 +23,24 @@ export class PlainLists {
   readonly #cursors: readonly LeafCursor[];
   readonly #list: SchemaNode;
   readonly #item: SchemaNode;
-  readonly #make: MakeList;
-  readonly #starts: readonly Int32Array[];
-  #leaves: readonly LeafRows[] = [];
+  readonly #makeMap: MakeMap | undefined;
+  /** For each row, and for the next: the number of entries before it, and that of items. */
+  readonly #starts = new Int32Array(2 * BATCH_ROWS_USUAL + 2);
+  readonly #places = new Int32Array(2 * BATCH_ROWS_USUAL);
+  #present: Int32Array | undefined;
+  #items: Column | undefined;
+  #mayLack = false;
 
   private constructor(
     list: SchemaNode,
     item: SchemaNode,
     cursors: readonly LeafCursor[],
-    make: MakeList,
+    makeMap: MakeMap | undefined,
   ) {
     this.#cursors = cursors;
     this.#list = list;
     this.#item = item;
-    this.#make = make;
-    this.#starts = cursors.map(() => new Int32Array(2 * BATCH_ROWS_USUAL + 2));
+    this.#makeMap = makeMap;
   }
 
   /** Undefined for any other column. */
@@ -52,106 +50,167 @@ export class PlainLists {
     makeMap: MakeMap,
   ): PlainLists | undefined {
     const group = groupOf(node);
+    if ((group.kind !== "list" && group.kind !== "map") || isSwitchedOff()) return undefined;
     const isMap = group.kind === "map";
-    const item =
-      group.kind === "list"
-        ? (group.item ?? node.children[0])
-        : isMap
-          ? node.children[0]
-          : undefined;
-    if (item === undefined || isSwitchedOff()) return undefined;
-    const leaves =
-      item.type || (!isMap && groupOf(item).kind !== "struct") ? [item] : item.children;
-    const isPlain = leaves.length > 0 && leaves.every((it) => it.type && it.repetition === 1);
-    const make = isPlain ? listMaker(node, item, leaves, isMap ? makeMap : undefined) : undefined;
-    return make && new PlainLists(node, item, cursors, make);
+    const item = (isMap ? undefined : group.item) ?? node.children[0]!;
+    const isStruct = !item.type && groupOf(item).kind === "struct" && hasPlainNames(item);
+    const leaves = isMap || isStruct ? item.children : [item];
+    const isPlain = leaves.every((it) => it.type && it.repetition === 1);
+    return isPlain ? new PlainLists(node, item, cursors, isMap ? makeMap : undefined) : undefined;
   }
 
-  /** Moves past the next rows, and returns their number, which may be 0. */
+  /** Moves past the next rows, which are complete, and returns their number, which may be 0. */
   load(rowsMax: number): number {
-    const rows = this.#cursors.reduce(
-      (most, it, at) => it.findRows(most, this.#starts[at]!),
-      rowsMax,
-    );
-    this.#leaves = this.#starts.map((starts, at) => {
-      const { page, valueAt } = this.#cursors[at]!.takeRows(rows, starts);
-      return { starts, definitions: page.definitions, valueAt };
-    });
-    const [first, ...others] = this.#leaves as [LeafRows, ...LeafRows[]];
-    if (
-      first.definitions &&
-      !agree(first.definitions, first.starts, rows, this.#list.children[0]!.definition)
-    )
-      throw levelsDisagree();
-    if (!others.every((it) => haveSameItems(first, it, rows, this.#item.definition)))
-      throw levelsDisagree();
+    const ahead = this.#cursors.map((it) => it.ahead(BATCH_ROWS_MAX + 1));
+    if (!ahead.every((it) => it !== undefined)) return 0;
+    const [first, starts, level] = [ahead[0]!, this.#starts, this.#list.children[0]!.definition];
+    const rows = findRows(first, level, rowsMax, starts);
+    if (rows === 0) return 0;
+    const [entries, items] = [starts[2 * rows]!, starts[2 * rows + 1]!];
+    const missing = placeRows(starts, rows, first.definitions, level, this.#places);
+    const isLike = (it: Entries) => haveSameItems(first, it, entries, this.#item.definition);
+    if (missing < 0 || !ahead.slice(1).every(isLike)) throw levelsDisagree();
+    this.#mayLack = missing > 0;
+    this.#items = this.#takeItems(ahead, entries, items);
     noteFastPath("lazy lists", rows);
     return rows;
   }
 
   /** Those of the loaded rows from `first` to `end`. */
   take(first: number, end: number): Piece {
-    const [leaves, make] = [this.#leaves, this.#make];
-    const { definitions, starts } = leaves[0]!;
-    const mayLack =
-      this.#list.definition > 0 &&
-      definitions?.subarray(starts[2 * first], starts[2 * end]).includes(0) === true;
-    return { kind: "values", at: (row) => make(leaves, first + row), isData: true, mayLack };
+    const [column, mayLack, makeMap] = [this.#items!, this.#mayLack, this.#makeMap];
+    const places = this.#places.subarray(2 * first, 2 * end);
+    const itemAt = "at" in column ? column.at.bind(column) : (row: number) => valueAt(column, row);
+    const listAt = ownCopy(this.#list.firstLeaf, listReader)(places, itemAt);
+    if (makeMap === undefined)
+      return {
+        kind: "values",
+        at: listAt,
+        isData: true,
+        mayLack,
+        items: { places, mayLack, column },
+      };
+    const at = (row: number) => {
+      const pairs = listAt(row);
+      return pairs && makeMap(pairs as Parameters<MakeMap>[0]);
+    };
+    return { kind: "values", at, isData: true, mayLack };
+  }
+
+  #takeItems(ahead: readonly Entries[], entries: number, items: number): Column {
+    const { type, children } = this.#item;
+    const [present, whole] = type ? [undefined, items] : this.#presentOf(ahead[0]!, entries, items);
+    const columns = this.#cursors.map((cursor, at) => {
+      const count = countOf(
+        ahead[at]!.definitions,
+        (children[at] ?? this.#item).definition,
+        entries,
+      );
+      const piece = cursor.takeItems(entries, count, items, this.#list.children[0]!.definition);
+      return count < whole ? withNulls(piece) : piece;
+    });
+    if (type) return columns[0]!;
+    const [keys, values] = columns as [Column, Column];
+    if (this.#makeMap) return { kind: "values", at: (i) => [valueAt(keys, i), valueAt(values, i)] };
+    const names = children.map(({ element }) => element.name);
+    const areWhole = children.map((it) => it.type!.words === "integers");
+    const kinds = columns.map(({ kind }) => kind);
+    const make = rowOfColumnsMaker(names, kinds, areWhole);
+    const at = (row: number) => (present && present[row]! < 0 ? undefined : make(columns, row));
+    return { kind: "values", at, inner: { names, columns, present } };
+  }
+
+  /** See `InnerColumns`, and the number of structs that are there. */
+  #presentOf(
+    { definitions }: Entries,
+    entries: number,
+    items: number,
+  ): [present: Int32Array | undefined, count: number] {
+    const [level, { definition }] = [this.#list.children[0]!.definition, this.#item];
+    if (!definitions || definition === level) return [undefined, items];
+    const count = items - countOf(definitions, level, entries);
+    if (count === items) return [undefined, items];
+    this.#present ??= new Int32Array(BATCH_ROWS_MAX + 1);
+    for (let entry = 0, at = 0; entry < entries; entry++) {
+      this.#present[at] = definitions[entry]! - definition;
+      at += Number(definitions[entry]! >= level);
+    }
+    return [this.#present, count];
   }
 }
 
-/** A page without definition levels has all its values. */
-function listMaker(
-  list: SchemaNode,
-  item: SchemaNode,
-  leaves: readonly SchemaNode[],
-  makeMap: MakeMap | undefined,
-): MakeList | undefined {
-  const isBelow = (at: number, { definition }: SchemaNode) =>
-    `levels${at} !== undefined && levels${at}[entry${at} + i] < ${definition}`;
-  const cursors = leaves.flatMap((_, at) => [
-    `const { starts: starts${at}, definitions: levels${at}, valueAt: at${at} } = leaves[${at}];`,
-    `let entry${at} = starts${at}[2 * row], value${at} = starts${at}[2 * row + 1];`,
-  ]);
-  const values = leaves.map((leaf, at) => `${isBelow(at, leaf)} ? null : at${at}(value${at}++)`);
-  const names = leaves.map(({ element }) => element.name);
-  const struct = `${isBelow(0, item)} ? undefined : ${literal(names, values)}`;
-  const value = makeMap ? `[${values}]` : item.type ? values[0] : struct;
-  return compiled<(finish: MakeMap) => MakeList>(
-    ["finish"],
-    `return (leaves, row) => {
-      ${cursors.join("\n")}
-      let i = 0;
-      if (${isBelow(0, list.children[0]!)}) return ${isBelow(0, list)} ? undefined : finish([]);
-      const items = new Array(starts0[2 * row + 2] - entry0);
-      for (; i < items.length; i++) items[i] = ${value};
-      return finish(items);
-    };`,
-  )?.(makeMap ?? asList);
+function listReader(
+  places: Int32Array,
+  itemAt: (row: number) => unknown,
+): (row: number) => unknown[] | undefined {
+  return (row) => {
+    const start = places[2 * row]!;
+    const length = places[2 * row + 1]!;
+    if (length < 0) return undefined;
+    const items = new Array<unknown>(length);
+    for (let i = 0; i < length; i++) items[i] = itemAt(start + i);
+    return items;
+  };
 }
 
-const asList = (items: unknown[]): unknown => items;
+/** Finds up to `rowsMax` rows after which another begins. An entry of `level` or more is an item. */
+function findRows(
+  { length, repetitions, definitions }: Entries,
+  level: number,
+  rowsMax: number,
+  starts: Int32Array,
+): number {
+  let rows = 0;
+  for (let entry = 1, items = 0; entry < length && rows < rowsMax; entry++) {
+    items += definitions === undefined ? 1 : (level - 1 - definitions[entry - 1]!) >>> 31;
+    starts[2 * rows + 2] = entry;
+    starts[2 * rows + 3] = items;
+    rows += repetitions === undefined ? 1 : (repetitions[entry]! - 1) >>> 31;
+  }
+  return rows;
+}
+
+/** Returns the number of missing lists; -1 if a row has both items and other entries. */
+function placeRows(
+  starts: Int32Array,
+  rows: number,
+  definitions: Int32Array | undefined,
+  level: number,
+  places: Int32Array,
+): number {
+  let [missing, misfits] = [0, 0];
+  for (let at = 0; at < 2 * rows; at += 2) {
+    const length = starts[at + 3]! - starts[at + 1]!;
+    const lacks = definitions === undefined ? 0 : (definitions[starts[at]!]! - level + 1) >>> 31;
+    misfits |= Math.min(length, starts[at + 2]! - starts[at]! - length);
+    missing += lacks;
+    places[at] = starts[at + 1]!;
+    places[at + 1] = length - lacks;
+  }
+  return misfits === 0 ? missing : -1;
+}
 
 /** Whether two fields agree on the lengths of the lists, and on which structs are missing. */
-function haveSameItems(one: LeafRows, other: LeafRows, rows: number, struct: number): boolean {
-  const [{ starts, definitions }, shift] = [one, other.starts[0]! - one.starts[0]!];
-  const { starts: otherStarts, definitions: otherLevels } = other;
-  let differences = 0;
-  for (let row = 1; row <= rows; row++)
-    differences |= (starts[2 * row]! + shift) ^ otherStarts[2 * row]!;
-  for (let at = starts[0]!, end = starts[2 * rows]!; at < end; at++)
-    differences |=
-      (((definitions?.[at] ?? struct) - struct) ^
-        ((otherLevels?.[at + shift] ?? struct) - struct)) >>>
-      31;
-  return differences === 0;
+function haveSameItems(one: Entries, other: Entries, entries: number, struct: number): boolean {
+  return (
+    other.length > entries &&
+    agree(one.repetitions, other.repetitions, entries + 1, 0, 1) &&
+    agree(one.definitions, other.definitions, entries, struct, struct)
+  );
 }
 
-/** Whether in each row either all entries are items, or none is. */
-function agree(definitions: Int32Array, starts: Int32Array, rows: number, item: number): boolean {
+/** Whether the first `count` levels are equal up to `most`. Absent ones are all `usual`. */
+function agree(
+  one: Int32Array | undefined,
+  other: Int32Array | undefined,
+  count: number,
+  usual: number,
+  most: number,
+): boolean {
+  const [a, b] = [one, other].map((it) => it && bytesOf(it.subarray(0, count)));
+  if (a && b ? Buffer.compare(a, b) === 0 : a === b) return true;
   let differences = 0;
-  for (let row = 0; row < rows; row++)
-    for (let entry = starts[2 * row]! + 1; entry < starts[2 * row + 2]!; entry++)
-      differences |= (definitions[entry]! - item) ^ (definitions[entry - 1]! - item);
-  return differences >= 0;
+  for (let at = 0; at < count; at++)
+    differences |= Math.min(one?.[at] ?? usual, most) ^ Math.min(other?.[at] ?? usual, most);
+  return differences === 0;
 }

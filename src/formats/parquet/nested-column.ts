@@ -7,9 +7,8 @@
 import { BATCH_ROWS_USUAL } from "../../api/batch.ts";
 import { rowMaker } from "../rows/make-row.ts";
 import { type GroupColumn, type Piece, ValuePiece } from "./column-piece.ts";
-import { LeafCursor, levelsDisagree } from "./leaf-cursor.ts";
+import { type LeafCursor, levelsDisagree } from "./leaf-cursor.ts";
 import { PlainLists } from "./list-column.ts";
-import type { ChunkPages } from "./pages/chunk-pages.ts";
 import { groupOf, leavesOf, type SchemaNode } from "./parquet-schema.ts";
 import { textOf } from "./values/texts.ts";
 import { type StoredVariant, variantOf } from "./values/variant.ts";
@@ -33,12 +32,12 @@ export class NestedColumn implements GroupColumn {
   #start = 0;
   #end = 0;
 
-  /** `leaves` has the pages of each leaf of the column. */
-  constructor(node: SchemaNode, leaves: readonly ChunkPages[], isVerbatim = false) {
+  /** `cursors` has one for each leaf of the column. */
+  constructor(node: SchemaNode, cursors: readonly LeafCursor[], isVerbatim: boolean) {
     this.#isVerbatim = isVerbatim;
     this.#makeMap = isVerbatim ? verbatimMapOf : mapOf;
-    this.#cursors = leaves.map((pages) => new LeafCursor(pages, isVerbatim));
-    this.#byLeaf = new Map(leaves.map(({ leaf }, at) => [leaf, this.#cursors[at]!]));
+    this.#cursors = cursors;
+    this.#byLeaf = new Map(cursors.map((it) => [it.leaf, it]));
     this.#read = this.#field(node);
     this.#lists = PlainLists.of(node, this.#cursors, this.#makeMap);
   }

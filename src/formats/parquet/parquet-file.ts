@@ -10,9 +10,11 @@ import type { Reading } from "../../files/read/byte-source.ts";
 import type { TypeName } from "../../types/type-names.ts";
 import { isTwin } from "../rows/twins.ts";
 import { constantColumn, type GroupColumn } from "./column-piece.ts";
-import { type Conversion, FlatColumn } from "./flat-column.ts";
+import { FlatColumn } from "./flat-column.ts";
 import { FooterCache } from "./footer-cache.ts";
+import { LeafCursor } from "./leaf-cursor.ts";
 import { NestedColumn } from "./nested-column.ts";
+import type { Conversion } from "./page-values.ts";
 import { type Chunk, ChunkPages, type FileBytes, HEADER_BYTES } from "./pages/chunk-pages.ts";
 import { UnknownEncoding } from "./pages/decode-values.ts";
 import { hasCodec } from "./pages/decompress-page.ts";
@@ -238,9 +240,13 @@ export class ParquetFile {
       if (field.column === undefined) return constantColumn(field.value);
       const { node, isNested } = field.column;
       if (!isNested) return flatOf(node, field);
-      if (isTwin(field.name) || !isPlainStruct(node))
-        return new NestedColumn(node, leaves[index]!.map(pagesOf), isTwin(field.name));
-      return new StructColumn(node, (leaf) => flatOf(leaf, nestedConversion(leaf)));
+      const isVerbatim = isTwin(field.name);
+      if (!isVerbatim && isPlainStruct(node))
+        return new StructColumn(node, (leaf) => flatOf(leaf, nestedConversion(leaf)));
+      const cursors = leaves[index]!.map(
+        (it) => new LeafCursor(pagesOf(it), nestedConversion(it, isVerbatim), rooms.at(opened - 1)),
+      );
+      return new NestedColumn(node, cursors, isVerbatim);
     });
   }
 

@@ -6,27 +6,32 @@
 import { BATCH_ROWS_MAX, type Column, valueAt } from "../../api/batch.ts";
 import { type MakeRow, rowMaker } from "../rows/make-row.ts";
 import { CodedNumbers, type GroupColumn, type Piece } from "./column-piece.ts";
-import type { Conversion, FlatColumn } from "./flat-column.ts";
+import type { FlatColumn } from "./flat-column.ts";
 import { levelsDisagree } from "./leaf-cursor.ts";
+import type { Conversion } from "./page-values.ts";
 import { groupOf, type SchemaNode } from "./parquet-schema.ts";
 
 export function isPlainStruct(node: SchemaNode): boolean {
-  const names = node.children.map(({ element }) => element.name);
-  // An object has each name once, and integers first.
-  const keys = Object.keys(Object.fromEntries(names.map((name) => [name, 0])));
   return (
     node.repetition === 0 &&
-    names.length > 0 &&
+    hasPlainNames(node) &&
     groupOf(node).kind === "struct" &&
-    names.every((name, index) => name === keys[index]) &&
     node.children.every((it) => (it.type ? it.repetition === 0 : isPlainStruct(it)))
   );
 }
 
+/** An object has each name once, and integers first. */
+export function hasPlainNames({ children }: SchemaNode): boolean {
+  const names = children.map(({ element }) => element.name);
+  const keys = Object.keys(Object.fromEntries(names.map((name) => [name, 0])));
+  return names.length > 0 && names.every((name, index) => name === keys[index]);
+}
+
 /** A nested 64-bit integer is a bigint, also where a number would be exact. */
-export function nestedConversion({ element, type }: SchemaNode): Conversion {
+export function nestedConversion({ element, type }: SchemaNode, isVerbatim = false): Conversion {
   const isLong = element.type === "INT64" && /signed$/.test(type!.meaning?.name ?? "");
-  return { convert: type!.nested ?? type!.usual, kind: isLong ? "bigint" : undefined };
+  const { usual, nested = usual, verbatim = nested } = type!;
+  return { convert: isVerbatim ? verbatim : nested, kind: isLong ? "bigint" : undefined };
 }
 
 export class StructColumn implements GroupColumn {
@@ -83,8 +88,8 @@ export class StructColumn implements GroupColumn {
   }
 }
 
-/** A missing value in a struct is null. */
-function withNulls(column: Column): Column {
+/** A missing value in a struct or a list is null. */
+export function withNulls(column: Column): Column {
   const isPrimitive = column.kind === "values" ? column.isPrimitive : column.kind !== "date";
   return { kind: "values", at: (row) => valueAt(column, row) ?? null, isPrimitive };
 }

@@ -3,8 +3,9 @@
  * one. Users' names appear only as string literals, and other constants are passed as values.
  */
 
-import type { Expression, ExpressionOf } from "./expression.ts";
+import { type Expression, type ExpressionOf, stepsOf } from "./expression.ts";
 import { check } from "./interpret.ts";
+import { type Loop, nextStatesOf, partsOf } from "./loops.ts";
 import { quickCall } from "./quick/quick-calls.ts";
 import { givesPrimitive, isMethod, OWN_FUNCTIONS, SELECTS } from "./standard.ts";
 
@@ -18,13 +19,15 @@ export class CodeWriter {
   /** The code knows them as k0, k1 and so on. */
   readonly constants: unknown[] = [];
   readonly #lines: string[] = [];
-  readonly #variables: string[] = [];
+  /** Those of the statements, and of each callback that is being written. */
+  readonly #variables: string[][] = [[]];
+  #names = 0;
   readonly #conditions: string[] = [];
   readonly #computed = new Map<object | string, Computed[]>();
 
   /** The statements so far. They read `record` and `scope`. */
   get statements(): string {
-    return [...this.#variables.map((name) => `let ${name};`), ...this.#lines].join("\n");
+    return [...this.#variables[0]!.map((name) => `let ${name};`), ...this.#lines].join("\n");
   }
 
   /** Adds the statements that evaluate `e`, and returns the name or the literal of its value. */
@@ -50,10 +53,21 @@ export class CodeWriter {
   }
 
   protected variable(code?: string): string {
-    const name = `t${this.#variables.length}`;
-    this.#variables.push(name);
+    const name = this.newName();
+    this.#variables.at(-1)!.push(name);
     if (code !== undefined) this.line(`${name} = ${code};`);
     return name;
+  }
+
+  /** It is undefined at first, and keeps its value through all branches and loops. */
+  protected outerVariable(): string {
+    const name = this.newName();
+    this.#variables[0]!.push(name);
+    return name;
+  }
+
+  protected newName(): string {
+    return `t${this.#names++}`;
   }
 
   /** Evaluates `e` only for its failures and its counts. */
@@ -97,6 +111,10 @@ export class CodeWriter {
             : `${own ? this.constant(own) : e.name}(${args})`;
         return givesPrimitive(e.name) ? this.shared(code) : this.variable(code);
       }
+      case "loop":
+        return this.loop(e);
+      case "variable":
+        throw new Error("A variable has no value outside its loop.");
       case "check":
         return this.shared(`${this.constant(check)}("${e.name}", ${all(e.args)})`);
       case "count":
@@ -132,6 +150,42 @@ export class CodeWriter {
     write();
     this.#conditions.pop();
     this.line("}");
+  }
+
+  protected loop(e: Loop): string {
+    const { list, item, index, body, states } = partsOf(e);
+    const all = this.value(list);
+    if (e.name === "for" || e.name === "collect") {
+      const each = this.newName();
+      return this.fold(e, `for (const ${each} of ${all})`, () => this.once(item, () => each));
+    }
+    const starts = states.map(({ start }) => this.value(start));
+    const parameters = [...states.map(({ variable }) => variable), item, index];
+    const [names, result] = [parameters.map(() => this.newName()), this.variable()];
+    this.block(`${result} = ${all}.${e.name}((${names}) =>`, this.newName(), () => {
+      this.#variables.push([]);
+      for (const [at, it] of parameters.entries()) this.once(it, () => names[at]!);
+      this.line(`return ${this.value(body)};`);
+      for (const name of this.#variables.pop()!) this.line(`var ${name};`);
+    });
+    this.line(`, ${starts});`);
+    return result;
+  }
+
+  /** A loop with states, or a "collect", as the statement `head`. `enter` binds the variables. */
+  protected fold(e: Loop, head: string, enter: () => void): string {
+    const { body, states } = partsOf(e);
+    const names = states.map(({ start }) => this.variable(this.value(start)));
+    const all = e.name === "collect" ? this.variable("[]") : undefined;
+    this.block(head, this.newName(), () => {
+      enter();
+      for (const [at, { variable }] of states.entries()) this.once(variable, () => names[at]!);
+      if (all) return void this.line(`for (const each of ${this.value(body)}) ${all}.push(each);`);
+      for (const step of stepsOf(body)) this.step(step);
+      const next = nextStatesOf(e).map((it) => this.variable(this.value(it)));
+      for (const [at, name] of names.entries()) this.line(`${name} = ${next[at]};`);
+    });
+    return all ?? (e.name === "reduce" ? names[0]! : this.variable(`[${names}]`));
   }
 
   #assign(head: string, condition: string, result: string, e: Expression): void {

@@ -3,7 +3,7 @@
 import type { UserFunction } from "../../../api/dataset/nodes.ts";
 import { compiled } from "../../../base/compiled.ts";
 import { CodeWriter } from "./code-writer.ts";
-import type { Expression, ExpressionOf } from "./expression.ts";
+import type { Expression } from "./expression.ts";
 import { interpret } from "./interpret.ts";
 
 const expressions = new WeakMap<object, Expression>();
@@ -25,12 +25,6 @@ export function functionOf(e: Expression): UserFunction {
 /** The expression of a function that `functionOf` has made. */
 export function generatedFrom(f: object): Expression | undefined {
   return expressions.get(f);
-}
-
-/** For a call such as "[].some": what it computes for each item, which is its input. */
-export function predicateOf({ name, args }: ExpressionOf<"call">): Expression | undefined {
-  const f = name.startsWith("[].") && args[1]!.kind === "constant" ? args[1]!.value : undefined;
-  return typeof f === "function" ? generatedFrom(f) : undefined;
 }
 
 /** For a predicate that moves to rows which it would not have seen. */

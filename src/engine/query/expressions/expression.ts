@@ -36,6 +36,18 @@ export type Expression =
       readonly name: "present" | "array";
       readonly args: readonly Expression[];
     }
+  /**
+   * A method of a list with its callback, or a `for...of`; see `loops.ts`. The body of a "for" gives
+   * a list of its next states, and its value is the last such list. A "collect" concatenates the
+   * lists that its body gives.
+   */
+  | { readonly kind: "loop"; readonly name: LoopName; readonly args: readonly Expression[] }
+  /** It is known by its identity. An item has its list as its argument. A "number" is a state. */
+  | {
+      readonly kind: "variable";
+      readonly name: "item" | "index" | "state" | "number";
+      readonly args: readonly Expression[];
+    }
   /** A call of the scope's `count`. */
   | { readonly kind: "count"; readonly args: readonly Expression[] }
   | { readonly kind: "throw"; readonly args: readonly Expression[] }
@@ -52,7 +64,12 @@ export type Expression =
       readonly isAlias?: boolean;
       /** Set if a generator yields its only argument. */
       readonly isYield?: boolean;
+      /** Set if it is a generator that yields the items of its only argument, which is exact. */
+      readonly isGenerator?: boolean;
     };
+
+type ListMethod = "some" | "every" | "find" | "findIndex" | "filter" | "map" | "flatMap" | "reduce";
+type LoopName = ListMethod | "for" | "collect";
 
 export type ExpressionOf<Kind extends Expression["kind"]> = Extract<Expression, { kind: Kind }>;
 

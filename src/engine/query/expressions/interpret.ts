@@ -3,16 +3,29 @@
  */
 
 import type { Expression, ExpressionOf } from "./expression.ts";
+import { type Loop, partsOf } from "./loops.ts";
 import { BINARY, globalNamed, isMethod, UNARY } from "./standard.ts";
 
 type Callable = (...args: unknown[]) => unknown;
 type Evaluate = (e: Expression) => unknown;
+type EvaluateWith = (body: Expression, variables: [Expression, unknown][]) => unknown;
 
 export function interpret(root: Expression, input?: unknown, scope?: unknown): unknown {
-  const values = new Map<Expression, unknown>();
+  let values = new Map<Expression, unknown>();
   const evaluate: Evaluate = (e) => {
-    if (!values.has(e)) values.set(e, compute(e));
-    return values.get(e);
+    if (values.has(e)) return values.get(e);
+    const value = compute(e);
+    values.set(e, value);
+    return value;
+  };
+  const evaluateWith: EvaluateWith = (body, variables) => {
+    const outer = values;
+    values = new Map([...outer, ...variables]);
+    try {
+      return evaluate(body);
+    } finally {
+      values = outer;
+    }
   };
   const compute: Evaluate = (e) => {
     switch (e.kind) {
@@ -40,6 +53,10 @@ export function interpret(root: Expression, input?: unknown, scope?: unknown): u
         return operate(e, evaluate);
       case "call":
         return callStandard(e.name, e.args.map(evaluate));
+      case "loop":
+        return iterate(e, evaluate, evaluateWith);
+      case "variable":
+        throw new Error("A variable has no value outside its loop.");
       case "check":
         return check(e.name, evaluate(e.args[0]!));
       case "count":
@@ -66,6 +83,26 @@ function operate({ name, args }: ExpressionOf<"operator">, evaluate: Evaluate): 
   if (name === "||") return at(0) || at(1);
   if (name === "??") return at(0) ?? at(1);
   return args.length === 1 ? UNARY[name]!(at(0)) : BINARY[name]!(at(0), at(1));
+}
+
+function iterate(e: Loop, evaluate: Evaluate, evaluateWith: EvaluateWith): unknown {
+  const { list, item, index, body, states } = partsOf(e);
+  const all = evaluate(list) as unknown[];
+  const starts = states.map(({ start }) => evaluate(start));
+  const variables = [item, index, ...states.map(({ variable }) => variable)];
+  const turn = (...given: unknown[]) =>
+    evaluateWith(
+      body,
+      variables.map((it, at) => [it, given[at]]),
+    ) as unknown[];
+  if (e.name === "for") {
+    let now = starts;
+    for (const it of all) now = turn(it, 0, ...now);
+    return now;
+  }
+  if (e.name === "collect") return [...all].flatMap((it) => turn(it));
+  if (e.name === "reduce") return all.reduce((state, it, at) => turn(it, at, state), starts[0]);
+  return (all[e.name] as Callable)((it: unknown, at: number) => turn(it, at));
 }
 
 function callStandard(name: string, args: unknown[]): unknown {

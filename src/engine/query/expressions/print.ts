@@ -1,9 +1,9 @@
 /** Shows expressions in plans. The text is short, and is not meant to be parsed. */
 
-import { predicateOf } from "./compile.ts";
 import { type Expression, type ExpressionOf, INPUT, isObject } from "./expression.ts";
+import { partsOf } from "./loops.ts";
 import { isMethod } from "./standard.ts";
-import { field, has, nodesOf, pathsOf, transform } from "./walk.ts";
+import { field, has, nodesOf, pathsOf } from "./walk.ts";
 
 const CHARS_MAX = 240;
 const STRING_CHARS_MAX = 40;
@@ -23,7 +23,7 @@ const PRECEDENCE = [
   "* / %",
   "**",
 ];
-const ITEM = field(INPUT, "it");
+const VARIABLES = { item: "it", index: "index", state: "state", number: "state" } as const;
 const TIGHT = PRECEDENCE.length;
 
 export function print(e: Expression): string {
@@ -84,12 +84,16 @@ function wholeText(e: Expression, outer: number): string {
       return textOf(e.args[0]!, outer);
     case "operator":
       return operatorText(e, outer);
-    case "call": {
-      const predicate = predicateOf(e);
-      if (!predicate && !isMethod(e.name)) return `${e.name}(${list(e.args)})`;
-      const onItem = predicate && transform(predicate, (it) => (it.kind === "input" ? ITEM : it));
-      const args = onItem ? `it => ${print(onItem)}` : list(e.args.slice(1));
-      return `${textOf(e.args[0]!, TIGHT + 1)}.${e.name.replace("[].", "")}(${args})`;
+    case "call":
+      if (!isMethod(e.name)) return `${e.name}(${list(e.args)})`;
+      return `${textOf(e.args[0]!, TIGHT + 1)}.${e.name}(${list(e.args.slice(1))})`;
+    case "variable":
+      return VARIABLES[e.name];
+    case "loop": {
+      const { list: of, body, states } = partsOf(e);
+      const f = `${states.length > 0 ? "(state, it)" : "it"} => ${print(body)}`;
+      const args = [f, ...states.map(({ start }) => print(start))];
+      return `${textOf(of, TIGHT + 1)}.${e.name}(${args.join(", ")})`;
     }
     default:
       return `${e.kind}(${list(e.args)})`;

@@ -86,17 +86,6 @@ for (const name of ["Set", "Map", "RegExp", "Error", "TypeError", "RangeError"])
 signatures.set("new Date", [
   { on: undefined, result: { kind: "date", mayBeInvalid: true }, isTotal: coercible },
 ]);
-/** The methods of a list that take a predicate. As "[].some", each gets one of `functionOf`. */
-export const SEARCHES: readonly string[] = ["some", "every", "find", "findIndex", "filter"];
-const searches = SEARCHES.map((name) => {
-  const search = (list: Record<string, (f: unknown) => unknown>, f: unknown) => list[name]!(f);
-  return [`[].${name}`, search] as const;
-});
-const isList = ([it]: Types) => formOf(it!) === "array" && !it!.isNullable;
-define(undefined, "[].some [].every", BOOLEAN, isList);
-define(undefined, "[].findIndex", NUMBER, isList);
-define(undefined, "[].find", item, isList);
-define(undefined, "[].filter", (it) => (isList([it]) ? arrayOf(elementOf(it)) : DATA), isList);
 
 export const DATE_SETTERS =
   /^set(Time|(UTC)?(FullYear|Month|Date|Hours|Minutes|Seconds|Milliseconds))$/;
@@ -107,11 +96,10 @@ function timeAfter(date: Date, setter: "setTime", ...args: [number]): number {
 }
 define(undefined, "timeAfter", NUMBER);
 
-/** Those, and the exports of Sheaf that functions call for each record. */
-export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map<string, unknown>([
-  ...searches,
-  ...Object.entries({ timeAfter, dayIn, weekIn, monthIn }),
-]);
+/** That, and the exports of Sheaf that functions call for each record. */
+export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
+  Object.entries({ timeAfter, dayIn, weekIn, monthIn }),
+);
 define(undefined, "dayIn weekIn monthIn", STRING, ([, at, more], [zone]) => {
   const isDate = at?.kind === "date" && !at.isNullable && !at.mayBeInvalid;
   try {

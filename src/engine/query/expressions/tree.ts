@@ -117,7 +117,8 @@ function evaluates(e: Expression, step: Expression): boolean {
   if (e === step) return true;
   const checked = step.kind === "check" && step.name === "present" ? step.args[0] : undefined;
   if (checked && e.kind === "field" && !e.isOptional && isSame(e.of, checked)) return true;
-  const certain = e.kind === "operator" && SELECTS.test(e.name) ? [e.args[0]!] : childrenOf(e);
+  const selects = e.kind === "loop" || (e.kind === "operator" && SELECTS.test(e.name));
+  const certain = selects ? e.args.slice(0, 1) : childrenOf(e);
   return e.kind !== "orTrue" && certain.some((it) => evaluates(it, step));
 }
 

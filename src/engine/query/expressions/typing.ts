@@ -3,8 +3,8 @@
  * narrow types, as in TypeScript. A nullable type is undefined, unless it `mayBeNull`.
  */
 
-import { predicateOf } from "./compile.ts";
 import type { Expression, ExpressionOf } from "./expression.ts";
+import { itemTypeOf, typeOfLoop } from "./loop-types.ts";
 import { isMethod, SELECTS, SIGNATURES } from "./standard.ts";
 import type { Path } from "./uses.ts";
 import {
@@ -72,6 +72,7 @@ export class Inference {
   readonly #input: ValueType;
   readonly #scope: ValueType;
   readonly #escaped = new Set<Expression>();
+  readonly #variables = new Map<Expression, ValueType>();
   #isImpure = false;
   #failures = 0;
 
@@ -127,6 +128,8 @@ export class Inference {
       return constantTypes.get(e)!;
     }
     if (e.kind === "object") return this.#object(e, facts);
+    if (e.kind === "loop") return this.#loop(e, facts);
+    if (e.kind === "variable") return this.#variables.get(e) ?? this.#unbound(e);
     if (e.kind === "field") {
       const of = this.#visit(e.of, facts);
       if (of.kind === "any" && e.of.kind !== "scope") return this.#hidden([e.of]);
@@ -206,14 +209,26 @@ export class Inference {
     return formOf(first) === "missing" ? second : union(nullable(first, false), second);
   }
 
-  #call(e: ExpressionOf<"call">, given: readonly ValueType[]): ValueType {
-    const predicate = predicateOf(e);
-    const args = predicate ? given.slice(0, 1) : given;
-    if (predicate) {
-      const { failing, hasHiddenCode } = infer(predicate, elementOf(args[0]!));
-      this.#require(!failing.has(predicate));
-      if (hasHiddenCode) this.#hidden(e.args);
-    }
+  #loop(e: ExpressionOf<"loop">, facts: readonly Fact[]): ValueType {
+    const list = this.#visit(e.args[0]!, facts);
+    this.#require(formOf(list) === "array" && !list.isNullable);
+    const type = typeOfLoop(e, list, this.#variables, (it) => this.#visit(it, facts));
+    // Hidden code may have got its items.
+    if (!isPlain(list) || this.hasHiddenCode)
+      this.#hidden(e.args.filter(({ kind }) => kind !== "variable"));
+    return isPlain(list) || e.name === "for" ? type : ANY;
+  }
+
+  /** For a part of a body that is typed alone. */
+  #unbound({ name, args }: ExpressionOf<"variable">): ValueType {
+    return name === "state"
+      ? ANY
+      : name === "item"
+        ? itemTypeOf(this.#visit(args[0]!, []))
+        : NUMBER;
+  }
+
+  #call(e: ExpressionOf<"call">, args: readonly ValueType[]): ValueType {
     const on = isMethod(e.name) ? formOf(args[0]!) : undefined;
     const signature = SIGNATURES.get(e.name)?.find((it) => it.on === on);
     const { result = DATA } = signature ?? {};

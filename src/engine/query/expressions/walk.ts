@@ -95,6 +95,11 @@ export function pathsOf(root: Expression): Path[] {
 /** The children whose objects, or parts of them, may be in the value of `e`. */
 export function sourcesOf(e: Expression): readonly Expression[] {
   if (e.kind === "sequence") return e.args.slice(-1);
+  if (e.kind === "variable") return [];
+  if (e.kind === "loop")
+    return /^(some|every|findIndex)$/.test(e.name)
+      ? []
+      : e.args.filter(({ kind }, at) => at === 0 || at === 3 || kind !== "variable");
   if (e.kind === "call" && (givesPrimitive(e.name) || e.name === "new Date")) return [];
   if (e.kind !== "operator") return childrenOf(e);
   if (e.name === "[]") return e.args.slice(0, 1);
@@ -109,7 +114,8 @@ export function labelOf(e: Expression): string {
 
 export function isSame(a: Expression, b: Expression): boolean {
   if (a === b) return true;
-  if (a.kind !== b.kind || a.kind === "opaque" || labelOf(a) !== labelOf(b)) return false;
+  if (a.kind !== b.kind || /^(opaque|variable)$/.test(a.kind) || labelOf(a) !== labelOf(b))
+    return false;
   if (a.kind === "constant" && b.kind === "constant")
     return !a.source && !b.source && Object.is(a.value, b.value);
   const [ones, others] = [childrenOf(a), childrenOf(b)];
@@ -144,9 +150,14 @@ export function sharedObjects(root: Expression): Set<Expression> {
       const isNew =
         it.kind === "call"
           ? !givesPrimitive(it.name) && !/^(slice|get|at)$/.test(it.name)
-          : /^(array|object)$/.test(it.kind);
+          : /^(array|object)$/.test(it.kind) || makesList(it);
       if (isNew) (placed.has(it) ? shared : placed).add(it);
     }
   }
   return shared;
+}
+
+/** Whether it is a loop that gives a new list. */
+export function makesList(e: Expression): e is ExpressionOf<"loop"> {
+  return e.kind === "loop" && /^(filter|map|flatMap|collect)$/.test(e.name);
 }

@@ -18,35 +18,27 @@ import { type ChangeBatch, mappedOf } from "./batches/batch-ways.ts";
 import { BatchedMap, type MappedFunction } from "./batches/batched-map.ts";
 import { asBatch, columnOf, listOf, NO_COLUMN } from "./batches/columns.ts";
 import { compiledFilter } from "./compiled/compiled-filter.ts";
-import { compiledFlatMap } from "./compiled/compiled-flat-map.ts";
+import { compiledFlatMap, type Followers } from "./compiled/compiled-flat-map.ts";
 import { compiledMap } from "./compiled/compiled-map.ts";
-import { compiledUnpivot } from "./compiled/compiled-unpivot.ts";
 import type { FlowTask } from "./flow-task.ts";
 import { withSideLookups } from "./join/side-lookups.ts";
 import { settled } from "./narrow.ts";
 
 type Narrow = OperatorOf<"map" | "flatMap" | "filter">;
 
-/** The functions that follow in the task, and could see what this one has done. */
-interface Followers {
-  /** Set if there are none. */
-  readonly isLast: boolean;
-  readonly arePure: boolean;
-}
-
 export function narrowBatches(
   task: FlowTask,
   operator: Narrow,
   scope: object,
-  { isLast, arePure }: Followers,
+  followers: Followers,
 ): ChangeBatch | undefined {
+  const { isLast } = followers;
   const asWritten = callingBatches(task, operator, scope, isLast);
   const e = expressionOf(task.graph, operator);
   if (e === undefined || task.graph.isOptimized === false) return asWritten;
   const host = { progress: task.progress, scope, memoryBytes: task.spec.memoryBytes };
   const compile = (it: Expression): ChangeBatch | undefined => {
-    if (operator.kind === "flatMap")
-      return (arePure && compiledUnpivot(it, host, isLast)) || compiledFlatMap(it, host, isLast);
+    if (operator.kind === "flatMap") return compiledFlatMap(it, host, followers);
     return operator.kind === "filter" ? compiledFilter(it, host) : compiledMap(it, host, isLast);
   };
   const [joining, compiled] = [withSideLookups(e, operator, host, compile), compile(e)];
@@ -61,7 +53,7 @@ const expressions = new WeakMap<Operator, Expression | undefined>();
 /** All that an operator computes of a record; undefined if a function must run as written. */
 function expressionOf(graph: Graph, operator: Narrow): Expression | undefined {
   const isClear = (f: object) =>
-    graph.effects.get(f)?.reads === false && !has(graph.expressions.get(f)!, "opaque");
+    graph.effects.get(f)?.reads === false && !has(exactOf(graph, operator, f), "opaque");
   if (!expressions.has(operator)) {
     const functions = functionsAt(operator);
     const mayCompile = functions.length > 0 && functions.every(isClear);
@@ -70,10 +62,14 @@ function expressionOf(graph: Graph, operator: Narrow): Expression | undefined {
   return expressions.get(operator);
 }
 
-function combined(
-  { expressions }: Graph,
-  { f, field, pickers, getters }: Narrow,
-): Expression | undefined {
+/** To a `flatMap`, a generator is the list of what it yields. */
+function exactOf({ expressions }: Graph, { kind }: Narrow, f: object): Expression {
+  const e = expressions.get(f)!;
+  return kind === "flatMap" && e.kind === "opaque" && e.isGenerator ? e.args[0]! : e;
+}
+
+function combined(graph: Graph, operator: Narrow): Expression | undefined {
+  const [{ expressions }, { f, field, pickers, getters }] = [graph, operator];
   const named = (name: string): Expression => ({
     kind: "field",
     of: INPUT,
@@ -82,7 +78,7 @@ function combined(
   });
   if (field !== undefined)
     return transform(expressions.get(f)!, (it) => (it.kind === "input" ? named(field) : it));
-  if (pickers === undefined) return expressions.get(f);
+  if (pickers === undefined) return exactOf(graph, operator, f);
   const values = pickers.map((by) =>
     typeof by === "string" ? named(by) : by ? expressions.get(by)! : UNDEFINED,
   );

@@ -17,6 +17,8 @@ export class Rooms {
   readonly indices: Room;
   /** For a leaf in a struct: which rows of the page have a value. In a list: its repetitions. */
   readonly flags: Room;
+  /** For a leaf in a list: which items of the current piece have a value. */
+  readonly items: Room;
   /** The dictionary: its bytes, their bounds, and its numbers or the places of its texts. */
   readonly dictionary: Room;
   readonly bounds: Room;
@@ -35,6 +37,7 @@ export class Rooms {
     this.levels = new Room(memory);
     this.indices = new Room(memory);
     this.flags = new Room(memory);
+    this.items = new Room(memory);
     this.dictionary = new Room(memory);
     this.bounds = new Room(memory);
     this.entries = new Room(memory);

@@ -8,7 +8,7 @@
 import { ALL_MISSING, type Bound, isBound, type Zone } from "../../../api/scan.ts";
 import { EXACT_DIGITS } from "../../../types/decimal.ts";
 import { DAY_MS } from "../../../types/times.ts";
-import type { Conversion } from "../flat-column.ts";
+import type { Conversion } from "../page-values.ts";
 import type { Statistics } from "../parquet-metadata.ts";
 import type { StoredColumn } from "../parquet-schema.ts";
 import { textOf } from "../values/texts.ts";

@@ -47,7 +47,8 @@ export class Builder {
 
   /** Notes that `e` is evaluated here, even if nothing uses its value. */
   step(e: Expression): Expression {
-    if (!/^(input|scope|constant)$/.test(e.kind) && !this.#steps.includes(e)) this.#steps.push(e);
+    if (!/^(input|scope|constant|variable)$/.test(e.kind) && !this.#steps.includes(e))
+      this.#steps.push(e);
     return e;
   }
 
@@ -98,6 +99,11 @@ export class Builder {
       if (this.#makers.has(e)) this.#escaping.add(this.#makers.get(e)!);
       for (const source of sourcesOf(e)) reached.add(source);
     }
+  }
+
+  /** Those that have been made so far. */
+  newObjects(): ReadonlySet<Expression> {
+    return new Set(this.#makers.keys());
   }
 
   owned(e: Expression): Expression {

@@ -1,8 +1,8 @@
 /** Evaluates calls of standard functions and methods. */
 
 import type { Node } from "@babel/types";
-import { functionOf } from "../compile.ts";
 import { call, callOf, constant, type Expression, operator, UNDEFINED } from "../expression.ts";
+import { loop, turnOf, variable } from "../loops.ts";
 import {
   DATE_SETTERS,
   DECIMAL_METHODS,
@@ -11,13 +11,13 @@ import {
   isMethod,
   MUTATES,
   OWN_FUNCTIONS,
-  SEARCHES,
   SIGNATURES,
 } from "../standard.ts";
-import { isMovable } from "../tree.ts";
 import { ANY_EFFECTS, NO_EFFECTS, READS_ACTIVE } from "../uses.ts";
-import { has, isVarying, nodesOf, sourcesOf } from "../walk.ts";
+import { field, has, sourcesOf } from "../walk.ts";
 import { propertyOf } from "./captured.ts";
+import { append } from "./list-drafts.ts";
+import { isOwnList, methodLoop } from "./list-loops.ts";
 import type { Frame, Machine, Value } from "./machine.ts";
 import type { Name } from "./parsed.ts";
 
@@ -82,6 +82,13 @@ export function callMethod(
       [of, ...values].map((it) => machine.settle(it)),
       ANY_EFFECTS,
     );
+  if (of.kind === "draft") {
+    append(frame, receiverOf(maker)!.id, {
+      kind: "array",
+      args: values.map((it) => machine.settle(it)),
+    });
+    return UNDEFINED;
+  }
   if (/^(pop|shift)$/.test(name) && values.length === 0 && isOnSplit(maker, of))
     return callMethod(machine, of, "at", [constant(name === "pop" ? -1 : 0)], maker, frame);
   const time = DATE_SETTERS.test(name) && setInPlace(machine, name, values, maker, frame);
@@ -89,13 +96,8 @@ export function callMethod(
   const items = ITERATES.test(name) ? machine.itemsOf(of) : undefined;
   const result = items && unrolled(machine, name, { of, items, values, maker, frame });
   if (result) return result;
-  const isSearch = SEARCHES.includes(name) && values.length === 1;
-  const predicate = isSearch && onItem(machine, machine.settle(of), values[0]!, maker);
-  if (predicate)
-    return build.make(
-      call(`[].${name}`, machine.settle(of), constant(functionOf(predicate))),
-      maker,
-    );
+  const looped = methodLoop(machine, name, of, values, maker);
+  if (looped) return looped;
   const calledAt =
     ITERATES.test(name) || name === "sort" ? 0 : /^replace(All)?$/.test(name) ? 1 : -1;
   const receiver = machine.settle(of);
@@ -139,9 +141,7 @@ function setInPlace(
   frame: Frame,
 ): Expression | undefined {
   const { build } = machine;
-  const { local } = (
-    "callee" in maker && "object" in maker.callee ? maker.callee.object : maker
-  ) as Name;
+  const local = receiverOf(maker);
   if (!local?.isSetInPlace || !frame.isExact) return undefined;
   const date = frame.locals.get(local.id);
   if (date === undefined || !isNewDate(date)) return undefined;
@@ -149,6 +149,13 @@ function setInPlace(
   const time = build.step(build.make(call("timeAfter", date, constant(name), ...args)));
   frame.locals.set(local.id, build.step(build.make(call("new Date", time), maker)));
   return time;
+}
+
+/** The local variable whose method is called. */
+function receiverOf(call: Node): Name["local"] {
+  return "callee" in call && "object" in call.callee
+    ? (call.callee.object as Name).local
+    : undefined;
 }
 
 function isNewDate(e: Value): e is Expression {
@@ -183,7 +190,7 @@ function isStateless(pattern: Expression): boolean {
 /** An argument that is called with unknown values, any number of times, if it is a function. */
 function callback(machine: Machine, f: Value, maker: Node): Expression {
   const { build } = machine;
-  if (f.kind === "closure") return machine.settle(f);
+  if (f.kind === "closure" || f.kind === "draft") return machine.settle(f);
   const mayBeFunction =
     f.kind === "captured" ||
     f.kind === "standard" ||
@@ -192,22 +199,6 @@ function callback(machine: Machine, f: Value, maker: Node): Expression {
   if (!mayBeFunction) return f;
   const unknown = Array.from({ length: 4 }, () => build.opaque("", []));
   return build.opaque("", [build.region(() => machine.settle(machine.invoke(f, unknown, maker)))]);
-}
-
-/** What a function computes, if that depends on nothing but the item that it gets. */
-function onItem(machine: Machine, list: Expression, f: Value, maker: Node): Expression | undefined {
-  const { build } = machine;
-  const [item, ...others] = Array.from({ length: 3 }, (): Expression => ({ kind: "input" }));
-  const isBoolean = f.kind === "standard" && f.name === "Boolean";
-  if (!isBoolean && f.kind !== "closure" && f.kind !== "captured") return undefined;
-  if (has(list, "opaque", "scope")) return undefined;
-  const args = isBoolean ? [item!] : [item!, ...others];
-  const e = build.finish(build.region(() => machine.settle(machine.invoke(f, args, maker))));
-  // It would make its own copy of an object that the list may have.
-  const isShared = (it: Expression) => it.kind !== "constant" && nodesOf(list).includes(it);
-  const isForeign = (it: Expression) =>
-    (it.kind === "input" && it !== item) || isVarying(it) || isShared(it);
-  return isMovable(e) && !nodesOf(e).some(isForeign) ? e : undefined;
 }
 
 interface Iteration {
@@ -258,4 +249,17 @@ function unrolled(
       machine.logical(name === "some" ? "||" : "&&", before, frame, () => truth(index)),
     constant(name === "every"),
   );
+}
+
+/** `Math.max(...list)` and `Math.min(...list)`. */
+export function extremeOf(machine: Machine, name: string, list: Value, maker: Node): Value {
+  const items = machine.iterated(list);
+  if (items) return callStandard(machine, name, items, maker);
+  const all = machine.settle(list);
+  if (!isOwnList(all) || !isNative(name))
+    return callStandard(machine, name, [machine.build.opaque("spreads a list", [all])], maker);
+  const [turn, state] = [turnOf(all), variable("number")];
+  const body: Expression = { kind: "array", args: [call(name, state, turn.item)] };
+  const start = constant(name === "Math.max" ? -Infinity : Infinity);
+  return field(loop("for", { ...turn, body, states: [{ variable: state, start }] }), "0");
 }

@@ -19,6 +19,7 @@ import { bind, captured, nameIn, read } from "./bindings.ts";
 import { Builder } from "./builder.ts";
 import { callStandard } from "./calls.ts";
 import { type Captured, effectsOfReading, isFlat, propertyOf } from "./captured.ts";
+import { eitherDraft, generatorOf, joined } from "./list-drafts.ts";
 import {
   CALLBACK,
   type Closure,
@@ -117,6 +118,7 @@ class Evaluator implements Machine {
   settle(value: Value): Expression {
     const { build } = this;
     if (isExpression(value)) return value;
+    if (value.kind === "draft") return build.make(joined(value.segments), value.maker);
     if (value.kind === "standard") return build.opaque(`uses ${value.name}`, [], READS);
     if (value.kind === "captured") {
       const effects = effectsOfReading(value.value, value.changeable);
@@ -183,6 +185,7 @@ class Evaluator implements Machine {
     if (callee.kind === "standard") return callStandard(this, callee.name, args, maker);
     if (callee.kind === "closure") return this.#apply(callee, args, callee.node);
     if (callee.kind === "captured") return this.#inline(callee, args, self);
+    if (callee.kind === "draft") return this.invoke(this.settle(callee), args, maker);
     const given = args.map((it) => this.settle(it));
     if (callee.kind !== "field" || callee.of.kind !== "scope" || callee.name !== "count")
       return this.build.opaque(
@@ -232,19 +235,23 @@ class Evaluator implements Machine {
       throw new Unreadable("is recursive");
     const { inexact, isLarge } = this.#findings;
     const isLazy = node.async || node.generator;
-    const reason = isLazy ? LAZY : isLarge ? TOO_LARGE : inexact.get(node);
+    const mayBeList = !node.async && !isLarge && !inexact.has(node) && this.#stack.length === 0;
+    const reason = isLazy && !mayBeList ? LAZY : isLarge ? TOO_LARGE : inexact.get(node);
     const outer = closure.frame;
     const hasSelf = identity === outer.f || node.type === "ArrowFunctionExpression";
     const self = hasSelf ? outer.self : undefined;
     const frame = { ...outer, locals: new Map(), outer, isExact: !reason, self };
     this.#stack.push(identity);
+    const evaluate = () => {
+      if (reason) build.step(build.opaque(reason, []));
+      if (node.type === "FunctionExpression" && node.id) bind(this, node.id, closure, frame);
+      this.#bindParameters(node.params, args, frame, knowsCount && this.#stack.length > 1);
+      const result = new Body(this, frame).evaluate(node.body);
+      return result.kind === "draft" ? this.settle(result) : result;
+    };
     try {
-      const [steps, result] = build.apart(() => {
-        if (reason) build.step(build.opaque(reason, []));
-        if (node.type === "FunctionExpression" && node.id) bind(this, node.id, closure, frame);
-        this.#bindParameters(node.params, args, frame, knowsCount && this.#stack.length > 1);
-        return new Body(this, frame).evaluate(node.body);
-      });
+      if (isLazy && !reason) return generatorOf(this, frame, evaluate);
+      const [steps, result] = build.apart(evaluate);
       for (const step of steps) build.step(step);
       return isLazy ? build.opaque("", [this.settle(result)]) : result;
     } catch (error) {
@@ -331,6 +338,8 @@ class Evaluator implements Machine {
       const b = other.locals.get(id);
       if (b && a !== b && isExpression(a) && isExpression(b))
         frame.locals.set(id, operator("?:", test, a, b));
+      else if (a !== b && a.kind === "draft" && b?.kind === "draft")
+        frame.locals.set(id, eitherDraft(test, a, b));
       else if (a === b) frame.locals.set(id, a);
     }
     return [one.e, other.e];

@@ -1,6 +1,6 @@
 /**
  * The state of symbolic evaluation, and what its parts ask of each other. A call is evaluated
- * *exactly* if it can be. If it has a loop over the record's values, or a `try`, it is only
+ * *exactly* if it can be. If it has a `while` on the record's values, or a `try`, it is only
  * *surveyed*: each statement is visited once, to find the fields that it reads and its effects.
  */
 
@@ -11,7 +11,7 @@ import type { Captured } from "./captured.ts";
 import type { ParsedFunction } from "./parsed.ts";
 
 /** What syntax evaluates to. Only an expression can be part of another. */
-export type Value = Expression | Captured | Closure | Standard;
+export type Value = Expression | Captured | Closure | Standard | ListDraft;
 
 export interface Closure {
   readonly kind: "closure";
@@ -25,8 +25,15 @@ export interface Standard {
   readonly name: string;
 }
 
+/** See `list-drafts.ts`. */
+export interface ListDraft {
+  readonly kind: "draft";
+  readonly segments: readonly Expression[];
+  readonly maker?: Node;
+}
+
 export function isExpression(value: Value): value is Expression {
-  return value.kind !== "captured" && value.kind !== "closure" && value.kind !== "standard";
+  return !/^(captured|closure|standard|draft)$/.test(value.kind);
 }
 
 /** The variables of one call. */

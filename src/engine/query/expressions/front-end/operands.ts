@@ -9,19 +9,25 @@ import type {
   UnaryExpression,
 } from "@babel/types";
 import { COMPARISONS, DECIMAL } from "../../../../base/quick-names.ts";
-
 import { constant, type Expression, operator, type Property, UNDEFINED } from "../expression.ts";
 import { BINARY, SELECTS } from "../standard.ts";
-import { typeOf } from "../typing.ts";
 import { ANY_EFFECTS, NO_EFFECTS } from "../uses.ts";
-import { ANY } from "../value-type.ts";
-import { isMissing, sizeOf } from "../walk.ts";
+import { isMissing } from "../walk.ts";
 import { bind, keyOf, nameIn } from "./bindings.ts";
-import { callMethod, callStandard } from "./calls.ts";
-import { type Frame, isExpression, type Machine, Unreadable, type Value } from "./machine.ts";
+import { callMethod, callStandard, extremeOf } from "./calls.ts";
+import { append, YIELDED } from "./list-drafts.ts";
+import { isNumber } from "./list-loops.ts";
+import {
+  type Frame,
+  Inexact,
+  isExpression,
+  LAZY,
+  type Machine,
+  Unreadable,
+  type Value,
+} from "./machine.ts";
 
 const OPERATORS = new Map(Array.from(COMPARISONS, ([name, callee]) => [callee, name]));
-const TYPED_NODES_MAX = 1000;
 
 type Next = (value: Value) => Value;
 
@@ -95,13 +101,12 @@ export class Operands {
         return this.#assignment(node);
       case "UpdateExpression": {
         const old = this.#expression(node.argument);
-        const type = sizeOf(old) < TYPED_NODES_MAX ? typeOf(old, ANY) : ANY;
-        const isNumber = type.kind === "number" && !type.isNullable;
-        const now = isNumber
+        const isExact = isNumber(old);
+        const now = isExact
           ? build.make(operator(node.operator[0]!, old, constant(1)))
           : build.opaque(`uses ${node.operator}`, [old]);
         bind(machine, node.argument, now, frame);
-        return node.prefix || !isNumber ? now : old;
+        return node.prefix || !isExact ? now : old;
       }
       case "MemberExpression":
       case "OptionalMemberExpression":
@@ -123,7 +128,10 @@ export class Operands {
       }
       case "YieldExpression": {
         const args = node.argument ? [this.#expression(node.argument)] : [];
-        return { ...build.opaque("", args), isYield: !node.delegate };
+        if (!frame.isExact) return { ...build.opaque("", args), isYield: !node.delegate };
+        if (node.delegate || args.length === 0) throw new Inexact(LAZY);
+        append(frame, YIELDED, { kind: "array", args });
+        return UNDEFINED;
       }
       case "AwaitExpression":
         return this.#unknown("", [this.#value(node.argument)]);
@@ -292,7 +300,12 @@ export class Operands {
       const invoke = () => {
         const key = keyOf(machine, callee.property, callee.computed, this.#frame);
         const call = () => {
-          const [name, { values, isKnown }] = [nameIn(key), this.#list(given)];
+          const name = nameIn(key);
+          const isExtreme = of.kind === "standard" && /^Math\.m(ax|in)$/.test(`${of.name}.${name}`);
+          const [spread, other] = given;
+          if (isExtreme && spread?.type === "SpreadElement" && !other)
+            return next(extremeOf(machine, `Math.${name}`, this.#value(spread.argument), node));
+          const { values, isKnown } = this.#list(given);
           const isPlain =
             name !== undefined && (isKnown || of.kind === "standard" || name === "push");
           return next(

@@ -34,6 +34,8 @@ export interface Name extends Identifier {
     readonly isShared: boolean;
     /** Set if it holds an object literal that nothing else refers to until it is returned. */
     readonly isDraft: boolean;
+    /** Set if it holds a list that is only appended to, and is the function's result. */
+    readonly isListDraft: boolean;
     /** Set if it holds a new instance that nothing else refers to until its last setter has run. */
     readonly isSetInPlace: boolean;
   };

@@ -10,6 +10,7 @@ import type {
 import { childrenOf } from "../../../../base/syntax.ts";
 import { constant, type Expression, operator, UNDEFINED } from "../expression.ts";
 import { bind } from "./bindings.ts";
+import { forOfLoop } from "./list-loops.ts";
 import {
   type Frame,
   Inexact,
@@ -86,7 +87,9 @@ export class Body {
       const keepsValue = kind === "var" && !init;
       if (keepsValue && (id as Name).local && this.#frame.isExact)
         throw new Inexact("has a var without a value");
-      if (!keepsValue) this.#bind(id, init ? this.#value(init) : UNDEFINED);
+      if ((id as Name).local?.isListDraft && this.#frame.isExact)
+        this.#bind(id, { kind: "draft", segments: [], maker: id });
+      else if (!keepsValue) this.#bind(id, init ? this.#value(init) : UNDEFINED);
     }
   }
 
@@ -188,8 +191,18 @@ export class Body {
   }
 
   #forOf({ left, right, body }: ForOfStatement, { next }: Jumps): Value {
-    const items = this.#machine.iterated(this.#value(right));
-    if (items === undefined) throw new Inexact(LOOP);
+    const [machine, list] = [this.#machine, this.#value(right)];
+    const items = machine.iterated(list);
+    if (items === undefined) {
+      const run = (item: Expression) => {
+        this.#bind(left, item);
+        this.#turn(body, END.next, END.next);
+      };
+      const mayLeave = contains(body, /^(Return|Break)/);
+      if (mayLeave || !forOfLoop(machine, this.#frame, machine.settle(list), run))
+        throw new Inexact(LOOP);
+      return next();
+    }
     const turn = (at: number): Value => {
       if (at === items.length) return next();
       this.#bind(left, items[at]!);

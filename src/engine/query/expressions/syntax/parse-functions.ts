@@ -1,6 +1,6 @@
 /** Parses functions for the front end, and asks their module what may happen to their captures. */
 
-import type { Identifier, Node } from "@babel/types";
+import type { Function as FunctionNode, Identifier, Node } from "@babel/types";
 import type { Name, ParsedFunction } from "../front-end/parsed.ts";
 import { DATE_SETTERS, STANDARD_GLOBALS } from "../standard.ts";
 import type { Path } from "../uses.ts";
@@ -45,6 +45,7 @@ export class FunctionParser {
           isAssigned,
           isShared,
           isDraft: isDraft(variable, variables),
+          isListDraft: isListDraft(variable, variables),
           isSetInPlace: isSetInPlace(variable, variables),
         };
       } else if (this.#isByName) {
@@ -87,6 +88,39 @@ function isDraft({ id, scope, mentions }: Variable, variables: Variables): boole
     );
   };
   return variables.fixedValueOf(id)?.type === "ObjectExpression" && mentions.every(staysHere);
+}
+
+function isListDraft({ id, scope, mentions, keyword }: Variable, variables: Variables): boolean {
+  const { parents } = variables;
+  const [list, owner] = [variables.fixedValueOf(id), variables.ownerOf(scope)];
+  if (list?.type !== "ArrayExpression" || list.elements.length > 0 || keyword === "var")
+    return false;
+  const { body } = owner as FunctionNode;
+  const statements = body.type === "BlockStatement" ? body.body : [];
+  if (!statements.includes(parents.get(parents.get(id)!) as never)) return false;
+  const isPush = (mention: Node) => {
+    const member = parents.get(mention)!;
+    const call = parents.get(member)!;
+    return (
+      call.type === "CallExpression" &&
+      call.callee === member &&
+      memberName(member, mention) === "push" &&
+      call.arguments.every(({ type }) => type !== "SpreadElement") &&
+      parents.get(call)!.type === "ExpressionStatement"
+    );
+  };
+  // Otherwise, what it has got might never be evaluated.
+  const returns = [...parents.keys()].filter(
+    (it) =>
+      it.type === "ReturnStatement" && it.start! > id.start! && variables.ownerOf(it) === owner,
+  );
+  const others = mentions.filter((it) => !isPush(it));
+  return (
+    statements.at(-1)!.type === "ReturnStatement" &&
+    others.length === returns.length &&
+    others.every((it) => returns.includes(parents.get(it)!)) &&
+    mentions.every((it) => variables.ownerOf(it) === owner)
+  );
 }
 
 function isSetInPlace({ id, scope, mentions }: Variable, variables: Variables): boolean {

@@ -252,8 +252,13 @@ export function gathered(column: Column, from: Int32Array, buffers: Buffers = NE
         decimals.scale,
       );
     if (flags !== undefined) return columnOfFlags(intsAt(flags, from, buffers));
-    if (inner === undefined)
-      return { kind: "values", at: (i) => column.at(from[i]!), isPrimitive, isData };
+    if (inner === undefined) {
+      const items = column.items && {
+        ...column.items,
+        places: pairsAt(column.items.places, from, buffers),
+      };
+      return { kind: "values", at: (i) => column.at(from[i]!), isPrimitive, isData, items };
+    }
     const columns = inner.columns.map((each) => gathered(each, from, buffers));
     const { names, isList, present } = inner;
     return columnOf({ names, columns, isList, present: present && intsAt(present, from, buffers) });

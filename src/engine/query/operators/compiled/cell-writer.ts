@@ -1,14 +1,21 @@
 /** Writes the code that reads the cells of a `row`, for `column-writer.ts`. */
 
-import type { Column, NumberColumn, TextColumn, ValueColumn } from "../../../../api/batch.ts";
+import {
+  type Column,
+  itemsOf,
+  type NumberColumn,
+  type TextColumn,
+  type ValueColumn,
+} from "../../../../api/batch.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
 import { lacksLong, timeOfNanos, wordsOf } from "../../../../base/longs.ts";
 import { CodeWriter } from "../../expressions/code-writer.ts";
 import type { Expression } from "../../expressions/expression.ts";
 import type { Inference } from "../../expressions/typing.ts";
-import { ANY, type ValueType } from "../../expressions/value-type.ts";
+import { ANY, isPrimitive, type ValueType } from "../../expressions/value-type.ts";
+import { childrenOf } from "../../expressions/walk.ts";
 import { innerOf } from "../batches/columns.ts";
-import { type Slot, slotOf } from "./layout.ts";
+import { indexAt, isOfRow, type Slot, slotOf } from "./layout.ts";
 import { isDateOfValue, timeOfValue, WallClock } from "./time-functions.ts";
 
 /** An expression that is simplified and typed for a layout. */
@@ -22,6 +29,8 @@ export class CellWriter extends CodeWriter {
   /** By their names in the code: what a loop needs of the flattened columns of each batch. */
   readonly cells: Map<string, (columns: readonly Column[]) => unknown> = new Map();
   protected readonly bound: Bound;
+  /** By the index of a slot: the variable with its object, once that is made. */
+  readonly #objects = new Map<number, string>();
   readonly #clocks = new Map<string, WallClock>();
 
   constructor(bound: Bound) {
@@ -51,17 +60,34 @@ export class CellWriter extends CodeWriter {
     return this.cell(e, "column", (it) => it);
   }
 
+  /** The row of a slot's value in its column. That of an orphan may be no row. */
+  protected row(e: Expression): string {
+    if (e.kind === "input") return "row";
+    const [owner, index] = [childrenOf(e)[0]!, this.#indexOf(e)];
+    if (index === undefined) return this.row(owner);
+    return this.shared(`${this.start(owner)} + ${index < 0 ? this.length(owner) : 0} + ${index}`);
+  }
+
+  /** Set for an item of a list. */
+  #indexOf(e: Expression): number | undefined {
+    if (e.kind !== "field") return indexAt(e);
+    return this.slot(e.of)!.item && Number(e.name);
+  }
+
   protected require(e: Expression): string {
     const isMissing = this.isMissing(e);
     return isMissing === "false" ? "undefined" : this.line(`if (${isMissing}) throw row;`);
   }
 
-  /** Whether the owner of a field is missing. Its column has no value in such a row. */
+  /** Whether the owner of a field is missing, or a list lacks an item. Then no column has it. */
   protected isOrphan(e: Expression): string {
-    if (e.kind !== "field") return "false";
-    if (e.isOptional) return this.isMissing(e.of);
-    this.require(e.of);
-    return "false";
+    if (e.kind !== "field" && e.kind !== "call") return "false";
+    const [owner, index] = [childrenOf(e)[0]!, this.#indexOf(e)];
+    const isOptional = e.kind === "field" && e.isOptional;
+    if (!isOptional) this.require(owner);
+    if (index !== undefined)
+      return this.shared(`${this.length(owner)} <= ${index < 0 ? ~index : index}`);
+    return isOptional ? this.isMissing(owner) : "false";
   }
 
   protected unlessOrphan(e: Expression, otherwise: string, code: string): string {
@@ -70,15 +96,15 @@ export class CellWriter extends CodeWriter {
   }
 
   protected isMissing(e: Expression): string {
-    const { kind, type, isLong } = this.slot(e)!;
+    const { kind, type, isLong, item } = this.slot(e)!;
     if (!type.isNullable) return this.isOrphan(e);
     if (kind === "record")
       return this.unlessOrphan(
         e,
         "true",
-        `${this.cell(e, "present", (it) => innerOf(it)!.present)}[row] < 0`,
+        `${this.cell(e, "present", (it) => innerOf(it)!.present)}[${this.row(e)}] < 0`,
       );
-    if (kind === "text") return this.shared(`${this.length(e)} < 0`);
+    if (kind === "text" || item) return this.shared(`${this.length(e)} < 0`);
     if (isLong) return this.unlessOrphan(e, "true", this.#ofWords(e, lacksLong));
     if (kind !== "number" && kind !== "date") return this.shared(`${this.value(e)} == null`);
     const number = this.number(e);
@@ -87,7 +113,7 @@ export class CellWriter extends CodeWriter {
 
   #ofWords(e: Expression, read: (words: Int32Array, row: number) => unknown): string {
     const words = this.cell<ValueColumn>(e, "words", (it) => wordsOf(it.longs!.values));
-    return `${this.constant(read)}(${words}, row)`;
+    return `${this.constant(read)}(${words}, ${this.row(e)})`;
   }
 
   protected number(e: Expression): string {
@@ -95,18 +121,24 @@ export class CellWriter extends CodeWriter {
     return this.unlessOrphan(
       e,
       "NaN",
-      `${this.cell<NumberColumn>(e, "values", (it) => it.values)}[row]`,
+      `${this.cell<NumberColumn>(e, "values", (it) => it.values)}[${this.row(e)}]`,
     );
   }
 
   protected code(e: Expression): string {
     return this.slot(e)!.dictionary
-      ? `${this.cell<TextColumn>(e, "codes", (it) => it.codes)}[row]`
-      : "row";
+      ? `${this.cell<TextColumn>(e, "codes", (it) => it.codes)}[${this.row(e)}]`
+      : this.row(e);
   }
 
   #place(e: Expression, offset: number): string {
-    return `${this.cell<TextColumn>(e, "places", (it) => it.places)}[2 * ${this.code(e)} + ${offset}]`;
+    const places = this.cell(e, "places", (it) => (itemsOf(it) ?? (it as TextColumn)).places);
+    return `${places}[2 * ${this.code(e)} + ${offset}]`;
+  }
+
+  /** Of a text's bytes, or of a list's items. */
+  protected start(e: Expression): string {
+    return this.unlessOrphan(e, "0", this.#place(e, 0));
   }
 
   protected length(e: Expression): string {
@@ -118,15 +150,33 @@ export class CellWriter extends CodeWriter {
     e: Expression,
     all: string = this.cell<TextColumn>(e, "bytes", (it) => it.bytes),
   ): string {
-    return `${all}, ${this.unlessOrphan(e, "0", this.#place(e, 0))}, ${this.length(e)}`;
+    return `${all}, ${this.start(e)}, ${this.length(e)}`;
   }
 
-  protected load(e: Expression, { kind, isLong }: Slot): string {
+  /** The code that asks the column for the value. */
+  protected at(e: Expression): string {
+    return `${this.column(e)}.at(${this.row(e)})`;
+  }
+
+  protected load(e: Expression, { index, kind, type, isLong }: Slot): string {
+    const isObject = kind !== "primitives" && !isPrimitive(type);
+    if (isObject && !isOfRow(this.bound.input, e)) return this.#partOfList(e);
+    // A loop may ask again, and must get the same object.
+    if (isObject && !this.#objects.has(index)) this.#objects.set(index, this.outerVariable());
+    const kept = (code: string) => (isObject ? `(${this.#objects.get(index)} ??= ${code})` : code);
     if (isLong || (kind !== "number" && kind !== "date" && kind !== "bigint"))
-      return this.unlessOrphan(e, "undefined", `${this.column(e)}.at(row)`);
+      return this.unlessOrphan(e, "undefined", kept(this.at(e)));
     const [isMissing, number] = [this.isMissing(e), this.number(e)];
-    const value = kind === "date" ? `${this.constant(dateAt)}(${number})` : number;
+    const value = kind === "date" ? kept(`${this.constant(dateAt)}(${number})`) : number;
     return this.shared(isMissing === "false" ? value : `${isMissing} ? undefined : ${value}`);
+  }
+
+  /** It is taken from the list, in which other code may find the same object. */
+  #partOfList(e: Expression): string {
+    const owner = childrenOf(e)[0]!;
+    const isField = e.kind === "field" && this.#indexOf(e) === undefined;
+    const key = isField ? JSON.stringify(e.name) : `${this.row(e)} - ${this.start(owner)}`;
+    return this.unlessOrphan(e, "undefined", `${this.value(owner)}[${key}]`);
   }
 
   /** The value of a column's decimal as a number. Undefined for anything else. */
@@ -134,7 +184,7 @@ export class CellWriter extends CodeWriter {
     const scale = this.slot(e)?.scale;
     if (scale === undefined) return undefined;
     const digits = this.cell<ValueColumn>(e, "digits", (it) => it.decimals!.unscaled.values);
-    return this.unlessOrphan(e, "NaN", `${digits}[row] / 1e${scale}`);
+    return this.unlessOrphan(e, "NaN", `${digits}[${this.row(e)}] / 1e${scale}`);
   }
 
   /** Whether it is a column's date, or `new Date(value)`. */

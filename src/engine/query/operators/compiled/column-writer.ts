@@ -19,7 +19,8 @@ import {
 import { fixedNumber } from "../../expressions/quick/fixed-string.ts";
 import { isPrimitive, NUMBER, type ValueType } from "../../expressions/value-type.ts";
 import { childrenOf, isMissing, sharedObjects } from "../../expressions/walk.ts";
-import { type Bound, CellWriter } from "./cell-writer.ts";
+import type { Bound } from "./cell-writer.ts";
+import { ItemWriter } from "./item-writer.ts";
 import { isAbsent } from "./layout.ts";
 import { type Dependency, dependenciesOf, EntryMemo, PERIODS, PeriodMemo } from "./memos.ts";
 import { splitOf, splitPart } from "./split-part.ts";
@@ -37,7 +38,7 @@ import { clockOf, zoneOfGetter } from "./time-functions.ts";
 /** A list of up to so many constants is searched by comparing with each. */
 const COMPARED_MAX = 8;
 
-export class ColumnWriter extends CellWriter {
+export class ColumnWriter extends ItemWriter {
   /** For each, `counts` has the number of calls, and the sum. */
   readonly counters: string[] = [];
   readonly #sharedObjects: ReadonlySet<Expression>;
@@ -88,7 +89,7 @@ export class ColumnWriter extends CellWriter {
     const kind = this.slot(e)?.kind;
     if (kind === "text") return this.shared(`${this.length(e)} > 0`);
     if (kind === "number") return this.number(e);
-    return kind === "record" || kind === "date"
+    return kind === "record" || kind === "date" || this.slot(e)?.item
       ? this.shared(`!${this.isMissing(e)}`)
       : this.value(e);
   }
@@ -132,7 +133,7 @@ export class ColumnWriter extends CellWriter {
     const table = this.cell<TextColumn>(path, `${name}table`, (it) => memo.tableOf(it));
     const [known, fill] = [
       `${table}[${this.code(path)}]`,
-      `${name}.fill(${table}, ${this.column(path)}, row)`,
+      `${name}.fill(${table}, ${this.column(path)}, ${this.row(path)})`,
     ];
     const code = isBoolean
       ? `(${known} || ${fill}) === 2`
@@ -201,8 +202,8 @@ export class ColumnWriter extends CellWriter {
       const order = `${this.constant(compareTexts)}(${this.bytes(e)}, ${this.bytes(other)})`;
       return this.shared(`${this.length(e)} === ${this.length(other)} && !${order}`);
     }
-    if (other.kind !== "constant" || !kind || kind === "primitives" || kind === "objects")
-      return undefined;
+    if (other.kind !== "constant" || !kind) return undefined;
+    if (kind === "primitives" || (kind === "objects" && !this.slot(e)!.item)) return undefined;
     if (other.value === undefined) return this.isMissing(e);
     if (kind === "number" && typeof other.value === "number")
       return this.shared(`${this.number(e)} === ${this.value(other)}`);
@@ -221,7 +222,7 @@ export class ColumnWriter extends CellWriter {
     const found = texts?.map((text) => this.#match("includes", e, text));
     if (found === undefined || found.includes(undefined)) return undefined;
     const test = (text: string) => `${this.constant(pattern)}.test(${text})`;
-    const whole = `(${found.join(" || ")}) && ${test(`${this.column(e)}.at(row)`)}`;
+    const whole = `(${found.join(" || ")}) && ${test(this.at(e))}`;
     return this.shared(`${this.isMissing(e)} ? ${test("undefined")} : ${whole}`);
   }
 
@@ -254,25 +255,27 @@ export class ColumnWriter extends CellWriter {
     return this.shared(kind ? part : `${time} === ${time} ? ${part} : NaN`);
   }
 
-  /** The length of a column's text, or one of its first characters. */
+  /** The length of a column's list or text, or one of a text's first characters. */
   #fieldOfText({ of, name, isOptional }: ExpressionOf<"field">): string | undefined {
-    if (this.slot(of)?.kind !== "text" || !/^(length|\d)$/.test(name)) return undefined;
+    const { kind, item } = this.slot(of) ?? {};
+    if (item ? name !== "length" : kind !== "text" || !/^(length|\d)$/.test(name)) return undefined;
     if (!isOptional) this.require(of);
-    const code =
-      name === "length"
+    const code = item
+      ? this.length(of)
+      : name === "length"
         ? `${this.constant(unitsAt)}(${this.bytes(of)})`
         : `${this.#slice(of, +name, +name + 1)} || undefined`;
     return this.shared(`${this.isMissing(of)} ? undefined : ${code}`);
   }
 
   #slice(e: Expression, from: number, to: number): string {
-    return `${this.constant(new Slicer(from, to))}.at(${this.bytes(e)}, ${this.column(e)}, row)`;
+    return `${this.constant(new Slicer(from, to))}.at(${this.bytes(e)}, ${this.column(e)}, ${this.row(e)})`;
   }
 
   #ofText(name: string, e: Expression, values: readonly unknown[]): string | undefined {
     if (name === "Number" || name === "parseFloat") {
       const number = this.shared(`${this.constant(decimalAt)}(${this.bytes(e)})`);
-      const text = `${this.isMissing(e)} ? undefined : ${this.column(e)}.at(row)`;
+      const text = `${this.isMissing(e)} ? undefined : ${this.at(e)}`;
       return this.shared(`${number} === ${number} ? ${number} : ${name}(${text})`);
     }
     if (Object.hasOwn(MATCHES, name) && values.length === 1) {

@@ -11,7 +11,7 @@ import { childrenOf, has } from "../../expressions/walk.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
 import type { Bound } from "./cell-writer.ts";
 import { ColumnWriter } from "./column-writer.ts";
-import { Layout, type Plans, type Slot, slotOf } from "./layout.ts";
+import { isOfRow, Layout, type Plans, type Slot, slotOf } from "./layout.ts";
 import { bind, type LoopHost, RowLoop } from "./row-loop.ts";
 
 const plansByExpression = new WeakMap<Expression, Plans<RowLoop[] | undefined>>();
@@ -57,7 +57,7 @@ function conjunctsOf(e: Expression): readonly Expression[] {
 
 function costOf(e: Expression, input: Slot): number {
   const slot = slotOf(input, e);
-  if (slot)
+  if (slot && isOfRow(input, e))
     return /^(number|date|record)$/.test(slot.kind) || slot.dictionary === "small" ? 1 : Infinity;
   const isSimple =
     e.kind === "constant" ||

@@ -11,7 +11,15 @@ import {
   stepsOf,
 } from "../../expressions/expression.ts";
 import { DATA, isPrimitive, type ValueType } from "../../expressions/value-type.ts";
-import { childrenOf, field, has, isSame, nodesOf, sourcesOf } from "../../expressions/walk.ts";
+import {
+  childrenOf,
+  field,
+  has,
+  isSame,
+  makesList,
+  nodesOf,
+  sourcesOf,
+} from "../../expressions/walk.ts";
 import { type ChangeBatch, mappedOf } from "../batches/batch-ways.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
 import {
@@ -24,7 +32,7 @@ import {
 } from "../batches/columns.ts";
 import { type HeldResults, ResultColumn } from "../batches/result-column.ts";
 import type { Bound } from "./cell-writer.ts";
-import { isAbsent, Layout, type Plans, slotOf } from "./layout.ts";
+import { isAbsent, isOfRow, Layout, type Plans, slotOf } from "./layout.ts";
 import { ResultDictionary } from "./result-dictionary.ts";
 import { ResultTexts } from "./result-texts.ts";
 import { ResultWriter } from "./result-writer.ts";
@@ -174,7 +182,7 @@ class MapPlan {
       this.#writer.step(e);
       return () => NO_COLUMN;
     }
-    if (slot && !this.#mayBeOrphan(e)) {
+    if (slot && isOfRow(input, e) && !this.#mayBeOrphan(e)) {
       this.#writer.step(e);
       this.#passedOn.push(slot.index);
       return (columns) => columns[slot.index]!;
@@ -215,7 +223,7 @@ class MapPlan {
     const literal = e.kind === "object" && this.#fieldsOf(e);
     if (literal) return Object.entries(literal);
     if (isAbsent(this.#bound.input, e)) return [];
-    const type = slotOf(this.#bound.input, e)?.type;
+    const type = isOfRow(this.#bound.input, e) ? slotOf(this.#bound.input, e)?.type : undefined;
     if (type?.kind !== "object" || type.isOpen || type.isNullable || this.#mayBeOrphan(e))
       return undefined;
     return Array.from(type.fields.keys(), (name) => [name, field(e, name)]);
@@ -234,9 +242,10 @@ class MapPlan {
     for (const each of reached) {
       const slot = slotOf(input, each);
       if (isPrimitive(inference.types.get(each)!) || /^(constant|scope)$/.test(each.kind)) continue;
-      if (slot) this.#passedOn.push(slot.index);
+      if (slot && isOfRow(input, each)) this.#passedOn.push(slot.index);
       else for (const source of sourcesOf(each)) reached.add(source);
-      if (/^(array|object)$/.test(each.kind) || isNewDate(each)) this.#noteObject(each);
+      if (/^(array|object)$/.test(each.kind) || isNewDate(each) || makesList(each))
+        this.#noteObject(each);
     }
     const counts = nodesOf(e).some(({ kind }) => kind === "count");
     const known =

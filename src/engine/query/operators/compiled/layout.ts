@@ -3,16 +3,18 @@
  * one layout, and serves all batches that have it, in all tasks of a thread.
  */
 
-import type { Batch, Column, Fields } from "../../../../api/batch.ts";
+import { type Batch, type Column, type Fields, itemsOf } from "../../../../api/batch.ts";
 import type { Expression } from "../../expressions/expression.ts";
 import {
   ANY,
+  arrayOf,
   BIGINT,
   DATA,
   nullable,
   STRING,
   type ValueType,
 } from "../../expressions/value-type.ts";
+import { childrenOf, has } from "../../expressions/walk.ts";
 import { asColumn, innerOf, isData, isWhole, origins } from "../batches/columns.ts";
 
 export interface Slot {
@@ -21,6 +23,8 @@ export interface Slot {
   readonly kind: "number" | "date" | "bigint" | "text" | "record" | "primitives" | "objects";
   readonly type: ValueType;
   readonly fields: ReadonlyMap<string, Slot>;
+  /** Set for lists whose items are a column. */
+  readonly item?: Slot | undefined;
   /** Set if its bigints or dates are `Longs`. */
   readonly isLong?: boolean | undefined;
   /** Set if its objects are `Decimals`. */
@@ -35,6 +39,7 @@ export interface Slot {
 const ENTRIES_MAX = 65_536;
 const JOINED_ENTRIES_MAX = 2 ** 20;
 const LAYOUTS_MAX = 32;
+const INDEX = /^(0|[1-9]\d{0,8})$/;
 
 function dictionaryOf(column: Column): Slot["dictionary"] {
   if (column.kind !== "text" || column.codes === undefined) return undefined;
@@ -91,9 +96,12 @@ export class Layout {
         column.decimals?.scale,
         column.longs?.kind,
         column.inner && !column.inner.present,
+        column.items?.mayLack,
       );
     else if (column.kind === "text") signature.push(dictionaryOf(column));
     else if (column.kind !== "bigint") signature.push(column.mayLack);
+    const items = itemsOf(column);
+    if (items) this.#add(items.column);
     if (fields === undefined) return;
     const { names, columns } = fields;
     signature.push(columns.length, fields.isList === true);
@@ -127,6 +135,11 @@ export class Layout {
       const { kind } = column.longs;
       return { index, fields, kind, isLong: true, type: { kind, isNullable: true } };
     }
+    if (column.items) {
+      const item = this.#slot(cursor);
+      const type = nullable(arrayOf(item.type), column.items.mayLack);
+      return { index, fields, kind: "objects", item, type: { ...type, mayBeNull: false } };
+    }
     // Other objects may come from a user's function, and have getters or methods.
     if (inner === undefined)
       return {
@@ -155,10 +168,33 @@ function areEqual(one: readonly unknown[], other: readonly unknown[]): boolean {
   return true;
 }
 
-/** The column that a path of the input stands for. */
+/** The column of a path of the input, also through an item of a list. */
 export function slotOf(root: Slot, e: Expression): Slot | undefined {
   if (e.kind === "input") return root;
-  return e.kind === "field" ? slotOf(root, e.of)?.fields.get(e.name) : undefined;
+  if (e.kind === "field") {
+    const owner = slotOf(root, e.of);
+    return owner?.item && INDEX.test(e.name) ? owner.item : owner?.fields.get(e.name);
+  }
+  const isItem =
+    e.kind === "variable"
+      ? e.name === "item"
+      : e.kind === "loop"
+        ? e.name === "find" && !has(e, "count")
+        : indexAt(e) !== undefined;
+  return isItem ? slotOf(root, childrenOf(e)[0]!)?.item : undefined;
+}
+
+/** The index of `list.at(index)`, if it is a constant. */
+export function indexAt(e: Expression): number | undefined {
+  const index = e.kind === "call" && e.name === "at" && e.args.length === 2 ? e.args[1] : undefined;
+  const value = index?.kind === "constant" ? index.value : undefined;
+  return typeof value === "number" && value === (value | 0) ? value : undefined;
+}
+
+/** Whether the column of this slot has one value for each row of the batch. */
+export function isOfRow(root: Slot, e: Expression): boolean {
+  if (e.kind !== "field") return e.kind === "input";
+  return slotOf(root, e.of)?.item === undefined && isOfRow(root, e.of);
 }
 
 /** Whether it is a field that the columns show the record not to have. */

@@ -9,6 +9,7 @@ import { dateAt } from "../../../../base/fine-date.ts";
 import { DAY_MS } from "../../../../types/times.ts";
 import { functionOf } from "../../expressions/compile.ts";
 import { type Expression, type ExpressionOf, INPUT } from "../../expressions/expression.ts";
+import { isOpen, type Loop } from "../../expressions/loops.ts";
 import { periodOfFormat } from "../../expressions/quick/locales.ts";
 import { childrenOf, has, isSame, nodesOf, pathOf, transform } from "../../expressions/walk.ts";
 import { type Slot, slotOf } from "./layout.ts";
@@ -47,7 +48,8 @@ export function dependenciesOf(root: Expression, input: Slot): Map<Expression, D
     return found.get(path) ?? (isDate ? periodOfCall(parent, path) : undefined);
   };
   for (const e of nodesOf(root)) {
-    const all = childrenOf(e)
+    if (e.kind === "variable") continue;
+    const all = (e.kind === "loop" ? inputsOf(e) : childrenOf(e))
       .filter(({ kind }) => kind !== "constant")
       .map((it) => ofChild(e, it));
     const [first] = all;
@@ -64,6 +66,14 @@ export function dependenciesOf(root: Expression, input: Slot): Map<Expression, D
     found.set(e, { ...first, key });
   }
   return found;
+}
+
+/** What a loop reads besides its own variables; the loop itself if it does more than read. */
+function inputsOf(e: Loop): readonly Expression[] {
+  if (isOpen(e) || has(e, "count", "scope")) return [e];
+  const inputs = new Set<Expression>([e]);
+  for (const it of inputs) if (!pathOf(it)) for (const child of childrenOf(it)) inputs.add(child);
+  return [...inputs].filter(pathOf);
 }
 
 function periodOfCall(e: Expression, path: Expression): Dependency | undefined {

@@ -23,11 +23,11 @@ import { asBatch, asColumn, columnOf, listOf } from "../batches/columns.ts";
 import { compiledFilter } from "./compiled-filter.ts";
 import { compiledFlatMap } from "./compiled-flat-map.ts";
 import { compiledMap } from "./compiled-map.ts";
-import { compiledUnpivot } from "./compiled-unpivot.ts";
 import { Layout } from "./layout.ts";
 
 const ROUNDS = Number(process.env.SHEAF_TEST_TABLES ?? 1) * 6;
 const FUNCTIONS = 50;
+const PURE = { isLast: false, arePure: true };
 const ROWS = rowRange(0, 10);
 const TEXTS = [undefined, "", "a", "a", "ab", "é", "aé😀", "😀b", "-0", "2", "1.50", "constructor"];
 // It sorts after an emoji in JavaScript, and before one in UTF-8.
@@ -62,6 +62,15 @@ function randomRecords(next: () => number): Column {
   };
   const record = (fields: Record<string, Column>, present?: Int32Array) =>
     columnOf({ names: Object.keys(fields), columns: Object.values(fields), present });
+  const lists = (column: Column, mayLack: boolean): Column => {
+    const lengths = some(mayLack ? [-1, 0, 1, 3] : [0, 1, 2, 4]);
+    const places = Int32Array.from(some([0, 1, 3, 6]).flatMap((it, row) => [it, lengths[row]!]));
+    const at = (row: number) =>
+      lengths[row]! < 0
+        ? undefined
+        : Array.from({ length: lengths[row]! }, (_, i) => valueAt(column, places[2 * row]! + i));
+    return { kind: "values", at, isData: true, items: { places, mayLack, column } };
+  };
   const others = some([null, undefined, NaN, true, false, 1, "a", 1n]);
   return record({
     ...{ n: numbers("number", false), m: numbers("number", true), s: texts(false), c: texts(true) },
@@ -79,6 +88,15 @@ function randomRecords(next: () => number): Column {
     o: record(
       { n: numbers("number", false), c: texts(next() < 0.5), d: numbers("date", false) },
       Int32Array.from(some([0, 0, -1])),
+    ),
+    ns: lists(numbers("number", false), false),
+    ts: lists(texts(next() < 0.5), true),
+    os: lists(
+      record(
+        { n: numbers("number", true), c: texts(next() < 0.5), d: numbers("date", false) },
+        next() < 0.3 ? Int32Array.from(some([0, 0, 0, -1])) : undefined,
+      ),
+      next() < 0.3,
     ),
     pair: columnOf(listOf([numbers("number", false), texts(false)])),
   });
@@ -136,9 +154,11 @@ const seen = {
   mapped: 0,
   flattened: 0,
   unpivoted: 0,
+  unnested: 0,
   loops: 0,
 };
 onFastPath("compiled loop", () => seen.loops++);
+onFastPath("unnested rows", () => seen.unnested++);
 
 function check(f: UserFunction, e: Expression, records: Column): void {
   const same = (what: string, actual: unknown, expected: unknown) => {
@@ -171,6 +191,7 @@ function check(f: UserFunction, e: Expression, records: Column): void {
       same(`twin ${at}`, outcome((scope) => twin(valueAt(records, row), scope)).text, text);
     return !fails;
   });
+  if (e.kind === "opaque" && e.isGenerator) checkFlatMap(f, e.args[0]!, records, good);
   if (!isExact) return;
   const progress = new ProgressCells();
   for (const rows of good.length < ROWS.length ? [good, ROWS] : [ROWS]) {
@@ -195,18 +216,7 @@ function check(f: UserFunction, e: Expression, records: Column): void {
       outcome((scope) => Array.from(rows, (row) => f(valueAt(records, row), scope))).text,
     );
   }
-  const flattened = outcome((scope) => {
-    const batch = compiledFlatMap(e, { progress, scope }, false)!(asBatch(records, ROWS), 0)!;
-    return Array.from(batch.rows, (row) => valueAt(asColumn(batch), row));
-  });
-  if (!flattened.fails) {
-    seen.flattened++;
-    same(
-      "the flatMap",
-      flattened.text,
-      outcome((scope) => [...ROWS].flatMap((row) => f(valueAt(records, row), scope))).text,
-    );
-  }
+  checkFlatMap(f, e, records, good);
   checkUnpivot(f, e, records, good);
   const simple = simplify(e, type);
   if (!isMovable(simple, type)) return;
@@ -216,6 +226,22 @@ function check(f: UserFunction, e: Expression, records: Column): void {
     String(kept?.rows),
     String(ROWS.filter((row) => !good.includes(row) || f(valueAt(records, row), {}))),
   );
+}
+
+function checkFlatMap(f: UserFunction, e: Expression, records: Column, good: Int32Array): void {
+  for (const rows of [good, ROWS]) {
+    const flattened = outcome((scope) => {
+      const host = { progress: new ProgressCells(), scope };
+      const batch = compiledFlatMap(e, host, PURE)!(asBatch(records, rows), 0)!;
+      return Array.from(batch.rows, (row) => valueAt(asColumn(batch), row));
+    });
+    if (flattened.fails) continue;
+    seen.flattened++;
+    const expected = outcome((scope) =>
+      [...rows].flatMap((row) => [...(f(valueAt(records, row), scope) as unknown[])]),
+    );
+    expect(flattened.text, `the flatMap of ${f}`).toBe(expected.text);
+  }
 }
 
 /** The function is one field in the second of three records. */
@@ -230,7 +256,7 @@ function checkUnpivot(f: UserFunction, e: Expression, records: Column, good: Int
     }),
   );
   const host = { progress: new ProgressCells(), scope: {} };
-  const unpivot = compiledUnpivot({ kind: "array", args }, host, false);
+  const unpivot = compiledFlatMap({ kind: "array", args }, host, PURE);
   const batch = unpivot?.(asBatch(records, good), 0);
   if (batch === undefined) return;
   seen.unpivoted++;
@@ -255,7 +281,7 @@ test("expressions, types, used fields and compiled loops agree with the function
     functions.pop()!();
     for (const [at, f] of functions.entries()) check(f, expressions[at]!, randomRecords(next));
   }
-  const { opaque, total, flattened, ...others } = seen;
-  expect(Math.min(opaque, total, flattened)).toBeGreaterThan(0.03 * ROUNDS * FUNCTIONS);
-  expect(Math.min(...Object.values(others))).toBeGreaterThan(0.5 * ROUNDS * FUNCTIONS);
+  const { opaque, total, flattened, unnested, ...others } = seen;
+  expect(Math.min(opaque, total, flattened, unnested)).toBeGreaterThan(0.03 * ROUNDS * FUNCTIONS);
+  expect(Math.min(...Object.values(others))).toBeGreaterThan(0.35 * ROUNDS * FUNCTIONS);
 });

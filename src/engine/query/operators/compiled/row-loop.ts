@@ -18,6 +18,7 @@ import { nodesOf } from "../../expressions/walk.ts";
 import { CALL_ROWS } from "../batches/batch-loops.ts";
 import type { Bound } from "./cell-writer.ts";
 import type { ColumnWriter } from "./column-writer.ts";
+import { fusedLoops } from "./fused-loops.ts";
 import type { Slot } from "./layout.ts";
 
 export interface LoopHost {
@@ -28,7 +29,7 @@ export interface LoopHost {
 
 /** Undefined if the values of this layout may run code of the user's. */
 export function bind(given: Expression, input: Slot): Bound | undefined {
-  const e = simplify(given, input.type, DATA);
+  const e = fusedLoops(simplify(given, input.type, DATA), input);
   const inference = infer(e, input.type, DATA);
   const isFixed = ([name, , more]: readonly Expression[]) =>
     name?.kind === "constant" && typeof name.value === "string" && !more;

@@ -22,7 +22,7 @@ import { interpret } from "../../expressions/interpret.ts";
 import { BINARY, SELECTS } from "../../expressions/standard.ts";
 import { infer } from "../../expressions/typing.ts";
 import { BOOLEAN, DATA, typeOfValue, union, type ValueType } from "../../expressions/value-type.ts";
-import { childrenOf, field, withChildren } from "../../expressions/walk.ts";
+import { childrenOf, field, has, withChildren } from "../../expressions/walk.ts";
 import { INTERVAL_RULES, Interval } from "./intervals.ts";
 
 /** A value of which only the type is known, and perhaps whether it is truthy. */
@@ -133,6 +133,7 @@ class Evaluation {
     if (e.kind === "field" && e.of.kind === "scope")
       return e.name === "count" ? new Unknown(DATA) : HAS_EFFECT;
     if (e.kind === "operator" && SELECTS.test(e.name)) return this.#selection(e);
+    if (e.kind === "loop") return has(e, "scope", "count", "throw") ? HAS_EFFECT : MAY_THROW;
     if (!/^(field|operator|call|check|array|object|sequence|orTrue)$/.test(e.kind))
       return HAS_EFFECT;
     const args = childrenOf(e).map((it) => this.of(it));

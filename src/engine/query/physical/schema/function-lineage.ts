@@ -3,8 +3,9 @@
 import { effectsOf } from "../../expressions/effects.ts";
 import { callOf, type Expression, resultOf } from "../../expressions/expression.ts";
 import { inputUse } from "../../expressions/field-uses.ts";
+import { partsOf } from "../../expressions/loops.ts";
 import { type FieldUse, NO_USES, type Path } from "../../expressions/uses.ts";
-import { has, isMissing, nodesOf, pathOf } from "../../expressions/walk.ts";
+import { has, isMissing, makesList, nodesOf, pathOf } from "../../expressions/walk.ts";
 import {
   COMPUTED,
   type FunctionLineage,
@@ -69,9 +70,18 @@ function itemsOf(whole: Expression): readonly Expression[] | undefined {
     const [one, other] = e.args.slice(1).map(itemsOf);
     return one && other && [...one, ...other];
   }
+  if (e.kind === "loop") {
+    const { list, body } = partsOf(e);
+    if (e.name === "map") return [body];
+    return makesList(e) ? itemsOf(e.name === "filter" ? list : body) : undefined;
+  }
+  if (e.kind === "call" && e.name === "concat") {
+    const all = e.args.map(itemsOf);
+    return all.every((it) => it !== undefined) ? all.flat() : undefined;
+  }
   if (e.kind !== "opaque") return e.kind === "throw" ? [] : undefined;
   const [receiver, callback] = e.args;
-  if (e.isAlias || e.reason === callOf("filter")) return itemsOf(receiver!);
+  if (e.isAlias || e.isGenerator || e.reason === callOf("filter")) return itemsOf(receiver!);
   const given = callback?.kind === "opaque" ? callback.args[0] : undefined;
   if (given && e.reason === callOf("flatMap")) return itemsOf(given);
   return given && e.reason === callOf("map") ? [given] : undefined;

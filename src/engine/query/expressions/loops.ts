@@ -1,0 +1,74 @@
+/**
+ * Loops over lists whose length is not known. A loop's arguments are its list, its two variables,
+ * its body, and for each state its variable and its first value.
+ *
+ * What always holds: a body is evaluated anew for each item, but for what was evaluated before the
+ * loop. It has no opaque part, and no new object from outside the loop.
+ */
+
+import { type Expression, type ExpressionOf, resultOf } from "./expression.ts";
+import { childrenOf } from "./walk.ts";
+
+export type Loop = ExpressionOf<"loop">;
+export type Variable = ExpressionOf<"variable">;
+
+export interface State {
+  readonly variable: Expression;
+  readonly start: Expression;
+}
+
+export interface LoopParts {
+  readonly list: Expression;
+  readonly item: Expression;
+  readonly index: Expression;
+  readonly body: Expression;
+  readonly states: readonly State[];
+}
+
+export function variable(name: Variable["name"], ...args: Expression[]): Variable {
+  return { kind: "variable", name, args };
+}
+
+/** The parts that a body is made with. */
+export function turnOf(list: Expression): Pick<LoopParts, "list" | "item" | "index"> {
+  return { list, item: variable("item", list), index: variable("index") };
+}
+
+export function loop(name: Loop["name"], { list, item, index, body, states }: LoopParts): Loop {
+  const more = states.flatMap((it) => [it.variable, it.start]);
+  return { kind: "loop", name, args: [list, item, index, body, ...more] };
+}
+
+export function partsOf({ args }: Loop): LoopParts {
+  const [list, item, index, body] = args as [Expression, Expression, Expression, Expression];
+  const states: State[] = [];
+  for (let at = 4; at < args.length; at += 2)
+    states.push({ variable: args[at]!, start: args[at + 1]! });
+  return { list, item, index, body, states };
+}
+
+/** The value of each state after the steps of a turn. */
+export function nextStatesOf(e: Loop): readonly Expression[] {
+  const { body } = partsOf(e);
+  return e.name === "for" ? childrenOf(resultOf(body)) : [resultOf(body)];
+}
+
+/** The nodes of a body, without those that only the lists of its items have. */
+export function nodesInBody(body: Expression): Set<Expression> {
+  const all = new Set([body]);
+  for (const e of all) if (e.kind !== "variable") for (const it of childrenOf(e)) all.add(it);
+  return all;
+}
+
+/** Whether it has a variable of a loop around it. */
+export function isOpen(e: Expression): boolean {
+  const nodes = [...nodesInBody(e)];
+  const bound = new Set(
+    nodes.flatMap((it) => {
+      if (it.kind !== "loop") return [];
+      const { item, index, states } = partsOf(it);
+      return [item, index, ...states.map((state) => state.variable)];
+    }),
+  );
+  return nodes.some((it) => it.kind === "variable" && !bound.has(it));
+}

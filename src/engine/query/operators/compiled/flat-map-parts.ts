@@ -1,0 +1,165 @@
+/**
+ * Takes the expression of a `flatMap` apart. Its result is either some of the records that it spells
+ * out, as in `isWanted ? [record] : []`, or such records for each item of a list.
+ */
+
+import {
+  constant,
+  type Expression,
+  INPUT,
+  operator,
+  sequence,
+} from "../../expressions/expression.ts";
+import { simplify } from "../../expressions/tree.ts";
+import { DATA } from "../../expressions/value-type.ts";
+import {
+  childrenOf,
+  field,
+  has,
+  isConstant,
+  isSame,
+  pathOf,
+  sharedObjects,
+  transform,
+  withChildren,
+} from "../../expressions/walk.ts";
+import { feed, streamOf } from "./fused-loops.ts";
+
+/** A row compares its number with each. */
+const RECORDS_MAX = 32;
+/** The fields of a repeated row. */
+export const REPEATED_NAMES: readonly string[] = ["record", "repetition", "item", "index"];
+const [RECORD, REPETITION, ITEM, INDEX] = REPEATED_NAMES.map((name) => field(INPUT, name)) as [
+  Expression,
+  Expression,
+  Expression,
+  Expression,
+];
+
+export interface FlatMapParts {
+  /** Whether a record's list counts, and where it is. */
+  readonly unnested?: { readonly test: Expression; readonly path: readonly string[] };
+  /** The records that are spelt out. */
+  readonly times: number;
+  /** `test && result`. It reads a repeated row, unless there is one record and no list. */
+  readonly guarded: Expression;
+}
+
+/** Undefined for any other function. */
+export function flatMapParts(whole: Expression): FlatMapParts | undefined {
+  // A part may be evaluated twice, which must not show in a counter or an object's identity.
+  if (has(whole, "count") || sharedObjects(whole).size > 0) return undefined;
+  const e = simplify(whole, DATA);
+  const [list, other] = endsOf(e).filter(({ kind }) => kind !== "array");
+  if (list === undefined) {
+    const spelt = speltOut(e);
+    return spelt && spelt.times > 1 ? speltOut(transform(e, moved)) : spelt;
+  }
+  if (other || endsOf(e).some((it) => it.kind === "array" && it.args.length > 0)) return undefined;
+  const isFlattened = list.kind === "loop" && /^(collect|flatMap)$/.test(list.name);
+  const [stream, body] =
+    (isFlattened ? feed(list, () => true) : [streamOf(list, () => true)]) ?? [];
+  const path = stream && pathOf(stream.list);
+  if (!stream || !path) return undefined;
+  const records = body ?? { kind: "array", args: [stream.value] };
+  const each = stream.test ? operator("?:", stream.test, records, NO_RECORDS) : records;
+  const spelt = speltOut(
+    transform(each, (it, original) =>
+      original === stream.item ? ITEM : original === stream.index ? INDEX : moved(it),
+    ),
+  );
+  const test = testOf(e, (it) => it === list && sequence([lengthOf(stream.list)], constant(true)));
+  return spelt && { ...spelt, unnested: { test, path } };
+}
+
+const NO_RECORDS: Expression = { kind: "array", args: [] };
+
+function lengthOf(list: Expression): Expression {
+  return field(list, "length");
+}
+
+function moved(e: Expression): Expression {
+  return e.kind === "input" ? RECORD : e;
+}
+
+/** The operands of which a list is chosen or concatenated. */
+function branchesOf(e: Expression): readonly Expression[] | undefined {
+  if (e.kind === "sequence") return e.args.slice(-1);
+  if (e.kind === "operator" && e.name === "?:") return e.args.slice(1);
+  if (e.kind === "throw") return [];
+  return e.kind === "call" && e.name === "concat" ? e.args : undefined;
+}
+
+/** `list ?? []` and `list?.map(f) ?? []` as choices. Only `testOf` shows that a path is a list. */
+function asChoice(e: Expression): Expression {
+  if (e.kind !== "operator" || !/^(\?\?|\|\|)$/.test(e.name)) return e;
+  const [list, otherwise] = e.args as [Expression, Expression];
+  if (pathOf(list)) return operator("?:", list, list, otherwise);
+  const [test, none, some] = list.kind === "operator" && list.name === "?:" ? list.args : [];
+  const isOptional = none && isConstant(none, undefined) && some!.kind === "loop";
+  return isOptional ? operator("?:", test!, otherwise, some!) : e;
+}
+
+/** The lists that are neither chosen nor concatenated, in order. */
+function endsOf(given: Expression): readonly Expression[] {
+  const e = asChoice(given);
+  return branchesOf(e)?.flatMap(endsOf) ?? [e];
+}
+
+/** Evaluates all steps and conditions, and has the value for the end that is chosen and has one. */
+function testOf(given: Expression, ofEnd: (end: Expression) => Expression | false): Expression {
+  const e = asChoice(given);
+  const branches = branchesOf(e);
+  if (branches === undefined) return ofEnd(e) || constant(false);
+  const tests = branches.map((it) => testOf(it, ofEnd));
+  if (e.kind === "call") return tests.reduce((one, other) => operator("|", one, other));
+  const others = childrenOf(e).slice(0, childrenOf(e).length - branches.length);
+  return withChildren(e, [...others, ...tests]);
+}
+
+function speltOut(e: Expression): FlatMapParts | undefined {
+  const ends = endsOf(e);
+  const lists = ends.filter((it) => it.kind === "array");
+  const records = lists.flatMap((it) => it.args);
+  const times = records.length;
+  const isDistinct =
+    new Set(lists.filter((it) => it.args.length > 0)).size ===
+    lists.filter((it) => it.args.length > 0).length;
+  if (lists.length < ends.length || times === 0 || times > RECORDS_MAX || !isDistinct)
+    return undefined;
+  let first = 0;
+  const test = testOf(e, (list) => {
+    const [from, count] = [first, childrenOf(list).length];
+    first += count;
+    if (count === 0 || count === times) return constant(count > 0);
+    const bounds = [
+      operator(">=", REPETITION, constant(from)),
+      operator("<", REPETITION, constant(first)),
+    ];
+    return operator("&&", ...bounds);
+  });
+  return { times, guarded: operator("&&", test, chosenOf(records)) };
+}
+
+/** The record of a repetition. Literals with the same fields are chosen field by field. */
+function chosenOf(items: readonly Expression[]): Expression {
+  const first = items[0]!;
+  if (items.every((it) => isSame(it, first))) return first;
+  const names = fieldNamesOf(first);
+  if (names !== undefined && items.every((it) => fieldNamesOf(it) === names)) {
+    const parts = childrenOf(first).map((_, at) =>
+      chosenOf(items.map((it) => childrenOf(it)[at]!)),
+    );
+    return withChildren(first, parts);
+  }
+  return items.reduceRight((others, it, at) =>
+    operator("?:", operator("===", REPETITION, constant(at)), it, others),
+  );
+}
+
+function fieldNamesOf(e: Expression): string | number | undefined {
+  if (e.kind === "array") return e.args.length;
+  return e.kind === "object"
+    ? JSON.stringify(e.parts.map((it) => [it.name, it.except]))
+    : undefined;
+}

@@ -1,0 +1,104 @@
+/**
+ * Joins a chain such as `list.filter(test).map(f).reduce(add, 0)` to one loop, if the items of
+ * `list` are a column. Then no list is made in between.
+ */
+
+import {
+  constant,
+  type Expression,
+  operator,
+  resultOf,
+  sequence,
+  stepsOf,
+} from "../../expressions/expression.ts";
+import {
+  type Loop,
+  type LoopParts,
+  loop,
+  nodesInBody,
+  partsOf,
+  turnOf,
+  variable,
+} from "../../expressions/loops.ts";
+import { childrenOf, has, nodesOf, transform } from "../../expressions/walk.ts";
+import { type Slot, slotOf } from "./layout.ts";
+
+/** A list that has `value` for each item of another one which passes `test`. */
+export interface Stream extends Pick<LoopParts, "list" | "item" | "index"> {
+  readonly test: Expression | undefined;
+  readonly value: Expression;
+}
+
+/** Follows `filter` and `map` for as long as `mayJoin` allows. */
+export function streamOf(e: Expression, mayJoin: (link: Expression) => boolean): Stream {
+  const isLink = e.kind === "loop" && /^(filter|map)$/.test(e.name) && mayJoin(e);
+  const fed = isLink ? feed(e, mayJoin) : undefined;
+  if (fed === undefined || e.kind !== "loop") {
+    const turn = turnOf(e);
+    return { ...turn, test: undefined, value: turn.item };
+  }
+  const [stream, body] = fed;
+  if (e.name === "map") return { ...stream, value: body };
+  return { ...stream, test: stream.test ? operator("&&", stream.test, body) : body };
+}
+
+/** The stream of a loop's list, and the loop's body for a value of that stream. */
+export function feed(
+  e: Loop,
+  mayJoin: (link: Expression) => boolean,
+): [stream: Stream, body: Expression] | undefined {
+  const { list, item, index, body } = partsOf(e);
+  const stream = streamOf(list, mayJoin);
+  if (stream.test && nodesInBody(body).has(index)) return undefined;
+  const bound = transform(body, (it, original) =>
+    original === item ? stream.value : original === index ? stream.index : it,
+  );
+  return [stream, sequence(stream.value === stream.item ? [] : [stream.value], bound)];
+}
+
+export function fusedLoops(root: Expression, input: Slot): Expression {
+  if (has(root, "count")) return root;
+  const uses = new Map<Expression, number>();
+  for (const e of nodesOf(root))
+    if (e.kind !== "variable")
+      for (const it of childrenOf(e)) uses.set(it, (uses.get(it) ?? 0) + 1);
+  const single = new Set<Expression>();
+  const mayJoin = (link: Expression) => single.has(link);
+  return transform(root, (e, original) => {
+    const result = fused(e, input, mayJoin) ?? e;
+    if (uses.get(original) === 1) single.add(result);
+    return result;
+  });
+}
+
+function fused(
+  e: Expression,
+  input: Slot,
+  mayJoin: (link: Expression) => boolean,
+): Expression | undefined {
+  const isColumn = (list: Expression) => slotOf(input, list)?.item !== undefined;
+  if (e.kind === "field" && e.name === "length" && e.of.kind === "loop") {
+    const [stream, state] = [streamOf(e.of, mayJoin), variable("number")];
+    if (!isColumn(stream.list) || stream.list === e.of) return undefined;
+    const next = sequence([stream.value], operator("+", state, constant(1)));
+    const body = stream.test ? operator("?:", stream.test, next, state) : next;
+    return loop("reduce", { ...stream, body, states: [{ variable: state, start: constant(0) }] });
+  }
+  if (e.kind === "call" && e.name === "includes" && e.args.length === 2 && isColumn(e.args[0]!)) {
+    const [turn, wanted] = [turnOf(e.args[0]!), e.args[1]!];
+    // Unlike `===`, it finds NaN.
+    if (wanted.kind !== "constant" || Number.isNaN(wanted.value)) return undefined;
+    return loop("some", { ...turn, body: operator("===", turn.item, wanted), states: [] });
+  }
+  if (e.kind !== "loop" || !/^(reduce|for)$/.test(e.name) || isColumn(e.args[0]!)) return undefined;
+  const [stream, next] = feed(e, mayJoin) ?? [];
+  if (!stream || !next || !isColumn(stream.list)) return undefined;
+  const { states } = partsOf(e);
+  if (stream.test === undefined) return loop(e.name, { ...stream, body: next, states });
+  if (states.length !== 1) return undefined;
+  const [test, state] = [stream.test, states[0]!.variable];
+  const only = e.name === "for" ? sequence(stepsOf(next), childrenOf(resultOf(next))[0]!) : next;
+  const chosen = operator("?:", test, only, state);
+  const body: Expression = e.name === "for" ? { kind: "array", args: [chosen] } : chosen;
+  return loop(e.name, { ...stream, body, states });
+}

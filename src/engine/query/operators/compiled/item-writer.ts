@@ -1,0 +1,69 @@
+/**
+ * Writes loops over lists whose items are a column, for `column-writer.ts`. Such a loop makes
+ * neither the list nor its items.
+ */
+
+import type { Expression } from "../../expressions/expression.ts";
+import { type Loop, partsOf } from "../../expressions/loops.ts";
+import { CellWriter } from "./cell-writer.ts";
+
+export class ItemWriter extends CellWriter {
+  /** The variable with the row of each item, in the loop that is being written. */
+  readonly #rows = new Map<Expression, string>();
+
+  protected override row(e: Expression): string {
+    if (e.kind === "variable") return this.#rows.get(e)!;
+    if (e.kind !== "loop") return super.row(e);
+    return this.once(e.args, () => this.#search(e, true));
+  }
+
+  protected override isOrphan(e: Expression): string {
+    return e.kind === "loop" ? this.shared(`${this.row(e)} < 0`) : super.isOrphan(e);
+  }
+
+  protected override loop(e: Loop): string {
+    const { list, item, body } = partsOf(e);
+    if (this.slot(list)?.item === undefined) return super.loop(e);
+    if (/^(reduce|for|collect)$/.test(e.name)) return this.fold(e, ...this.#turns(e));
+    if (e.name === "some") return this.variable(`${this.#search(e, true)} >= 0`);
+    if (e.name === "every") return this.variable(`${this.#search(e, false)} < 0`);
+    if (e.name === "findIndex") {
+      const found = this.#search(e, true);
+      return this.variable(`${found} < 0 ? -1 : ${found} - ${this.start(list)}`);
+    }
+    const [head, enter] = this.#turns(e);
+    const all = this.variable("[]");
+    this.block(head, this.newName(), () => {
+      enter();
+      if (e.name === "filter") this.line(`if (!${this.truth(body)}) continue;`);
+      this.line(`${all}.push(${this.value(e.name === "filter" ? item : body)});`);
+    });
+    return e.name === "flatMap" ? this.variable(`${all}.flat()`) : all;
+  }
+
+  /** The row of the first item for which the body has this truth, or -1. */
+  #search(e: Loop, truth: boolean): string {
+    const { item, body } = partsOf(e);
+    const [head, enter] = this.#turns(e);
+    const found = this.variable("-1");
+    this.block(head, this.newName(), () => {
+      enter();
+      const test = `${truth ? "" : "!"}${this.truth(body)}`;
+      this.line(`if (${test}) { ${found} = ${this.row(item)}; break; }`);
+    });
+    return found;
+  }
+
+  /** The head of the statement, and what binds the variables in it. */
+  #turns(e: Loop): [head: string, enter: () => void] {
+    const { list, item, index } = partsOf(e);
+    this.require(list);
+    const [start, row] = [this.start(list), this.newName()];
+    const end = this.shared(`${start} + ${this.length(list)}`);
+    const enter = () => {
+      this.#rows.set(item, row);
+      this.once(index, () => `(${row} - ${start})`);
+    };
+    return [`for (let ${row} = ${start}; ${row} < ${end}; ${row}++)`, enter];
+  }
+}

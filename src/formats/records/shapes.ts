@@ -5,18 +5,19 @@
  * them. So a field with mixed types is refused only when all summaries are together.
  */
 
-import { type Batch, type Column, valueAt } from "../../api/batch.ts";
+import { type Batch, valueAt } from "../../api/batch.ts";
 import { jobInvalid } from "../../base/error.ts";
 import { nanosOf } from "../../base/fine-date.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
 import { show } from "../../base/wording/show.ts";
-import { isComplete, someType } from "../../types/data-type.ts";
+import { type DataType, isComplete, someType } from "../../types/data-type.ts";
 import type { Decimal } from "../../types/decimal.ts";
 import type { Row } from "../rows/make-row.ts";
 import { isTwin } from "../rows/twins.ts";
 import { fitTest, givenTypes, plannedFields } from "./column-types.ts";
 import { type Destination, isTyped } from "./destination.ts";
 import { isNested, kindOf, rowOf, unwritable, type ValueKind } from "./record-values.ts";
+import { tellingRows } from "./telling-rows.ts";
 
 /** More fields than this are data, such as the words of a text. */
 const FIELDS_MAX = 10_000;
@@ -107,6 +108,7 @@ export class Shape {
 
 interface Tentative {
   readonly name: string;
+  readonly type: DataType;
   readonly fits: (value: unknown) => boolean;
   readonly isOpaque: boolean;
 }
@@ -130,7 +132,7 @@ export class Shapes {
       if (this.#settled.has(name) || !isComplete(type)) continue;
       // The keys of maps and of JSON are data, and may be too many to note as fields.
       const isOpaque = someType(type, ({ kind }) => kind === "map" || kind === "json");
-      this.#tentative.push({ name, fits: fitTest(type), isOpaque });
+      this.#tentative.push({ name, type, fits: fitTest(type), isOpaque });
       if (isOpaque) this.#settled.add(name);
     }
   }
@@ -155,13 +157,17 @@ export class Shapes {
     try {
       for (const [index, shape] of fields.entries()) {
         const [name, column] = [names[index]!, columns[index]!];
-        if (shape === undefined || (isTyped(this.#format) && this.#settled.has(name))) continue;
-        for (const row of tellingRows(column, rows)) this.#note(name, valueAt(column, row), shape);
+        const planned = this.#tentative.find((it) => it.name === name);
+        const isSettled = isTyped(this.#format) && this.#settled.has(name);
+        if (shape === undefined || (isSettled && !planned)) continue;
+        for (const row of tellingRows(column, rows, planned?.type)) {
+          const value = valueAt(column, row);
+          this.#note(name, value, shape);
+          if (planned) this.#test(planned, value, this.#root);
+        }
       }
-      for (const planned of this.#tentative) {
-        const column = columns[names.indexOf(planned.name)];
-        for (const row of rows) this.#test(planned, column && valueAt(column, row), this.#root);
-      }
+      for (const it of rows.length > 0 ? this.#tentative : [])
+        if (!names.includes(it.name)) this.#test(it, undefined, this.#root);
       return true;
     } catch {
       return false;
@@ -199,13 +205,6 @@ export class Shapes {
     if (root !== undefined) this.#misfits.add(name);
     if (isOpaque && value !== undefined) visit(value, root?.field(name), name, 0);
   }
-}
-
-/** One value stands for all of a column of strings, bigints or dates. */
-function tellingRows(column: Column, rows: Int32Array): Iterable<number> {
-  if (column.kind === "number" || column.kind === "values") return rows;
-  const first = rows.find((row) => valueAt(column, row) !== undefined);
-  return first === undefined ? [] : [first];
 }
 
 function isFlat(record: unknown): boolean {

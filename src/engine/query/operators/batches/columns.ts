@@ -233,6 +233,7 @@ const NEW_BUFFERS: Buffers = { takeBuffer: (bytes) => new ArrayBuffer(bytes) };
 
 /** The column whose row `i` is the row `from[i]` of this one. It shares the objects of `at`. */
 export function gathered(column: Column, from: Int32Array, buffers: Buffers = NEW_BUFFERS): Column {
+  if (column === NO_COLUMN) return column;
   const [{ length }, longs] = [from, longsOf(column)];
   if (longs !== undefined) {
     const values = new BigInt64Array(

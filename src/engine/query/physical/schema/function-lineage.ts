@@ -5,7 +5,7 @@ import { callOf, type Expression, resultOf } from "../../expressions/expression.
 import { inputUse } from "../../expressions/field-uses.ts";
 import { partsOf } from "../../expressions/loops.ts";
 import { type FieldUse, NO_USES, type Path } from "../../expressions/uses.ts";
-import { has, isMissing, makesList, nodesOf, pathOf } from "../../expressions/walk.ts";
+import { field, has, isMissing, makesList, nodesOf, pathOf } from "../../expressions/walk.ts";
 import {
   COMPUTED,
   type FunctionLineage,
@@ -29,6 +29,9 @@ function functionLineage(root: Expression): FunctionLineage {
     const path = pathOf(e);
     if (path) return input(...path);
     if (isMissing(e)) return MISSING;
+    if (e.kind === "variable" && e.name === "item") return originOfItems(itemsOf(e.args[0]!));
+    const owner = isGuess && e.kind === "field" && originOf(e.of);
+    if (owner && owner.kind === "input") return input(...owner.path, e.name);
     if (e.kind === "array") return { kind: "tuple", items: e.args.map(originOf) };
     if (e.kind === "operator" && (e.name === "?:" || e.name === "??")) {
       const items = e.args
@@ -51,13 +54,16 @@ function functionLineage(root: Expression): FunctionLineage {
     // What it has copied has escaped, so the writer checks the types.
     return isChangedCopy(e) ? originOf(e.args[0]!) : COMPUTED;
   };
+  const originOfItems = (all: readonly Expression[] = []): Origin => {
+    const items = all.map(originOf);
+    return items.length > 1 ? { kind: "either", items } : (items[0] ?? COMPUTED);
+  };
   const item = (): Origin => {
     isGuess = true;
     const yields = nodesOf(root).flatMap((it) =>
       it.kind === "opaque" && it.isYield ? it.args : [],
     );
-    const items = (yields.length > 0 ? yields : itemsOf(root))?.map(originOf) ?? [];
-    return items.length > 1 ? { kind: "either", items } : (items[0] ?? COMPUTED);
+    return originOfItems(yields.length > 0 ? yields : itemsOf(root));
   };
   return { result: originOf(root), escaped, exposed, item };
 }
@@ -66,8 +72,10 @@ function functionLineage(root: Expression): FunctionLineage {
 function itemsOf(whole: Expression): readonly Expression[] | undefined {
   const e = resultOf(whole);
   if (e.kind === "array") return e.args;
-  if (e.kind === "operator" && e.name === "?:") {
-    const [one, other] = e.args.slice(1).map(itemsOf);
+  if (pathOf(e)) return [field(e, "0")];
+  if (isMissing(e)) return [];
+  if (e.kind === "operator" && (e.name === "?:" || e.name === "??")) {
+    const [one, other] = e.args.slice(-2).map(itemsOf);
     return one && other && [...one, ...other];
   }
   if (e.kind === "loop") {

@@ -1,0 +1,85 @@
+/**
+ * Finds a few rows of a column that stand for all of them when `shapes.ts` notes their types, or
+ * tests whether a planned type holds them.
+ */
+
+import type { Column } from "../../api/batch.ts";
+import type { DataType } from "../../types/data-type.ts";
+import { DAY_MS } from "../../types/times.ts";
+
+/** In ascending order, with the first value of each kind. With `type`, they also decide its test. */
+export function tellingRows(column: Column, rows: Int32Array, type?: DataType): Iterable<number> {
+  if (type && !isDecidedByBounds(column, type)) return rows;
+  if (column.kind === "bigint") return rows.subarray(0, 1);
+  if (column.kind === "text") return ofTexts(column.places, column.codes, rows);
+  if (column.kind !== "values")
+    return ofNumbers(column.values, rows, type?.kind === "day" ? DAY_MS : 1);
+  if (column.flags) return ofFlags(column.flags, rows);
+  return column.decimals ? ofNumbers(column.decimals.unscaled.values, rows, 1) : rows;
+}
+
+/** Whether the type holds all values if it holds the least, the greatest and one of each kind. */
+function isDecidedByBounds(column: Column, type: DataType): boolean {
+  switch (column.kind) {
+    case "number":
+      return type.kind === "int" || (type.kind === "float" && type.bits === 64);
+    case "date":
+      return type.kind === "day" || type.kind === "timestamp";
+    case "bigint":
+      return type.kind === "int" && type.bits === 64 && type.isSigned;
+    case "text":
+      return type.kind === "string" && type.storedAs === undefined;
+    default:
+      return column.decimals
+        ? type.kind === "decimal" && type.scale >= column.decimals.scale
+        : type.kind === "boolean";
+  }
+}
+
+function inOrder(found: readonly number[]): number[] {
+  return found.filter((row) => row >= 0).sort((a, b) => a - b);
+}
+
+/** The kinds are: missing, a safe multiple of `step`, and any other. */
+function ofNumbers(values: Float64Array, rows: Int32Array, step: number): number[] {
+  let [missing, whole, other, least, greatest] = [-1, -1, -1, -1, -1];
+  let min = Number.POSITIVE_INFINITY;
+  let max = Number.NEGATIVE_INFINITY;
+  for (let i = 0; i < rows.length; i++) {
+    const row = rows[i]!;
+    const value = values[row]!;
+    if (missing < 0 && Number.isNaN(value)) missing = row;
+    if (whole < 0 && isMultiple(value, step)) whole = row;
+    if (other < 0 && !isMultiple(value, step) && !Number.isNaN(value)) other = row;
+    if (value < min) {
+      min = value;
+      least = row;
+    }
+    if (value > max) {
+      max = value;
+      greatest = row;
+    }
+  }
+  return inOrder([missing, whole, other, least, greatest]);
+}
+
+function isMultiple(value: number, step: number): boolean {
+  return (
+    Math.abs(value) < 2 ** 53 && (step === 1 ? Math.floor(value) === value : value % step === 0)
+  );
+}
+
+function ofTexts(places: Int32Array, codes: Int32Array | undefined, rows: Int32Array): number[] {
+  const lacks = (row: number) => places[2 * (codes === undefined ? row : codes[row]!) + 1]! < 0;
+  const lacksFirst = rows.length > 0 && lacks(rows[0]!);
+  for (let i = 1; i < rows.length; i++)
+    if (lacks(rows[i]!) !== lacksFirst) return [rows[0]!, rows[i]!];
+  return [...rows.subarray(0, 1)];
+}
+
+function ofFlags(flags: Int32Array, rows: Int32Array): number[] {
+  const first = [-1, -1, -1];
+  for (let i = 0; i < rows.length; i++)
+    if (first[flags[rows[i]!]!]! < 0) first[flags[rows[i]!]!] = rows[i]!;
+  return inOrder(first);
+}

@@ -72,7 +72,7 @@ const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
     (rows) =>
       rows
         .flatMap((it) =>
-          (it.items ?? []).map((item) => ({
+          [...(it.items ?? [])].map((item) => ({
             sku: it.id < 8500 ? (item?.sku ?? undefined) : `${it.id}`,
           })),
         )
@@ -84,7 +84,9 @@ const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
     "an opaque function of a list, beside a date that it only copies",
     (rows) =>
       rows
-        .filter((it) => (it.items ?? []).reduce((sum, item) => sum + (item?.units ?? 0), 0) > 1)
+        .filter(
+          (it) => [...(it.items ?? [])].reduce((sum, item) => sum + (item?.units ?? 0), 0) > 1,
+        )
         .map((it) => ({
           at: it.at,
           first: it.items!.toSorted((a, b) => (a?.units ?? 0) - (b?.units ?? 0))[0],
@@ -260,11 +262,12 @@ const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
     (rows) =>
       rows
         .flatMap(function* ({ id, at, items }) {
-          for (const it of items ?? []) yield id % 500 ? { id, at, units: it?.units } : { id, it };
+          for (const it of new Set(items).values())
+            yield id % 500 ? { id, at, units: it?.units } : { id, it };
         })
         .leftJoin(rows.filter((it) => it.id < 200).select("id", "shop"), (it) => it.id % 300, "id")
         .flatMap(function* ([it, other]) {
-          if (other?.shop !== 7) yield { ...it, shop: other?.shop };
+          if (other?.shop !== 7) yield* [{ ...it, shop: other?.shop }];
         })
         .join(rows.filter((it) => it.id < 90).select("shop", "price"), "shop", "shop")
         .groupBy(([, other]) => ({ price: other.price }))
@@ -349,7 +352,7 @@ test("an opaque function of dictionaries runs once for each value, unless that c
   const table = from(parquet({ columns }), { path: folder.at("a.parquet") });
   const total = (version: string) => {
     let sum = 0;
-    for (const part of version.split(".")) sum += Number(part);
+    for (const [part] of version.matchAll(/\d+/g)) sum += Number(part);
     return sum;
   };
   let taken = 0;
@@ -422,9 +425,7 @@ test("a sample has the same rows from batches as from single records", async () 
   let taken = 0;
   onFastPath("beaten rows", () => taken++);
   const single = await rows
-    .flatMap(function* (it) {
-      yield it;
-    })
+    .flatMap((it) => new Set([it]))
     .sample(30)
     .toArray(OPTIONS);
   expect(taken).toBe(0);

@@ -4,6 +4,7 @@ import fc from "fast-check";
 import type { SchemaElement } from "hyparquet";
 import { parquetWriteBuffer } from "hyparquet-writer";
 import { expect, test } from "vitest";
+import { onFastPath } from "../../../test/support/fast-paths.ts";
 import { dataPage, int32s, parquetOfPages, valuesOfV } from "../../../test/support/parquet-file.ts";
 import { parquet } from "./parquet.ts";
 
@@ -116,6 +117,34 @@ test("NestedColumn reads nulls and empty lists at every depth", async () => {
   );
   const file = parquetWriteBuffer({ columnData: [{ name: "v", data }], schema, pageSize: 300 });
   expect(await valuesOfV(parquet(), new Uint8Array(file), 5)).toEqual(data);
+});
+
+test("PlainLists reads structs whose fields have nulls, and pages that end in different rows", async () => {
+  const schema: SchemaElement[] = [
+    { name: "root", num_children: 1 },
+    ...[group("v", "OPTIONAL", 1, "LIST"), group("list", "REPEATED", 1)],
+    ...[group("element", "OPTIONAL", 3), leaf("n", "OPTIONAL")],
+    { name: "s", type: "BYTE_ARRAY", converted_type: "UTF8", repetition_type: "REQUIRED" },
+    { name: "is", type: "BOOLEAN", repetition_type: "OPTIONAL" },
+  ];
+  const item = fc.record(
+    { n: fc.option(fc.nat(3)), s: fc.string(), is: fc.option(fc.boolean()) },
+    { noNullPrototype: true },
+  );
+  const maybe = <T>(values: fc.Arbitrary<T>) => fc.option(values, { nil: undefined, freq: 20 });
+  const lists = fc.array(maybe(fc.array(maybe(item))), { minLength: 1, size: "medium" });
+  let taken = 0;
+  onFastPath("lazy lists", (rows) => {
+    taken += rows;
+  });
+  await fc.assert(
+    fc.asyncProperty(lists, fc.integer({ min: 1, max: 4 }), async (data, splits) => {
+      const file = parquetWriteBuffer({ columnData: [{ name: "v", data }], schema, pageSize: 200 });
+      expect(await valuesOfV(parquet(), new Uint8Array(file), splits)).toEqual(data);
+    }),
+    { numRuns: 40 },
+  );
+  expect(taken).toBeGreaterThan(500);
 });
 
 test("NestedColumn refuses a column that begins within a row", async () => {

@@ -1,0 +1,136 @@
+/** Functions that loop over the lists of a Parquet file, or unnest them, do so on columns. */
+
+import { readFileSync } from "node:fs";
+import fc from "fast-check";
+import { parquetMetadata } from "hyparquet";
+import { type Dataset, from, parquet, run } from "sheaf";
+import { afterAll, expect, test } from "vitest";
+import { onFastPath } from "../support/fast-paths.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+const OPTIONS = { inline: true, partitions: 1, mapTasks: 1 };
+const plain = <T>(fields: { [K in keyof T]: fc.Arbitrary<T[K]> }) =>
+  fc.record(fields, { noNullPrototype: true });
+const line = plain({
+  sku: fc.stringMatching(/^[a-cé]{1,2}$/),
+  units: fc.nat(5),
+  due: fc.nat(99).map((days) => new Date(days * 864e5)),
+  note: fc.constantFrom("gift", null),
+});
+const drawn = plain({
+  at: fc.nat(9000).map((hours) => new Date(17e11 + hours * 36e5)),
+  lines: fc.array(line, { maxLength: 12 }),
+  tags: fc.option(fc.array(fc.constantFrom("a", "b", "ab"), { maxLength: 3 }), { nil: undefined }),
+});
+const some = fc.sample(fc.noBias(drawn), 499);
+// The items of a batch's rows fill several batches, and those of one row do not fit any.
+const orders = Array.from({ length: 9000 }, (_, id) => ({ id, ...some[id % some.length]! }));
+const first = some.flatMap((it) => it.lines).slice(0, 7);
+orders[8800]!.lines = Array.from({ length: 33_000 }, (_, at) => first[at % 7]!);
+type Order = (typeof orders)[number];
+
+const folder = new RunFolder({});
+afterAll(() => folder[Symbol.dispose]());
+const path = folder.at("orders.parquet");
+const types = { lines: [{ sku: "string", units: "int16", due: "day", note: "string" }] } as const;
+await run(from(orders).write({ format: "parquet", columns: types }), { ...OPTIONS, output: path });
+const columns = { id: "int", at: "date", lines: "json", tags: "json?" } as const;
+const table = from(parquet({ columns }), { path }) as unknown as Dataset<Order>;
+
+let outputs = 0;
+
+/** Rows reach an output as batches. */
+async function linesOf(rows: Dataset<unknown>): Promise<string> {
+  const output = folder.at(`${outputs++}.ndjson`);
+  await run(rows, { ...OPTIONS, output });
+  return readFileSync(output, "utf8");
+}
+
+const written = (_: string, it: unknown) => (it === Infinity ? "Infinity" : (it ?? null));
+const asLines = (all: readonly unknown[]) =>
+  all.map((it) => `${JSON.stringify(it, written)}\n`).join("");
+
+const UNNESTING: Record<string, (order: Order) => Iterable<unknown>> = {
+  "a list itself": (it) => it.tags ?? [],
+  "an optional list": (it) => it.tags?.map((tag, at) => `${it.id} ${tag} ${at}`) ?? [],
+  "a chain": ({ id, at, lines }) =>
+    lines
+      .filter((it) => it.units > 1)
+      .map((it) => ({ id, month: at.toISOString().slice(0, 7), ...it }))
+      .filter((it) => it.sku !== "a"),
+  "a share of the list": (order) =>
+    order.lines.map((it) => ({ id: order.id, share: it.units / order.lines.length })),
+  "a generator": function* ({ id, lines }) {
+    if (id % 5 === 0) return;
+    for (const { sku, units, note } of lines) {
+      if (units === 0) continue;
+      yield { id, text: sku };
+      if (note) yield { id, text: note };
+    }
+  },
+  pushes: (order) => {
+    const all = [];
+    for (const it of order.lines) if (it.due > new Date(4e9)) all.push([order.id, it.due]);
+    return all;
+  },
+};
+
+test.each(Object.entries(UNNESTING))("flatMap unnests %s", async (_, f) => {
+  let taken = 0;
+  onFastPath("unnested rows", (rows) => {
+    taken += rows;
+  });
+  expect(await linesOf(table.flatMap(f))).toBe(asLines(orders.flatMap((it) => [...f(it)])));
+  expect(taken).toBeGreaterThan(5000);
+});
+
+test("loops over a list give what the function does", async () => {
+  const summary = ({ id, lines, tags }: Order) => {
+    let [count, most] = [0, ""];
+    for (const it of lines) {
+      if (it.note) count++;
+      if (it.sku > most) most = it.sku;
+    }
+    return {
+      count,
+      most,
+      units: lines.filter((it) => it.sku.length > 1).reduce((sum, it) => sum + it.units, 0),
+      least: Math.min(...lines.map((it) => it.units)),
+      due: lines.find((it) => it.units === id % 5)?.due,
+      last: tags?.at(-1),
+      hasBoth: tags?.includes("a") && tags.some((it) => it.endsWith("b")),
+    };
+  };
+  let taken = 0;
+  onFastPath("compiled loop", (rows) => {
+    taken += rows;
+  });
+  expect(await linesOf(table.map(summary))).toBe(asLines(orders.map(summary)));
+  expect(taken).toBeGreaterThan(8000);
+});
+
+test("an item is the object that its list has", async () => {
+  const others = (order: Order) =>
+    order.lines.filter((it) => it !== order.lines[0]).map((it) => it.units);
+  expect(await linesOf(table.flatMap(others))).toBe(
+    asLines(orders.flatMap((it) => it.lines.slice(1).map(({ units }) => units))),
+  );
+});
+
+test("an error in an item, or after it, names the record that has the item", async () => {
+  const { id } = orders.find((it) => it.id > 6000 && it.lines.length > 0)!;
+  const inside = table.flatMap((it) => it.lines.map(({ sku }) => sku.repeat(it.id < id ? 1 : -1)));
+  const after = table
+    .flatMap((it) => it.lines.map(({ sku }) => ({ id: it.id, sku })))
+    .map((it) => it.sku.repeat(it.id < id ? 1 : -1));
+  for (const failing of [inside, after])
+    await expect(linesOf(failing)).rejects.toThrow(`"id":${id}`);
+});
+
+test("the fields of unnested items keep their types", async () => {
+  const output = folder.at("lines.parquet");
+  const lines = table.flatMap((it) => it.lines.map(({ units, due }) => ({ units, due })));
+  await run(lines, { ...OPTIONS, output });
+  const { schema } = parquetMetadata(new Uint8Array(readFileSync(output)).buffer);
+  expect(schema.slice(1).map((it) => it.converted_type)).toEqual(["INT_16", "DATE"]);
+});

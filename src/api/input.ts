@@ -249,7 +249,7 @@ export interface InputFormat<K, V> {
   readonly only?: (fields: readonly string[], inner?: LookedAt) => InputFormat<K, V>;
   /**
    * For a format without columns: returns one that gives the same records, and whose batches have
-   * these fields as columns. @internal
+   * these fields as columns, and perhaps all. @internal
    */
   readonly lookingAt?: (fields: LookedAt) => InputFormat<K, V>;
   /**

@@ -15,6 +15,7 @@ export type FastPath =
   | "hash shuffle"
   | "key codes"
   | "lazy lists"
+  | "lines of one shape"
   | "longs"
   | "merged choices"
   | "merged states"

@@ -40,7 +40,7 @@ const table = from(parquet({ columns }), { path }) as unknown as Dataset<Order>;
 let outputs = 0;
 
 /** Rows reach an output as batches. */
-async function linesOf(rows: Dataset<unknown>): Promise<string> {
+async function linesOf<T>(rows: Dataset<T>): Promise<string> {
   const output = folder.at(`${outputs++}.ndjson`);
   await run(rows, { ...OPTIONS, output });
   return readFileSync(output, "utf8");

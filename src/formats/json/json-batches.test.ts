@@ -17,7 +17,8 @@ import { recordJson } from "../records/record-json.ts";
 import { ndjsonEncoder } from "../records/text-encoders.ts";
 import { JsonBatches } from "./json-batches.ts";
 import { JsonColumns, type NdjsonColumns } from "./json-columns.ts";
-import { JsonReader, type JsonSettings } from "./json-reader.ts";
+import { JsonReader } from "./json-reader.ts";
+import type { JsonSettings } from "./json-settings.ts";
 
 const MIB = 1024 * 1024;
 const COLUMNS: NdjsonColumns = {

@@ -12,6 +12,7 @@ import {
   rowRange,
   valueAt,
 } from "../../api/batch.ts";
+import { noteFastPath } from "../../base/fast-paths.ts";
 import { copyDate } from "../../base/fine-date.ts";
 import { isInstant, type TypeName, typeNamed } from "../../types/type-names.ts";
 import { BatchRows } from "../rows/batch-rows.ts";
@@ -66,7 +67,12 @@ export interface LineParser {
   readonly parse: (text: string) => unknown;
   readonly inFolder?: InFolder;
   /** Set if the columns are only some of the records' properties, as JSON has them. */
-  readonly whole?: { readonly lookedAt: LookedAt; readonly recordAt: (row: number) => unknown };
+  readonly whole?: {
+    readonly lookedAt: LookedAt;
+    readonly recordAt: (row: number) => unknown;
+    /** Set if the columns are those of this shape (`line-shape.ts`). */
+    readonly shape?: LookedAt | undefined;
+  };
 }
 
 export class JsonBatches {
@@ -86,6 +92,8 @@ export class JsonBatches {
   #lines: NestedValues | undefined;
   /** The values of those columns of the latest batch that some of its lines leave to a folder. */
   readonly #inFolders = new Map<number, unknown>();
+  /** Whether the lines of the last `take` have the shape, as far as batches have shown. */
+  #hasShape = false;
   readonly #rows: BatchRows;
   /** The lines that `#rows` has. */
   #rowsStart = 0;
@@ -115,6 +123,7 @@ export class JsonBatches {
     const from = bytes.byteOffset;
     const to = from + bytes.lastIndexOf(NEWLINE) + 1;
     this.count = cells.readLines(from, to, this.#lineBytesMax, this.#names!);
+    this.#hasShape = this.#parser.whole?.shape !== undefined && cells.areInOrder();
     return cells.starts[this.count]! - from;
   }
 
@@ -151,9 +160,10 @@ export class JsonBatches {
   /** The lines from `first` on as a batch, up to one that has to be parsed. Its rows begin at 0. */
   batchFrom(first: number, rowsMax: number): Batch | undefined {
     const limit = Math.min(this.count, first + Math.min(rowsMax, this.#rowsMax));
-    if (first >= limit) return undefined;
-    this.#rowsEnd = 0;
     const { parse, whole } = this.#parser;
+    const needsShape = whole?.lookedAt.size === 0;
+    if (first >= limit || (needsShape && !this.#hasShape)) return undefined;
+    this.#rowsEnd = 0;
     const { words, starts } = this.#scratch!;
     this.#batched ??= new LineColumns(this.#scratch!, parse, whole !== undefined);
     const batched = this.#batched;
@@ -161,8 +171,19 @@ export class JsonBatches {
     if (end === first || (end < limit && end - first < BATCH_ROWS_MIN)) return undefined;
     const stride = CELL_BYTES * this.#width;
     let rows = end - first;
+    const cells = words.byteOffset + first * stride;
+    const rangeAt = (index: number) => ({ first: cells + CELL_BYTES * index, stride, rows });
+    this.#hasShape &&= !batched.hasAbsent(rangeAt(this.#width - 1));
+    if (this.#hasShape) {
+      const all = [...whole!.shape!.values()].map((it, at) =>
+        batched.columnOf(rangeAt(at), it, true),
+      );
+      noteFastPath("lines of one shape", rows);
+      return { names: this.#fields, columns: all, rows: rowRange(0, rows) };
+    }
+    if (needsShape) return undefined;
     const columns = this.#columns.wanted.map((property, index) => {
-      const range = { first: words.byteOffset + first * stride + CELL_BYTES * index, stride, rows };
+      const range = rangeAt(index);
       let own = this.#columnOf(range, property);
       if (own === undefined) {
         const held = mayBeLong(property)

@@ -10,7 +10,10 @@ import { code } from "../../kernels/generated/json.ts";
 import { JSON_SCRATCH } from "../../kernels/scratch.ts";
 import { memoryOf, PerMemory, type SlotMemory } from "../../kernels/slot-memory.ts";
 
-type Functions = Record<"readLines" | "readObjects", (...numbers: number[]) => number>;
+type Functions = Record<
+  "readLines" | "readObjects" | "areInOrder",
+  (...numbers: number[]) => number
+>;
 
 /** The kinds of cells: see the kernel. */
 export const UNSURE = 0;
@@ -85,6 +88,11 @@ export class JsonCells {
       STARTS,
       CELLS,
     );
+  }
+
+  /** Whether the objects of the latest call have only the first of its names, in their order. */
+  areInOrder(): boolean {
+    return this.#functions.areInOrder() === 1;
   }
 
   /** Writes cells at `to` for the objects in these cells. False if one has to be parsed. */

@@ -2,7 +2,8 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { cutAt, inputFile, readingOf, splitOf } from "../../../test/support/input-bytes.ts";
 import { SheafError } from "../../base/error.ts";
-import { JsonReader, type JsonSettings } from "./json-reader.ts";
+import { JsonReader } from "./json-reader.ts";
+import type { JsonSettings } from "./json-settings.ts";
 import { LayoutFinder, type LayoutOptions } from "./layout-finder.ts";
 
 const LINE_BYTES_MAX = 1_000_000;

@@ -3,7 +3,7 @@
  * value by the schema, if there is one.
  */
 
-import type { Batch, BatchReader, LookedAt } from "../../api/batch.ts";
+import type { Batch, BatchReader } from "../../api/batch.ts";
 import type { Position, RecordReader, Split } from "../../api/input.ts";
 import { jsonFault } from "../../api/json/json-fault.ts";
 import type { Schema } from "../../api/params.ts";
@@ -17,35 +17,20 @@ import { contentOf } from "../../files/read/record-content.ts";
 import { checkRecord } from "../rows/record-schema.ts";
 import { PIECE_BYTES } from "../text/lines/line-texts.ts";
 import { TextReader } from "../text/lines/text-reader.ts";
-import type { TextSettings } from "../text/lines/text-settings.ts";
 import { AddedBreaks } from "./added-breaks.ts";
 import { isTooDeep, joinedStarts } from "./brackets.ts";
 import { hasWords, mayHoldBigIntegers, parseExactly, withoutWords } from "./exact-integers.ts";
 import { JsonBatches } from "./json-batches.ts";
-import { FolderValues, JsonColumns, PropertyFault } from "./json-columns.ts";
+import { FolderValues, PropertyFault } from "./json-columns.ts";
+import type { JsonSettings } from "./json-settings.ts";
 import { jsonReading } from "./json-source.ts";
-import type { LayoutFinder } from "./layout-finder.ts";
+import { anyColumns, ShapeFinder } from "./line-shape.ts";
 
 const SPACE = 0x20;
 /** Each batch has a fixed cost, and lines of JSON are long. */
 const BATCH_PIECE_BYTES = 256 * 1024;
 const LONG_DIGITS = /\d{16}/;
 const BIG_ADVICE = " Integers beyond 2^53 - 1 come as bigint: see ndjson({ bigIntegers }).";
-
-export const BIG_INTEGERS = ["bigint", "string", "number", "error"] as const;
-
-/** The options of `ndjson()`, with defaults filled in. */
-export interface JsonSettings {
-  readonly schema: Schema<unknown, unknown> | undefined;
-  /** The properties that the job reads; undefined if it reads whole values. */
-  readonly columns?: JsonColumns | undefined;
-  /** For whole values: the properties that batches have as columns. */
-  readonly lookedAt?: LookedAt | undefined;
-  readonly integers: (typeof BIG_INTEGERS)[number];
-  /** Undefined if all files are NDJSON. */
-  readonly finder: LayoutFinder | undefined;
-  readonly text: TextSettings;
-}
 
 /** A line of several values, and the one that is the current record. */
 interface JoinedLine {
@@ -64,9 +49,12 @@ export class JsonReader implements RecordReader<Position, unknown> {
   readonly batches: BatchReader | undefined;
   readonly #lines: TextReader;
   readonly #settings: JsonSettings;
-  readonly #batches: JsonBatches;
+  #batches: JsonBatches;
+  readonly #shapes: ShapeFinder | undefined;
   /** Whether records are just the columns of `#batches`. */
   readonly #hasColumns: boolean;
+  /** Whether batches pay even if their lines have no common shape. */
+  readonly #looksAtColumns: boolean;
   /** The index of the next line among those that the kernel (`#batches`) has read. */
   #line = 0;
   /** That of the latest batch's first row. */
@@ -88,25 +76,33 @@ export class JsonReader implements RecordReader<Position, unknown> {
     const files =
       finder === undefined ? reading : jsonReading(reading, finder, split, this.#breaks);
     this.#folders = columns && new FolderValues(columns);
-    const parse = (json: string): unknown =>
-      LONG_DIGITS.test(json) ? this.#parseExactly(json, false) : JSON.parse(json);
-    const parser = lookedAt
-      ? { parse, whole: { lookedAt, recordAt: this.#recordAt } }
-      : { parse, inFolder: this.#inFolder };
-    const read = columns?.hasOthers ? undefined : (columns ?? (lookedAt && anyColumns(lookedAt)));
-    this.#batches = new JsonBatches(read ?? noColumns(), text.lineBytesMax, parser);
-    this.#hasColumns = read !== undefined && read === columns;
-    this.#lines = new TextReader(split, text, files);
-    this.batches = read && this;
-    this.#lines.taker = this.#batches;
+    const hasBatches = columns ? !columns.hasOthers : lookedAt !== undefined;
     this.#settings = settings;
-    this.#credit = read ? 10_000 : 100;
+    this.#shapes = lookedAt && new ShapeFinder(lookedAt);
+    this.#batches = this.#newBatches();
+    this.#hasColumns = columns?.hasOthers === false;
+    this.#looksAtColumns = this.#hasColumns || (lookedAt?.size ?? 0) > 0;
+    this.#lines = new TextReader(split, text, files);
+    this.batches = hasBatches ? this : undefined;
+    this.#lines.taker = this.#batches;
+    this.#credit = this.#looksAtColumns ? 10_000 : 100;
     this.key = this.#lines.key;
     this.position = this.#lines.position;
     this.#lines.key.corrected = (offset) => {
       const added = this.#breaks.has(this.#lines.file) ? this.#breaks.before(offset) : 0;
       return offset - added + (this.#joined?.offset ?? 0);
     };
+  }
+
+  #newBatches(): JsonBatches {
+    const [{ text, columns, lookedAt }, shape] = [this.#settings, this.#shapes?.shape];
+    const parse = (json: string): unknown =>
+      LONG_DIGITS.test(json) ? this.#parseExactly(json, false) : JSON.parse(json);
+    const parser = lookedAt
+      ? { parse, whole: { lookedAt, recordAt: this.#recordAt, shape } }
+      : { parse, inFolder: this.#inFolder };
+    const read = columns?.hasOthers === false ? columns : anyColumns(shape ?? lookedAt);
+    return new JsonBatches(read, text.lineBytesMax, parser);
   }
 
   readonly #inFolder = (index: number) => this.#folders!.of(this.#lines.file!, index);
@@ -141,9 +137,11 @@ export class JsonReader implements RecordReader<Position, unknown> {
   /** As `#read`, for the current one of the kernel's lines. */
   #readTaken(line: number): boolean {
     const value = this.#hasColumns ? undefined : this.#batches.wholeOf(line);
-    if (this.batches === undefined) this.#earn(value === undefined ? -1 : 1);
-    if (value === undefined) return this.#read(this.#lines.decodeTaken());
-    this.value = this.#checked(value, this.#settings.columns ? this.#lines.decodeTaken() : "");
+    if (!this.#looksAtColumns) this.#earn(value === undefined ? -1 : 1);
+    if (value !== undefined)
+      this.value = this.#checked(value, this.#settings.columns ? this.#lines.decodeTaken() : "");
+    else if (!this.#read(this.#lines.decodeTaken())) return false;
+    this.#shapes?.noteRecord(this.value);
     return true;
   }
 
@@ -154,8 +152,9 @@ export class JsonReader implements RecordReader<Position, unknown> {
   }
 
   nextBatch(rowsMax: number): Batch | undefined {
+    if (!this.#looksAtColumns && !this.#shapes?.shape) return undefined;
     const batch = this.#joined ? undefined : this.#batches.batchFrom(this.#line, rowsMax);
-    this.#earn(batch?.rows.length ?? -1);
+    this.#earn(batch?.rows.length ?? (this.#looksAtColumns ? -1 : 0));
     this.#lines.pieceBytesMax = this.#credit > 0 ? BATCH_PIECE_BYTES : PIECE_BYTES;
     if (batch === undefined) return undefined;
     this.#batchLine = this.#line;
@@ -205,6 +204,8 @@ export class JsonReader implements RecordReader<Position, unknown> {
   }
 
   fill(): boolean | Promise<boolean> {
+    if (this.#shapes?.revise(this.#batches.count))
+      this.#lines.taker = this.#batches = this.#newBatches();
     this.#leavePiece();
     if (this.#breaks.has(this.#lines.file)) this.#breaks.pass(this.#lines.key.byte);
     try {
@@ -333,14 +334,4 @@ export class JsonReader implements RecordReader<Position, unknown> {
   #invalid(why: string, advice: string): SheafError {
     return recordInvalid(this.#lines.file!, this.#what, this.position.offset, why, advice);
   }
-}
-
-/** With these, the kernel only validates lines. */
-function noColumns(): JsonColumns {
-  return new JsonColumns({ any: "json?" }, []);
-}
-
-function anyColumns(lookedAt: LookedAt): JsonColumns {
-  const any = [...lookedAt.keys()].map((column) => [column, { column, type: "json?" }]);
-  return new JsonColumns(Object.fromEntries(any));
 }

@@ -18,6 +18,7 @@ import { JSON_COLUMNS_SCRATCH as SCRATCH } from "../../kernels/scratch.ts";
 import type { TypeName } from "../../types/type-names.ts";
 import { textColumn } from "../rows/column-texts.ts";
 import { exactColumn, plainKindOf } from "../rows/exact-columns.ts";
+import { type MakeRow, rowMaker } from "../rows/make-row.ts";
 import { plainNumber } from "../rows/plain-cells.ts";
 import {
   ABSENT,
@@ -50,6 +51,12 @@ export interface CellRange {
   readonly rows: number;
 }
 
+interface InnerNames {
+  readonly names: readonly string[];
+  readonly encoded: Buffer | undefined;
+  readonly make: MakeRow;
+}
+
 const [MINUS, POINT, ZERO, NINE, LETTER_E] = [0x2d, 0x2e, 0x30, 0x39, 0x65];
 const MASKS = SCRATCH.offset;
 const COLUMNS = MASKS + 4 * NAMES_MAX;
@@ -62,7 +69,7 @@ export class LineColumns {
   readonly #parse: (text: string) => unknown;
   readonly #keepsNull: boolean;
   readonly #nested: NestedValues;
-  readonly #inner = new Map<LookedAt, { names: string[]; encoded: Buffer | undefined }>();
+  readonly #inner = new Map<LookedAt, InnerNames>();
   #end = COLUMNS;
 
   /** `parse` gets valid JSON. Without `keepsNull`, null becomes undefined. */
@@ -140,8 +147,15 @@ export class LineColumns {
     return true;
   }
 
-  /** With `lookedAt`, nobody reads other properties of an object. */
-  columnOf(range: CellRange, lookedAt?: LookedAt | string): Column {
+  hasAbsent({ first, stride, rows }: CellRange): boolean {
+    return (this.#functions.kindsOf(first, stride, rows) & (1 << ABSENT)) !== 0;
+  }
+
+  /**
+   * With `lookedAt`, nobody reads other properties of an object. With `isShape` they may, so objects
+   * get columns only if they have just these (`line-shape.ts`).
+   */
+  columnOf(range: CellRange, lookedAt?: LookedAt | string, isShape = false): Column {
     const { first, stride, rows } = range;
     const { bytes } = this.#cells;
     const kinds = this.#functions.kindsOf(first, stride, rows);
@@ -163,7 +177,7 @@ export class LineColumns {
     const hasFields = kinds === 1 << OBJECT && typeof lookedAt === "object";
     const isPrimitive = (kinds & ((1 << OBJECT) | (1 << OTHER))) === 0;
     return (
-      (hasFields && this.#fieldsOf(range, lookedAt)) || {
+      (hasFields && this.#fieldsOf(range, lookedAt, isShape)) || {
         kind: "values",
         at: this.valuesOf(range),
         isPrimitive,
@@ -188,23 +202,32 @@ export class LineColumns {
   }
 
   /** Undefined if the kernel cannot read one of the objects. */
-  #fieldsOf({ first, stride, rows }: CellRange, lookedAt: LookedAt): Column | undefined {
-    const { names, encoded } = this.#inner.get(lookedAt) ?? this.#innerOf(lookedAt);
+  #fieldsOf(
+    { first, stride, rows }: CellRange,
+    lookedAt: LookedAt,
+    isShape: boolean,
+  ): Column | undefined {
+    const { names, encoded, make } = this.#inner.get(lookedAt) ?? this.#innerOf(lookedAt);
     const [cells, inner] = [this.#end, CELL_BYTES * names.length];
     if (encoded === undefined || cells + inner * rows > LIMIT) return undefined;
     if (!this.#cells.readObjects(first, stride, rows, encoded, cells)) return undefined;
+    const ranges = names.map((_, index) => ({
+      first: cells + CELL_BYTES * index,
+      stride: inner,
+      rows,
+    }));
+    if (isShape && (!this.#cells.areInOrder() || this.hasAbsent(ranges.at(-1)!))) return undefined;
     this.#end += inner * rows;
-    const columns = names.map((name, index) =>
-      this.columnOf({ first: cells + CELL_BYTES * index, stride: inner, rows }, lookedAt.get(name)),
+    const columns = ranges.map((it, index) =>
+      this.columnOf(it, lookedAt.get(names[index]!), isShape),
     );
-    const at = (row: number) =>
-      Object.fromEntries(names.map((name, index) => [name, valueAt(columns[index]!, row)]));
+    const at = (row: number) => make(columns.map((it) => valueAt(it, row)));
     return { kind: "values", at, inner: { names, columns } };
   }
 
-  #innerOf(lookedAt: LookedAt): { names: string[]; encoded: Buffer | undefined } {
+  #innerOf(lookedAt: LookedAt): InnerNames {
     const names = [...lookedAt.keys()];
-    const inner = { names, encoded: encodedNames(names, () => false) };
+    const inner = { names, encoded: encodedNames(names, () => false), make: rowMaker(names) };
     this.#inner.set(lookedAt, inner);
     return inner;
   }

@@ -25,7 +25,8 @@ import {
   type NdjsonColumns,
   type NdjsonValue,
 } from "./json-columns.ts";
-import { BIG_INTEGERS, JsonReader } from "./json-reader.ts";
+import { JsonReader } from "./json-reader.ts";
+import { BIG_INTEGERS } from "./json-settings.ts";
 import { LayoutFinder, type LayoutOptions } from "./layout-finder.ts";
 import { unitsOf } from "./units.ts";
 

@@ -157,11 +157,20 @@ function readGap(from: usize, mark: u8, gap: usize, names: usize, count: i32): b
   return true;
 }
 
+/** Not 0 if a property has not been in the place that its name has in `names`. */
+let misplaced: i32 = 0;
+
+/** For the latest call of `readLines` or `readObjects`. */
+export function areInOrder(): bool {
+  return misplaced === 0;
+}
+
 /** Reads the object at `from`; returns its end, or 0 if `JSON.parse` has to read it. */
 function readObject(from: usize, names: usize, count: i32, gaps: usize, cells: usize): usize {
   const lastGap = gaps + (GAPS_MAX - 1) * GAP_BYTES;
   let gap = gaps;
   let at = from;
+  let place = 0;
   while (true) {
     if (!isGapAt(at, gap) && !readGap(at, gap === gaps ? OPEN_OBJECT : COMMA, gap, names, count)) {
       at = skipSpace(at);
@@ -185,6 +194,7 @@ function readObject(from: usize, names: usize, count: i32, gaps: usize, cells: u
     }
     if (at === 0) return 0;
     const index = load<i32>(gap, GAP_INDEX);
+    misplaced |= index ^ place++;
     if (index !== -1) {
       // As in `JSON.parse`, the last of several values with the same name counts.
       const cell = cells + ((index & ~OTHER_SPELLING) as usize) * CELL_BYTES;
@@ -226,6 +236,7 @@ function begin(names: usize, count: i32, gaps: usize): void {
   for (let gap: usize = 0; gap < GAPS_MAX; gap++) {
     store<i32>(gaps + gap * GAP_BYTES, i32.MAX_VALUE, GAP_LENGTH);
   }
+  misplaced = 0;
   looseBits = 0;
   for (let name = names; name < names + (count as usize) * NAME_BYTES; name += NAME_BYTES) {
     const length = looseLength(name);

@@ -77,7 +77,7 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
     const format = stated.withFineTimes?.(kept) ?? stated;
     if (fields === undefined) {
       const looked = withKeys || !format.lookingAt ? undefined : fieldsLookedAt(operator, graph);
-      const looking = looked?.size ? format.lookingAt!(looked) : format;
+      const looking = looked ? format.lookingAt!(looked) : format;
       return [{ ...source, operator, fields, format: looking }];
     }
     const inner = lookedAtOf(use as FieldUses, true);

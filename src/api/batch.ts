@@ -215,3 +215,6 @@ export function valueAt(column: Column, row: number): unknown {
 
 /** The fields that are read of records. For one with a map, only these inner fields are. */
 export type LookedAt = ReadonlyMap<string, LookedAt | string>;
+
+/** Marks a value in `LookedAt` that is needed whole, and over whose items a loop may go. */
+export const ITEMS = "items";

@@ -53,7 +53,7 @@ const BRANCHES: Record<string, string> = {
     <S>[0] § <S>.match(/(a)|(b)/)?.[2] § ({ a: "x" })[<S>] § TIERS.find((t) => r.n >= t.from)?.name §
     r.ts?.[0] § r.ts.at(-2) § <L>.map((it) => <S>).join() § r.ts.find((t) => t > <S>) § r.os.at(1)?.c`,
   D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D> § <B> ? <D> : void 0 § <D> || <D> § new Date(r.e.getFullYear(), r.e.getMonth()) § new Date(r.c) § new Date(<A>) § new Date(<D>) § new Date(<D> - <N> * 4e7) § monday(<D>) § r.os[1]?.d § <L>.find((it) => <B>).d",
-  L: `<L>.filter((it) => <B>) § <L>.filter((it, v) => <B>) § <L>.map((it, v) => ({ ...it, n: <N> })) § r.os ?? [] § <B> ? <L> : [] §
+  L: `<L>.filter((it) => <B>) § <L>.filter((it, v) => <B>) § <L>.map((it, v) => ({ ...it, n: <N> })) § r.os ?? [] § r.os ?? [] § (r.ts || []).map((c) => ({ c, n: v })) § <B> ? <L> : [] §
     r.ns.map((v) => ({ n: v, c: <S>, d: <D> })) § r.ts?.map((c) => ({ c, n: <N> })) ?? [] § <L>.flatMap((it) => <B> ? [it, it] : [])`,
   P: `if (<B>) <P> § if (<B>) { <T> <P> } else <P> § { <P> <P> } § for (const it of <L>) <P> § for (const it of r.os) <P> §
     for (const v of r.ns) { if (<B>) continue; <P> }`,

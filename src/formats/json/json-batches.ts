@@ -7,6 +7,7 @@ import { isUtf8 } from "node:buffer";
 import {
   type Batch,
   type Column,
+  ITEMS,
   type JsonValues,
   type LookedAt,
   rowRange,
@@ -66,6 +67,8 @@ export interface LineParser {
   /** The value of a text that is valid JSON. */
   readonly parse: (text: string) => unknown;
   readonly inFolder?: InFolder;
+  /** For declared columns: those that `ITEMS` marks. */
+  readonly lists?: LookedAt | undefined;
   /** Set if the columns are only some of the records' properties, as JSON has them. */
   readonly whole?: {
     readonly lookedAt: LookedAt;
@@ -175,8 +178,8 @@ export class JsonBatches {
     const rangeAt = (index: number) => ({ first: cells + CELL_BYTES * index, stride, rows });
     this.#hasShape &&= !batched.hasAbsent(rangeAt(this.#width - 1));
     if (this.#hasShape) {
-      const all = [...whole!.shape!.values()].map((it, at) =>
-        batched.columnOf(rangeAt(at), it, true),
+      const all = [...whole!.shape!].map(([name, inner], at) =>
+        batched.columnOf(rangeAt(at), whole!.lookedAt.get(name) === ITEMS ? ITEMS : inner, true),
       );
       noteFastPath("lines of one shape", rows);
       return { names: this.#fields, columns: all, rows: rowRange(0, rows) };
@@ -206,7 +209,11 @@ export class JsonBatches {
   #columnOf(range: CellRange, { name, kind, timeZone }: WantedProperty): Column | undefined {
     const batched = this.#batched!;
     if (kind === "bigint" || kind === "int64") return batched.bigintsOf(range);
-    if (kind in CELLS_OF) return batched.columnOf(range, this.#parser.whole?.lookedAt.get(name));
+    if (kind in CELLS_OF)
+      return batched.columnOf(
+        range,
+        (this.#parser.whole?.lookedAt ?? this.#parser.lists)?.get(name),
+      );
     return timeZone !== undefined && isInstant(kind) ? undefined : batched.exactOf(range, kind);
   }
 

@@ -11,7 +11,7 @@ import { JSON_SCRATCH } from "../../kernels/scratch.ts";
 import { memoryOf, PerMemory, type SlotMemory } from "../../kernels/slot-memory.ts";
 
 type Functions = Record<
-  "readLines" | "readObjects" | "areInOrder",
+  "readLines" | "readObjects" | "readItems" | "areInOrder",
   (...numbers: number[]) => number
 >;
 
@@ -88,6 +88,17 @@ export class JsonCells {
       STARTS,
       CELLS,
     );
+  }
+
+  /** Writes the places of the lists in these cells, and cells for their items. See the kernel. */
+  readItems(
+    first: number,
+    stride: number,
+    rows: number,
+    to: readonly [places: number, cells: number],
+    itemsMax: number,
+  ): number {
+    return this.#functions.readItems(first, stride, rows, ...to, itemsMax);
   }
 
   /** Whether the objects of the latest call have only the first of its names, in their order. */

@@ -95,12 +95,12 @@ export class JsonReader implements RecordReader<Position, unknown> {
   }
 
   #newBatches(): JsonBatches {
-    const [{ text, columns, lookedAt }, shape] = [this.#settings, this.#shapes?.shape];
+    const [{ text, columns, lookedAt, lists }, shape] = [this.#settings, this.#shapes?.shape];
     const parse = (json: string): unknown =>
       LONG_DIGITS.test(json) ? this.#parseExactly(json, false) : JSON.parse(json);
     const parser = lookedAt
       ? { parse, whole: { lookedAt, recordAt: this.#recordAt, shape } }
-      : { parse, inFolder: this.#inFolder };
+      : { parse, inFolder: this.#inFolder, lists };
     const read = columns?.hasOthers === false ? columns : anyColumns(shape ?? lookedAt);
     return new JsonBatches(read, text.lineBytesMax, parser);
   }

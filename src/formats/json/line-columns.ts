@@ -1,14 +1,17 @@
 /**
  * Makes the columns of a batch from the cells that a kernel has found in lines of NDJSON. A list or
  * an object is parsed only when somebody asks for it. An object of which only some properties are
- * read gets columns for these.
+ * read gets columns for these, and a list over which a loop goes gets a column of its items.
  *
  *     scratch   [a mask of kinds for each column][columns, decoded texts, cells of inner objects]
  */
 
 import {
+  BATCH_ROWS_MAX,
   type Column,
   columnOfBigints,
+  ITEMS,
+  type Items,
   type JsonValues,
   type LookedAt,
   valueAt,
@@ -36,6 +39,7 @@ import {
   TEXT,
   TRUE,
 } from "./json-cells.ts";
+import { shapeOf } from "./line-shape.ts";
 import { NestedValues } from "./nested-values.ts";
 
 type Functions = Record<
@@ -58,6 +62,7 @@ interface InnerNames {
 }
 
 const [MINUS, POINT, ZERO, NINE, LETTER_E] = [0x2d, 0x2e, 0x30, 0x39, 0x65];
+const SHAPES_MAX = 64;
 const MASKS = SCRATCH.offset;
 const COLUMNS = MASKS + 4 * NAMES_MAX;
 /** Columns of bigints have no other way, so there is room for them beyond it. */
@@ -70,6 +75,7 @@ export class LineColumns {
   readonly #keepsNull: boolean;
   readonly #nested: NestedValues;
   readonly #inner = new Map<LookedAt, InnerNames>();
+  readonly #shapes = new Map<string, LookedAt>();
   #end = COLUMNS;
 
   /** `parse` gets valid JSON. Without `keepsNull`, null becomes undefined. */
@@ -153,13 +159,14 @@ export class LineColumns {
 
   /**
    * With `lookedAt`, nobody reads other properties of an object. With `isShape` they may, so objects
-   * get columns only if they have just these (`line-shape.ts`).
+   * get columns only if they have just these (`line-shape.ts`), and null stays null.
    */
   columnOf(range: CellRange, lookedAt?: LookedAt | string, isShape = false): Column {
     const { first, stride, rows } = range;
     const { bytes } = this.#cells;
     const kinds = this.#functions.kindsOf(first, stride, rows);
-    const present = kinds & ~((1 << ABSENT) | (this.#keepsNull ? 0 : 1 << NULL));
+    const keepsNull = this.#keepsNull || isShape;
+    const present = kinds & ~((1 << ABSENT) | (keepsNull ? 0 : 1 << NULL));
     const at = this.#end;
     const hasRoom = at + 8 * rows < LIMIT;
     if (hasRoom && (present & ~(1 << NUMBER)) === 0) {
@@ -176,18 +183,41 @@ export class LineColumns {
     }
     const hasFields = kinds === 1 << OBJECT && typeof lookedAt === "object";
     const isPrimitive = (kinds & ((1 << OBJECT) | (1 << OTHER))) === 0;
-    return (
-      (hasFields && this.#fieldsOf(range, lookedAt, isShape)) || {
-        kind: "values",
-        at: this.valuesOf(range),
-        isPrimitive,
-      }
-    );
+    const fields = hasFields && this.#fieldsOf(range, lookedAt, isShape);
+    const hasItems = lookedAt === ITEMS && present === 1 << OTHER;
+    const items = hasItems ? this.#itemsOf(range, kinds !== present) : undefined;
+    return fields || { kind: "values", at: this.valuesOf(range, keepsNull), isPrimitive, items };
   }
 
-  valuesOf({ first, stride }: CellRange): JsonValues {
+  /** Undefined unless the items are plain values, or objects of one shape. */
+  #itemsOf({ first, stride, rows }: CellRange, mayLack: boolean): Items | undefined {
+    const start = this.#end;
+    const cells = start + 8 * rows;
+    const room = Math.min(BATCH_ROWS_MAX, Math.floor((LIMIT - cells) / CELL_BYTES));
+    const count = room > 0 ? this.#cells.readItems(first, stride, rows, [start, cells], room) : -1;
+    if (count < 0) return undefined;
+    this.#end = cells + CELL_BYTES * count;
+    const range = { first: cells, stride: CELL_BYTES, rows: count };
+    const column = this.columnOf(range, count > 0 ? this.#shapeOf(range) : undefined, true);
+    const places = new Int32Array(this.#cells.bytes.buffer, start, 2 * rows);
+    if (column.kind !== "values" || column.inner || column.isPrimitive)
+      return { places, mayLack, column };
+    this.#end = start;
+    return undefined;
+  }
+
+  /** That of the first value. Equal shapes are one object. */
+  #shapeOf(range: CellRange): LookedAt | undefined {
+    const shape = shapeOf(this.valuesOf(range)(0));
+    const text = JSON.stringify(shape, (_, it) => (it instanceof Map ? [...it] : it));
+    if (shape && !this.#shapes.has(text) && this.#shapes.size < SHAPES_MAX)
+      this.#shapes.set(text, shape);
+    return this.#shapes.get(text);
+  }
+
+  valuesOf({ first, stride }: CellRange, keepsNull: boolean = this.#keepsNull): JsonValues {
     const { all, doubles, bytes } = this.#cells;
-    const [parse, keepsNull, nested] = [this.#parse, this.#keepsNull, this.#nested];
+    const [parse, nested] = [this.#parse, this.#nested];
     const at = (row: number): unknown => {
       const word = (first + row * stride) >> 2;
       const kind = all[word];

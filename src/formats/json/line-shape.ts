@@ -26,7 +26,7 @@ export class ShapeFinder {
 
   /** For each record that has been made whole. */
   noteRecord(record: unknown): void {
-    if (this.#records++ === 0 && this.#tries < TRIES_MAX) this.#seen = shapeOf(record, DEPTH_MAX);
+    if (this.#records++ === 0 && this.#tries < TRIES_MAX) this.#seen = shapeOf(record);
   }
 
   /** After a piece of so many lines. Returns whether the shape has changed. */
@@ -42,7 +42,8 @@ export class ShapeFinder {
   }
 }
 
-function shapeOf(value: unknown, depth: number): LookedAt | undefined {
+/** Undefined unless it is an object whose names the kernel can look for. */
+export function shapeOf(value: unknown, depth: number = DEPTH_MAX): LookedAt | undefined {
   const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
   const names = isObject && depth > 0 ? Object.keys(value) : [];
   const mayBeColumns = !names.some((it) => it in {}) && encodedNames(names, () => false);

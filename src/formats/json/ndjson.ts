@@ -5,7 +5,7 @@
  */
 
 import { checkArity } from "../../api/arity.ts";
-import type { LookedAt } from "../../api/batch.ts";
+import { ITEMS, type LookedAt } from "../../api/batch.ts";
 import { byteCount, checkNames, flag, oneOf, timeZoneOption } from "../../api/format-options.ts";
 import type { InputFile, InputFormat, Position } from "../../api/input.ts";
 import type { Schema } from "../../api/params.ts";
@@ -162,6 +162,7 @@ export function ndjson(
   const formatOf = (
     read: JsonColumns | undefined,
     lookedAt?: LookedAt,
+    lists?: LookedAt,
   ): InputFormat<Position, unknown> => ({
     name: schema === undefined ? "ndjson()" : "ndjson(schema)",
     mayGrow: () => true,
@@ -188,7 +189,10 @@ export function ndjson(
     }),
     ...(columns?.hasOthers === false && {
       columns: typesOf(columns.wanted),
-      only: (fields) => formatOf(new JsonColumns(options.columns, fields, options)),
+      only(fields, inner = new Map()) {
+        const lists = new Map([...inner].filter(([, it]) => it === ITEMS));
+        return formatOf(new JsonColumns(options.columns, fields, options), undefined, lists);
+      },
       folderValue: (file, field) => certainValue(file, () => folderValueOf(file, field, columns)),
     }),
     // The kernel would not find the integer that is too big in a line that nobody parses.
@@ -205,7 +209,11 @@ export function ndjson(
       return all.length === 0 ? "" : `${file.name}: ${all.join("; ")}`;
     },
     open: (split) =>
-      new JsonReader(split, { schema, lookedAt, columns: read, integers, finder, text }, READING),
+      new JsonReader(
+        split,
+        { schema, lookedAt, lists, columns: read, integers, finder, text },
+        READING,
+      ),
   });
   return formatOf(columns);
 }

@@ -27,6 +27,7 @@ import {
   TRUE,
   UNSURE,
 } from "./parts/json-cells";
+import { findItems } from "./parts/json-items";
 import {
   CLOSE_OBJECT,
   COLON,
@@ -266,6 +267,20 @@ export function readObjects(
   }
   readValues(cells, row);
   return true;
+}
+
+/** See `findItems`. */
+export function readItems(
+  outer: usize,
+  stride: usize,
+  rows: u32,
+  places: usize,
+  cells: usize,
+  itemsMax: i32,
+): i32 {
+  const items = findItems(outer, stride, rows, places, cells, itemsMax);
+  if (items > 0) readValues(cells, cells + (items as usize) * CELL_BYTES);
+  return items;
 }
 
 /**

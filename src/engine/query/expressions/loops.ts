@@ -72,3 +72,14 @@ export function isOpen(e: Expression): boolean {
   );
   return nodes.some((it) => it.kind === "variable" && !bound.has(it));
 }
+
+/** The list in `list ?? []`, or else `e`. */
+export function withoutDefault(e: Expression): Expression {
+  const [list, otherwise] = e.kind === "operator" && /^(\?\?|\|\|)$/.test(e.name) ? e.args : [];
+  return otherwise?.kind === "array" && otherwise.args.length === 0 ? list! : e;
+}
+
+/** To a `flatMap`, a generator is the list of what it yields. */
+export function exactOf(e: Expression, isFlatMap: boolean): Expression {
+  return isFlatMap && e.kind === "opaque" && e.isGenerator ? e.args[0]! : e;
+}

@@ -3,6 +3,7 @@
 import type { Batch, Column } from "../../../api/batch.ts";
 import type { Picker } from "../../../api/dataset/nodes.ts";
 import { type Expression, INPUT, UNDEFINED } from "../expressions/expression.ts";
+import { exactOf } from "../expressions/loops.ts";
 import {
   bothUses,
   type FieldUse,
@@ -53,7 +54,8 @@ const expressions = new WeakMap<Operator, Expression | undefined>();
 /** All that an operator computes of a record; undefined if a function must run as written. */
 function expressionOf(graph: Graph, operator: Narrow): Expression | undefined {
   const isClear = (f: object) =>
-    graph.effects.get(f)?.reads === false && !has(exactOf(graph, operator, f), "opaque");
+    graph.effects.get(f)?.reads === false &&
+    !has(exactOf(graph.expressions.get(f)!, operator.kind === "flatMap"), "opaque");
   if (!expressions.has(operator)) {
     const functions = functionsAt(operator);
     const mayCompile = functions.length > 0 && functions.every(isClear);
@@ -62,14 +64,10 @@ function expressionOf(graph: Graph, operator: Narrow): Expression | undefined {
   return expressions.get(operator);
 }
 
-/** To a `flatMap`, a generator is the list of what it yields. */
-function exactOf({ expressions }: Graph, { kind }: Narrow, f: object): Expression {
-  const e = expressions.get(f)!;
-  return kind === "flatMap" && e.kind === "opaque" && e.isGenerator ? e.args[0]! : e;
-}
-
-function combined(graph: Graph, operator: Narrow): Expression | undefined {
-  const [{ expressions }, { f, field, pickers, getters }] = [graph, operator];
+function combined(
+  { expressions }: Graph,
+  { kind, f, field, pickers, getters }: Narrow,
+): Expression | undefined {
   const named = (name: string): Expression => ({
     kind: "field",
     of: INPUT,
@@ -78,7 +76,7 @@ function combined(graph: Graph, operator: Narrow): Expression | undefined {
   });
   if (field !== undefined)
     return transform(expressions.get(f)!, (it) => (it.kind === "input" ? named(field) : it));
-  if (pickers === undefined) return exactOf(graph, operator, f);
+  if (pickers === undefined) return exactOf(expressions.get(f)!, kind === "flatMap");
   const values = pickers.map((by) =>
     typeof by === "string" ? named(by) : by ? expressions.get(by)! : UNDEFINED,
   );

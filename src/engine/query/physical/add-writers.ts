@@ -18,6 +18,7 @@ import {
   useAt,
 } from "../expressions/uses.ts";
 import { GraphBuilder, PASSES, READS_ALL } from "./graph-builder.ts";
+import { withLoopedLists } from "./looped-lists.ts";
 import { type Graph, isFilter, type Operator, type Source, wholeUseOf } from "./operators.ts";
 
 /** An input, and the fields of it that are used; undefined for all. */
@@ -62,6 +63,7 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
   });
   const { operators } = builder;
   const used = usedFields(operators, graph, written);
+  const whole = { ...graph, operators };
   const sources = operators.flatMap((operator): ReadSource[] => {
     if (operator.kind !== "source") return [];
     const source = graph.sources[operator.source]!;
@@ -77,13 +79,13 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
     const format = stated.withFineTimes?.(kept) ?? stated;
     if (fields === undefined) {
       const looked = withKeys || !format.lookingAt ? undefined : fieldsLookedAt(operator, graph);
-      const looking = looked ? format.lookingAt!(looked) : format;
+      const looking = looked ? format.lookingAt!(withLoopedLists(looked, operator, whole)) : format;
       return [{ ...source, operator, fields, format: looking }];
     }
-    const inner = lookedAtOf(use as FieldUses, true);
+    const inner = withLoopedLists(lookedAtOf(use as FieldUses, true), operator, whole);
     return [{ ...source, operator, fields, format: format.only!(fields, inner) }];
   });
-  return { ...graph, operators, sources, writers, used };
+  return { ...whole, sources, writers, used };
 }
 
 /**

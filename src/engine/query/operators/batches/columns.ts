@@ -246,7 +246,7 @@ export function gathered(column: Column, from: Int32Array, buffers: Buffers = NE
       : columnOfLongs(longs.kind, values);
   }
   if (column.kind === "values") {
-    const { inner, isPrimitive, isData, flags, decimals } = column;
+    const { inner, isPrimitive, flags, decimals } = column;
     if (decimals !== undefined)
       return columnOfDecimals(
         gathered(decimals.unscaled, from, buffers) as NumberColumn,
@@ -258,7 +258,13 @@ export function gathered(column: Column, from: Int32Array, buffers: Buffers = NE
         ...column.items,
         places: pairsAt(column.items.places, from, buffers),
       };
-      return { kind: "values", at: (i) => column.at(from[i]!), isPrimitive, isData, items };
+      return {
+        kind: "values",
+        at: (i) => column.at(from[i]!),
+        isPrimitive,
+        isData: isData(column),
+        items,
+      };
     }
     const columns = inner.columns.map((each) => gathered(each, from, buffers));
     const { names, isList, present } = inner;

@@ -13,9 +13,8 @@ import { CodeWriter } from "../../expressions/code-writer.ts";
 import type { Expression } from "../../expressions/expression.ts";
 import type { Inference } from "../../expressions/typing.ts";
 import { ANY, isPrimitive, type ValueType } from "../../expressions/value-type.ts";
-import { childrenOf } from "../../expressions/walk.ts";
 import { innerOf } from "../batches/columns.ts";
-import { indexAt, isOfRow, type Slot, slotOf } from "./layout.ts";
+import { indexAt, isOfRow, ownerOf, type Slot, slotOf } from "./layout.ts";
 import { isDateOfValue, timeOfValue, WallClock } from "./time-functions.ts";
 
 /** An expression that is simplified and typed for a layout. */
@@ -63,7 +62,7 @@ export class CellWriter extends CodeWriter {
   /** The row of a slot's value in its column. That of an orphan may be no row. */
   protected row(e: Expression): string {
     if (e.kind === "input") return "row";
-    const [owner, index] = [childrenOf(e)[0]!, this.#indexOf(e)];
+    const [owner, index] = [ownerOf(e), this.#indexOf(e)];
     if (index === undefined) return this.row(owner);
     return this.shared(`${this.start(owner)} + ${index < 0 ? this.length(owner) : 0} + ${index}`);
   }
@@ -82,7 +81,7 @@ export class CellWriter extends CodeWriter {
   /** Whether the owner of a field is missing, or a list lacks an item. Then no column has it. */
   protected isOrphan(e: Expression): string {
     if (e.kind !== "field" && e.kind !== "call") return "false";
-    const [owner, index] = [childrenOf(e)[0]!, this.#indexOf(e)];
+    const [owner, index] = [ownerOf(e), this.#indexOf(e)];
     const isOptional = e.kind === "field" && e.isOptional;
     if (!isOptional) this.require(owner);
     if (index !== undefined)
@@ -173,7 +172,7 @@ export class CellWriter extends CodeWriter {
 
   /** It is taken from the list, in which other code may find the same object. */
   #partOfList(e: Expression): string {
-    const owner = childrenOf(e)[0]!;
+    const owner = ownerOf(e);
     const isField = e.kind === "field" && this.#indexOf(e) === undefined;
     const key = isField ? JSON.stringify(e.name) : `${this.row(e)} - ${this.start(owner)}`;
     return this.unlessOrphan(e, "undefined", `${this.value(owner)}[${key}]`);

@@ -10,6 +10,7 @@ import {
   operator,
   sequence,
 } from "../../expressions/expression.ts";
+import { withoutDefault } from "../../expressions/loops.ts";
 import { simplify } from "../../expressions/tree.ts";
 import { DATA } from "../../expressions/value-type.ts";
 import {
@@ -59,7 +60,7 @@ export function flatMapParts(whole: Expression): FlatMapParts | undefined {
   const isFlattened = list.kind === "loop" && /^(collect|flatMap)$/.test(list.name);
   const [stream, body] =
     (isFlattened ? feed(list, () => true) : [streamOf(list, () => true)]) ?? [];
-  const path = stream && pathOf(stream.list);
+  const path = stream && pathOf(withoutDefault(stream.list));
   if (!stream || !path) return undefined;
   const records = body ?? { kind: "array", args: [stream.value] };
   const each = stream.test ? operator("?:", stream.test, records, NO_RECORDS) : records;
@@ -68,14 +69,16 @@ export function flatMapParts(whole: Expression): FlatMapParts | undefined {
       original === stream.item ? ITEM : original === stream.index ? INDEX : moved(it),
     ),
   );
-  const test = testOf(e, (it) => it === list && sequence([lengthOf(stream.list)], constant(true)));
+  const test = testOf(e, (it) => it === list && isThere(stream.list));
   return spelt && { ...spelt, unnested: { test, path } };
 }
 
 const NO_RECORDS: Expression = { kind: "array", args: [] };
 
-function lengthOf(list: Expression): Expression {
-  return field(list, "length");
+/** It fails for a missing list that has no default. */
+function isThere(list: Expression): Expression {
+  const given = withoutDefault(list);
+  return given === list ? sequence([field(list, "length")], constant(true)) : given;
 }
 
 function moved(e: Expression): Expression {

@@ -19,6 +19,7 @@ import {
   partsOf,
   turnOf,
   variable,
+  withoutDefault,
 } from "../../expressions/loops.ts";
 import { childrenOf, has, nodesOf, transform } from "../../expressions/walk.ts";
 import { type Slot, slotOf } from "./layout.ts";
@@ -76,7 +77,7 @@ function fused(
   input: Slot,
   mayJoin: (link: Expression) => boolean,
 ): Expression | undefined {
-  const isColumn = (list: Expression) => slotOf(input, list)?.item !== undefined;
+  const isColumn = (list: Expression) => slotOf(input, withoutDefault(list))?.item !== undefined;
   if (e.kind === "field" && e.name === "length" && e.of.kind === "loop") {
     const [stream, state] = [streamOf(e.of, mayJoin), variable("number")];
     if (!isColumn(stream.list) || stream.list === e.of) return undefined;

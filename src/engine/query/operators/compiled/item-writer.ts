@@ -6,6 +6,7 @@
 import type { Expression } from "../../expressions/expression.ts";
 import { type Loop, partsOf } from "../../expressions/loops.ts";
 import { CellWriter } from "./cell-writer.ts";
+import { ownerOf } from "./layout.ts";
 
 export class ItemWriter extends CellWriter {
   /** The variable with the row of each item, in the loop that is being written. */
@@ -22,7 +23,7 @@ export class ItemWriter extends CellWriter {
   }
 
   protected override loop(e: Loop): string {
-    const { list, item, body } = partsOf(e);
+    const [list, { item, body }] = [ownerOf(e), partsOf(e)];
     if (this.slot(list)?.item === undefined) return super.loop(e);
     if (/^(reduce|for|collect)$/.test(e.name)) return this.fold(e, ...this.#turns(e));
     if (e.name === "some") return this.variable(`${this.#search(e, true)} >= 0`);
@@ -56,8 +57,8 @@ export class ItemWriter extends CellWriter {
 
   /** The head of the statement, and what binds the variables in it. */
   #turns(e: Loop): [head: string, enter: () => void] {
-    const { list, item, index } = partsOf(e);
-    this.require(list);
+    const [list, { list: given, item, index }] = [ownerOf(e), partsOf(e)];
+    if (list === given) this.require(list);
     const [start, row] = [this.start(list), this.newName()];
     const end = this.shared(`${start} + ${this.length(list)}`);
     const enter = () => {

@@ -5,6 +5,7 @@
 
 import { type Batch, type Column, type Fields, itemsOf } from "../../../../api/batch.ts";
 import type { Expression } from "../../expressions/expression.ts";
+import { withoutDefault } from "../../expressions/loops.ts";
 import {
   ANY,
   arrayOf,
@@ -181,7 +182,13 @@ export function slotOf(root: Slot, e: Expression): Slot | undefined {
       : e.kind === "loop"
         ? e.name === "find" && !has(e, "count")
         : indexAt(e) !== undefined;
-  return isItem ? slotOf(root, childrenOf(e)[0]!)?.item : undefined;
+  return isItem ? slotOf(root, ownerOf(e))?.item : undefined;
+}
+
+/** The record or the list that has the value of a slot. A loop takes a missing list as empty. */
+export function ownerOf(e: Expression): Expression {
+  const owner = childrenOf(e)[0]!;
+  return e.kind === "loop" || e.kind === "variable" ? withoutDefault(owner) : owner;
 }
 
 /** The index of `list.at(index)`, if it is a constant. */

@@ -1,0 +1,42 @@
+/** Finds the lists of a source's records for whose items a reader should make a column. */
+
+import { ITEMS, type LookedAt } from "../../../api/batch.ts";
+import { type Expression, resultOf } from "../expressions/expression.ts";
+import { exactOf, withoutDefault } from "../expressions/loops.ts";
+import type { Path } from "../expressions/uses.ts";
+import { has, nodesOf, pathOf } from "../expressions/walk.ts";
+import { functionsAt, type Graph, type Operator } from "./operators.ts";
+
+/** Marks those over which a compiled loop will go, before any operator but a filter. */
+export function withLoopedLists(lookedAt: LookedAt, source: Operator, graph: Graph): LookedAt {
+  return loopedPaths(source, graph).reduce(marked, lookedAt);
+}
+
+function loopedPaths(parent: Operator, graph: Graph): Path[] {
+  const readers = graph.operators.filter(({ parents }) => parents.includes(parent));
+  return readers.flatMap((reader) => {
+    if (!/^(map|flatMap|filter)$/.test(reader.kind) || ("field" in reader && reader.field))
+      return [];
+    const isFlatMap = reader.kind === "flatMap";
+    const lists = functionsAt(reader).flatMap((f) => {
+      const given = graph.expressions.get(f);
+      const e = given && exactOf(given, isFlatMap);
+      if (e === undefined || has(e, "opaque")) return [];
+      return [...nodesOf(e).flatMap(listOf), ...(isFlatMap ? [resultOf(e)] : [])];
+    });
+    const own = lists.map((it) => pathOf(withoutDefault(it))).filter((it) => it !== undefined);
+    return reader.kind === "filter" ? [...own, ...loopedPaths(reader, graph)] : own;
+  });
+}
+
+function listOf(e: Expression): readonly Expression[] {
+  return e.kind === "loop" || (e.kind === "call" && e.name === "includes")
+    ? e.args.slice(0, 1)
+    : [];
+}
+
+function marked(lookedAt: LookedAt, [name, ...rest]: Path): LookedAt {
+  const before = name === undefined ? undefined : lookedAt.get(name);
+  if (before === undefined || (typeof before === "string") !== (rest.length === 0)) return lookedAt;
+  return new Map(lookedAt).set(name!, typeof before === "string" ? ITEMS : marked(before, rest));
+}

@@ -45,7 +45,7 @@ const BRANCHES: Record<string, string> = {
     r.ns.filter((v) => <B>).map((v) => <N>).reduce((a, v, i) => a + v * i, 0) § r.ns.reduce((a, v) => <A>, <A>)`,
   S: `<S> + <A> § \`\${<A>}-\${<N>}\` § <S>.slice(0, 2) § <S>?.slice(1, 3) § <S>.toUpperCase() § <S> || <S> § <S> ?? <S> §
     <B> ? <S> : <S> § <D>.toISOString().slice(0, 7) § <D>.toISOString().slice(5, 13) § <D>?.toISOString().split("T")[0] §
-    <S>?.trim().toLowerCase() § <S>.slice(-3) § <S>.slice(1, -1) § <S> + <S> § <S> + <N> § <B> ? <S> : null §
+    <S>?.trim().toLowerCase() § <S>.slice(-3) § <S>.slice(1, -1) § <S> + <S> § <S> + <N> § \`\${r.c}|\${<N>}\${<D>.getUTCDay()}\` § r.c + r.o?.c § <B> ? <S> : null §
     <D>.toLocaleDateString("en-US", { weekday: "long" }) § <D>.toLocaleDateString() § <S>.split("a").join(<S>) §
     <D>.toLocaleString("de", { day: "numeric", hour: "2-digit", timeZone: "Asia/Kathmandu" }) §
     <D>.toLocaleTimeString("en", { hour: "numeric", minute: "numeric" }) § <D>.toJSON() § typeof <A> § String(<A>) § <N>.toFixed(1) § NAMES.get(<A>) § tier(<N>) § <S>.replace(ALL, "b") §

@@ -40,7 +40,7 @@ import { bind, type LoopHost, RowLoop } from "./row-loop.ts";
 
 /** Makes a column of the result from the flattened columns of the input, and the computed ones. */
 type Assemble = (input: readonly Column[], computed: readonly Column[]) => Column;
-const ENCODINGS = ["flags", "times", "texts", "dictionary", "dates", "any"] as const;
+const ENCODINGS = ["flags", "times", "texts", "dictionary", "labels", "dates", "any"] as const;
 type Encoding = (typeof ENCODINGS)[number];
 type Result = Int32Array | Float64Array | ResultTexts | ResultDictionary | ResultColumn;
 
@@ -117,7 +117,7 @@ function resultFor(encoding: Encoding, held: HeldResults): Result {
   if (encoding === "flags") return new Int32Array(BATCH_ROWS_MAX);
   if (encoding === "texts") return new ResultTexts();
   if (encoding === "times") return new Float64Array(BATCH_ROWS_MAX);
-  return encoding === "dictionary"
+  return encoding === "dictionary" || encoding === "labels"
     ? new ResultDictionary()
     : new ResultColumn(encoding === "dates", held);
 }
@@ -268,6 +268,7 @@ class MapPlan {
     const tried: Encoding[] = isBuilt ? ["texts"] : [];
     // Slices are mostly prefixes, of which few differ.
     if (!isBuilt || (e.kind === "call" && e.name === "slice")) tried.unshift("dictionary");
+    else if (this.#writer.labelsOf(e)) tried.unshift("labels");
     return tried[this.#varied.filter((it) => it === at).length] ?? "any";
   }
 
@@ -275,6 +276,7 @@ class MapPlan {
     const writer = this.#writer;
     if (encoding === "times") return writer.storeTime(e, out);
     if (encoding === "texts") return writer.storeText(e, result, out);
+    if (encoding === "labels") return writer.storeLabels(e, result, out);
     const value = writer.value(e);
     if (encoding === "flags") writer.line(`${out}[row] = ${value} & 1;`);
     else if (encoding === "dictionary") {

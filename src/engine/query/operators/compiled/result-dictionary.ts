@@ -8,6 +8,8 @@ import { isWellFormed } from "../../../../api/codec/wtf8.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 
 const CHARS_MAX = 64;
+/** See `codeOfParts`. */
+export const PARTS_MAX = 3;
 
 export class ResultDictionary {
   readonly codes: Int32Array = new Int32Array(BATCH_ROWS_MAX);
@@ -16,6 +18,7 @@ export class ResultDictionary {
   readonly #byText = new Map<unknown, number>();
   readonly #lastTexts: unknown[];
   readonly #lastCodes: Int32Array;
+  #lastParts: unknown[] | undefined;
   readonly #texts: (string | undefined)[] = [];
   readonly #bytes = new ByteWriter();
   readonly #places: Int32Array;
@@ -41,6 +44,32 @@ export class ResultDictionary {
       this.#lastTexts[place] = text;
     }
     return this.#lastCodes[place]!;
+  }
+
+  /**
+   * For a text that follows from these primitives: the code that was last noted for them, or -1.
+   * `key` is an integer that mostly follows from them too.
+   */
+  codeOfParts(key: number, a: unknown, b: unknown, c: unknown): number {
+    const place = this.#placeOf(key);
+    const parts = this.#lastParts;
+    const at = PARTS_MAX * place;
+    const isKnown =
+      parts !== undefined && parts[at] === a && parts[at + 1] === b && parts[at + 2] === c;
+    return isKnown ? this.#lastCodes[place]! : -1;
+  }
+
+  /** As `codeOf`. */
+  noteParts(text: unknown, key: number, ...parts: unknown[]): number {
+    const place = this.#placeOf(key);
+    this.#lastCodes[place] = this.codeOf(text);
+    this.#lastParts ??= new Array(PARTS_MAX * this.#lastCodes.length).fill(undefined);
+    for (const [at, part] of parts.entries()) this.#lastParts[PARTS_MAX * place + at] = part;
+    return this.#lastCodes[place]!;
+  }
+
+  #placeOf(key: number): number {
+    return (Math.imul(key, 0x9e3779b1) >>> 16) & (this.#lastCodes.length - 1);
   }
 
   #add(text: unknown): number {

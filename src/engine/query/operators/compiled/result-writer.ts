@@ -14,6 +14,7 @@ import {
 import { isPrimitive } from "../../expressions/value-type.ts";
 import { childrenOf, isConstant } from "../../expressions/walk.ts";
 import { ColumnWriter } from "./column-writer.ts";
+import { PARTS_MAX } from "./result-dictionary.ts";
 
 /** What becomes of a missing value: it stays missing, a template spells it out, or a call fails. */
 type Role = "result" | "part" | "receiver";
@@ -77,6 +78,40 @@ export class ResultWriter extends ColumnWriter {
     const [text, ...rest] = e.args;
     const areIntegers = rest.every((it) => it.kind === "constant" && Number.isInteger(it.value));
     return areIntegers && this.type(text!).kind === "string" && this.isBuilt(text!);
+  }
+
+  /**
+   * The variable parts of a text such as `${day}|${currency}`, if each probably has few values.
+   * Undefined for any other.
+   */
+  labelsOf(e: Expression): readonly Expression[] | undefined {
+    const leavesOf = (it: Expression): readonly Expression[] =>
+      this.#isJoined(it) ? childrenOf(it).flatMap(leavesOf) : it.kind === "constant" ? [] : [it];
+    const parts = this.#isJoined(e) ? leavesOf(e) : [];
+    const isLabel = (it: Expression) =>
+      this.hasMemo(it) ||
+      this.slot(it)?.dictionary === "small" ||
+      /^(number|boolean)$/.test(this.type(it).kind);
+    const areLabels = parts.length > 0 && parts.length <= PARTS_MAX && parts.every(isLabel);
+    return areLabels ? parts : undefined;
+  }
+
+  /** Makes a text that has `labelsOf` only when `dictionary` does not remember its parts. */
+  storeLabels(e: Expression, dictionary: string, out: string): void {
+    const labels = this.labelsOf(e)!;
+    const values = labels.map((it) => this.value(it));
+    const keys = labels.map(
+      (it, at) => this.keyOf(it) ?? (this.slot(it)?.dictionary ? this.code(it) : values[at]),
+    );
+    const key = this.variable(
+      keys.reduce((all, it) => `Math.imul(${all}, 8191) + (${it} | 0) | 0`, "0"),
+    );
+    const parts = Array.from({ length: PARTS_MAX }, (_, at) => values[at] ?? "undefined");
+    const code = this.variable(`${dictionary}.codeOfParts(${key}, ${parts})`);
+    this.block(`if (${code} < 0)`, `${code} < 0`, () =>
+      this.line(`${code} = ${dictionary}.noteParts(${this.value(e)}, ${key}, ${parts});`),
+    );
+    this.line(`${out}[row] = ${code};`);
   }
 
   /** `texts` names a `ResultTexts`, and `out` its places. */

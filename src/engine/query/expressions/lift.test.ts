@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { lifted } from "../../../../test/support/lifted.ts";
 import { functionOf } from "./compile.ts";
 import { constant, operator } from "./expression.ts";
+import { interpret } from "./interpret.ts";
 import { opaqueReasons, print } from "./print.ts";
 import { decodeExpression, encodeExpression } from "./serialize.ts";
 import { isMovable, simplify, substitute } from "./tree.ts";
@@ -224,4 +225,32 @@ test.each([
 test("Object.assign runs as written, since a field named __proto__ sets the prototype", async () => {
   const { e } = await lifted("", "(r) => Object.assign({}, r).n > 1");
   expect(opaqueReasons(e)).toEqual(["calls Object.assign()"]);
+});
+
+test("a function that loops may be applied to its own result", async () => {
+  const source = "(r) => ({ all: r.all, n: r.all.reduce((sum, _, at) => sum + at + r.n, 0) })";
+  const { functions, expressions } = await lifted("", source);
+  const [f, e] = [functions[0]!, expressions[0]!];
+  const record = { all: [7, 8, 9], n: 1 };
+  const twice = substitute(e, e, ANY);
+  expect(opaqueReasons(twice)).toEqual([]);
+  expect(functionOf(twice)(record)).toEqual(f(f(record)));
+  expect(interpret(twice, record)).toEqual(f(f(record)));
+});
+
+test.each([
+  ["(r) => r.all.some((it) => it > r.n)", "all.some(it => it > n)"],
+  [
+    "(r) => { let n = 0; for (const _ of r.all) n++; return n; }",
+    "all.for((state, it) => [state + 1], 0)[0]",
+  ],
+  [
+    "(r) => { const o = []; for (const it of r.all) if (it) o.push(it); return o; }",
+    "all.collect(it => it ? [it] : [])",
+  ],
+  ["(r) => r.all.map((it, _, all) => all[it])", "opaque(all)"],
+  ["(r) => { const o = {}; return r.all.map(() => o); }", "opaque(all)"],
+  ["(r) => { for (const it of r.all) if (it) return it; }", "opaque(all)"],
+])("%s is %s", async (source, text) => {
+  expect(print((await lifted("", source)).e)).toBe(text);
 });

@@ -30,6 +30,8 @@ export function substitute(e: Expression, input: Expression, inputType: ValueTyp
   const value = simplify(input, inputType);
   const composed = transform(e, (it) => {
     if (it.kind === "input") return value;
+    // `input` may have the same loop, which may then be within its own body.
+    if (it.kind === "variable") return { ...it };
     const of = withoutSteps(childrenOf(it)[0] ?? it);
     if (of.kind !== "array" && of.kind !== "object") return it;
     if (it.kind === "field") return partOf(of, it.name, inputType) ?? it;

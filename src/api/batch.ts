@@ -99,7 +99,7 @@ export interface Decimals {
   readonly scale: number;
 }
 
-export function columnOfDecimals(unscaled: NumberColumn, scale: number): Column {
+export function columnOfDecimals(unscaled: NumberColumn, scale: number): ValueColumn {
   const { values } = unscaled;
   const at = (row: number) =>
     Number.isNaN(values[row]) ? undefined : new Decimal(BigInt(values[row]!), scale);

@@ -53,6 +53,7 @@ const asLines = (all: readonly unknown[]) =>
 const UNNESTING: Record<string, (order: Order) => Iterable<unknown>> = {
   "a list itself": (it) => it.tags ?? [],
   "an optional list": (it) => it.tags?.map((tag, at) => `${it.id} ${tag} ${at}`) ?? [],
+  "a copy": (it) => ([] as string[]).concat((it.tags ?? []).map((tag) => tag)),
   "a chain": ({ id, at, lines }) =>
     lines
       .filter((it) => it.units > 1)

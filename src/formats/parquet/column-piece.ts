@@ -6,7 +6,7 @@
 import {
   BATCH_ROWS_MAX,
   type BigintColumn,
-  type Decimals,
+  columnOfDecimals,
   FLAGS,
   type NumberColumn,
   type ValueColumn,
@@ -14,7 +14,6 @@ import {
 } from "../../api/batch.ts";
 import { copyDate, FineDate } from "../../base/fine-date.ts";
 import { kernelOf } from "../../kernels/page-memory.ts";
-import { Decimal } from "../../types/decimal.ts";
 import { TextPiece, Texts } from "./text-piece.ts";
 import { UnfitValue } from "./values/unfit-value.ts";
 
@@ -110,23 +109,9 @@ export class FlagPiece implements ValueColumn {
   }
 }
 
-/** A `Decimal` is made when somebody asks for it. */
-export class DecimalPiece implements ValueColumn {
-  readonly kind = "values";
-  readonly decimals: Decimals;
-  readonly mayLack: boolean;
-
-  constructor(unscaled: NumberColumn, scale: number) {
-    if (unscaled instanceof CodedNumbers) unscaled.decode();
-    this.decimals = { unscaled, scale };
-    this.mayLack = unscaled.mayLack;
-  }
-
-  at(row: number): Decimal | undefined {
-    const { unscaled, scale } = this.decimals;
-    const digits = unscaled.values[row]!;
-    return Number.isNaN(digits) ? undefined : new Decimal(BigInt(digits), scale);
-  }
+export function decimalPiece(unscaled: NumberColumn, scale: number): Piece {
+  if (unscaled instanceof CodedNumbers) unscaled.decode();
+  return { ...columnOfDecimals(unscaled, scale), mayLack: unscaled.mayLack };
 }
 
 /** Whether a row with this value is a bad record. */

@@ -9,7 +9,7 @@ import { clearLong, NO_HIGH } from "../../base/longs.ts";
 import { kernelOf } from "../../kernels/page-memory.ts";
 import type { TypeName } from "../../types/type-names.ts";
 import { exactColumn } from "../rows/exact-columns.ts";
-import { CodedNumbers, DecimalPiece, FlagPiece, type Piece, ValuePiece } from "./column-piece.ts";
+import { CodedNumbers, decimalPiece, FlagPiece, type Piece, ValuePiece } from "./column-piece.ts";
 import { copyLongs, fitRule, type LongRule, longPiece, longRuleOf } from "./long-pieces.ts";
 import { type ChunkPages, hasIndices, type RowsPage } from "./pages/chunk-pages.ts";
 import { ByteArrays, FixedValues, type StoredValues } from "./pages/decode-values.ts";
@@ -150,7 +150,7 @@ export class PageValues {
 
   #typed(numbers: NumberColumn): Piece {
     const { scale } = this.#rule!;
-    return scale === undefined ? numbers : new DecimalPiece(numbers, scale);
+    return scale === undefined ? numbers : decimalPiece(numbers, scale);
   }
 
   /** Converts values to the first of these numbers; false if that cannot be done at once. */

@@ -124,7 +124,7 @@ export function release(
 /**
  * Keeps one of the encoded values [starts[i], ends[i]) for each group: that of the first row with
  * the greatest of `sign` times the keys. Without keys, that of the first row if `sign` is negative,
- * and otherwise that of the last. `longs` is as in `encoded-choices.ts`.
+ * and otherwise that of the last. See `Choice` in `encoded-choices.ts`.
  */
 export function encoded(
   size: usize,
@@ -132,7 +132,8 @@ export function encoded(
   offset: u32,
   rows: usize,
   keys: usize,
-  longs: u32,
+  areLongs: bool,
+  mayLack: bool,
   sign: f64,
   starts: usize,
   ends: usize,
@@ -140,10 +141,10 @@ export function encoded(
   for (let i: usize = 0; i < size << 2; i += 4) {
     const at = load<u32>(entries + i) + offset;
     const isFirst = load<u8>(at, 8) === 0;
-    if (longs !== 0) {
+    if (areLongs) {
       const given = load<i64>(keys + (load<u32>(rows + i) << 3));
       const key = sign < 0 ? ~given : given;
-      if ((longs === 2 && given === i64.MIN_VALUE) || !(isFirst || key > load<i64>(at))) continue;
+      if ((mayLack && given === i64.MIN_VALUE) || !(isFirst || key > load<i64>(at))) continue;
       store<i64>(at, key);
     } else {
       const key = keys === 0 ? sign * Infinity : sign * valueAt(keys, rows + i);

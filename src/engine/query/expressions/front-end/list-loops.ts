@@ -98,15 +98,7 @@ export function forOfLoop(
     }
     const starts = changed.map(([id]) => before.get(id)!);
     if (!starts.every(isExpression) || starts.some((it) => has(it, "opaque"))) return undefined;
-    const misfits = changed.filter(
-      ([id, it]) => !states.has(id) || (states.get(id)!.name === "number" && !isNumberValue(it)),
-    );
-    for (const [id] of misfits)
-      states.set(
-        id,
-        variable(!states.has(id) && isNumberValue(before.get(id)!) ? "number" : "state"),
-      );
-    if (misfits.length > 0) continue;
+    if (revised(states, changed, before)) continue;
     const all = changed.map(([id], at) => ({ variable: states.get(id)!, start: starts[at]! }));
     const e = machine.build.step(loop("for", { ...turn, body, states: all }));
     for (const [at, [id]] of changed.entries()) frame.locals.set(id, field(e, String(at)));
@@ -114,6 +106,17 @@ export function forOfLoop(
   }
 }
 
-function isNumberValue(value: Value): boolean {
-  return isExpression(value) && isNumber(value);
+/** A state is taken for a number until a turn gives it another value. False if all were right. */
+function revised(
+  states: Map<number, Variable>,
+  changed: readonly (readonly [number, Value])[],
+  before: ReadonlyMap<number, Value>,
+): boolean {
+  const mayCount = (value: Value) => isExpression(value) && isNumber(value);
+  const misfits = changed.filter(([id, next]) =>
+    states.has(id) ? states.get(id)!.name === "number" && !mayCount(next) : true,
+  );
+  for (const [id] of misfits)
+    states.set(id, variable(!states.has(id) && mayCount(before.get(id)!) ? "number" : "state"));
+  return misfits.length > 0;
 }

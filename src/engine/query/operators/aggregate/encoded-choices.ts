@@ -20,8 +20,9 @@ export interface Choice {
   readonly values: RowPlan;
   /** The address of the numbers that choose; 0 if the order of the rows does. */
   readonly keys: number;
-  /** 1 if these are 64-bit integers, and 2 if some of those may be missing. */
-  readonly longs: number;
+  /** Whether these are 64-bit integers, and whether `NO_LONG` is then a missing one. */
+  readonly areLongs: boolean;
+  readonly mayLack: boolean;
 }
 
 /** For one measure. After a batch that does not qualify, no later one is tried. */
@@ -59,7 +60,7 @@ export class EncodedChoices {
     if (values === undefined || values.stride - SPARE_BYTES > ENCODED_BYTES_MAX) return undefined;
     const keys = numbers ? this.#rows.placeRows(numbers.values) : 0;
     if (keys === undefined) return undefined;
-    return { values, keys, longs: longs === undefined ? 0 : longs === by ? 1 : 2 };
+    return { values, keys, areLongs: longs !== undefined, mayLack: longs !== by };
   }
 }
 

@@ -204,9 +204,9 @@ export class GroupStates {
   }
 
   /** Chooses among the values that the lists have for the rows that were just looked up. */
-  choose(measure: number, rows: number, count: number, { keys, longs }: Choice): void {
+  choose(measure: number, rows: number, count: number, { keys, areLongs, mayLack }: Choice): void {
     const sign = AGGREGATES[this.#operator.measures[measure]!.kind].chooses!;
-    const places = [LIST.entries, this.#offsets[measure]!, rows, keys, longs];
+    const places = [LIST.entries, this.#offsets[measure]!, rows, keys, +areLongs, +mayLack];
     this.#rows.memory
       .kernel<Functions>(choices)!
       .encoded(count, ...places, sign, LIST.starts, LIST.ends);

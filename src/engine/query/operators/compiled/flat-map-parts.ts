@@ -28,6 +28,7 @@ import { feed, streamOf } from "./fused-loops.ts";
 
 /** A row compares its number with each. */
 const RECORDS_MAX = 32;
+const NO_RECORDS: Expression = { kind: "array", args: [] };
 /** The fields of a repeated row. */
 export const REPEATED_NAMES: readonly string[] = ["record", "repetition", "item", "index"];
 const [RECORD, REPETITION, ITEM, INDEX] = REPEATED_NAMES.map((name) => field(INPUT, name)) as [
@@ -73,12 +74,12 @@ export function flatMapParts(whole: Expression): FlatMapParts | undefined {
   return spelt && { ...spelt, unnested: { test, path } };
 }
 
-const NO_RECORDS: Expression = { kind: "array", args: [] };
-
 /** It fails for a missing list that has no default. */
 function isThere(list: Expression): Expression {
   const given = withoutDefault(list);
-  return given === list ? sequence([field(list, "length")], constant(true)) : given;
+  return given === list
+    ? sequence([field(list, "length")], constant(true))
+    : operator("!=", given, constant(null));
 }
 
 function moved(e: Expression): Expression {
@@ -122,14 +123,10 @@ function testOf(given: Expression, ofEnd: (end: Expression) => Expression | fals
 
 function speltOut(e: Expression): FlatMapParts | undefined {
   const ends = endsOf(e);
-  const lists = ends.filter((it) => it.kind === "array");
-  const records = lists.flatMap((it) => it.args);
+  const records = ends.flatMap(childrenOf);
   const times = records.length;
-  const isDistinct =
-    new Set(lists.filter((it) => it.args.length > 0)).size ===
-    lists.filter((it) => it.args.length > 0).length;
-  if (lists.length < ends.length || times === 0 || times > RECORDS_MAX || !isDistinct)
-    return undefined;
+  const isPlain = ends.every(({ kind }) => kind === "array");
+  if (!isPlain || times === 0 || times > RECORDS_MAX) return undefined;
   let first = 0;
   const test = testOf(e, (list) => {
     const [from, count] = [first, childrenOf(list).length];

@@ -56,7 +56,17 @@ export interface TextColumn {
 export type JsonValues = ((row: number) => unknown) & {
   /** The address of a row's text, or 0 for none, is at the address `first + row * stride`. */
   readonly json?: { readonly first: number; readonly stride: number };
+  readonly some?: SomeFields | undefined;
 };
+
+/**
+ * The columns of some fields of records that a reader makes, and that may have others. A record
+ * lacks a field that is `undefined`. A value that is not `present` may also be null.
+ */
+export interface SomeFields extends InnerColumns {
+  /** Those of these fields that the records have, if all have the same ones in the same order. */
+  orderOf(names: readonly string[]): readonly string[] | undefined;
+}
 
 /** Any other values. Each call gives objects that no other row has. */
 export interface ValueColumn {
@@ -79,10 +89,12 @@ export interface ValueColumn {
 }
 
 export interface Items {
-  /** Two numbers for each list: the row of its first item, and its length; -1 for `undefined`. */
+  /** Two numbers for each list: the row of its first item, and its length; -1 if it is missing. */
   readonly places: Int32Array;
   /** False if no list is missing. */
   readonly mayLack: boolean;
+  /** Set if a missing one may be null. */
+  readonly mayBeNull?: boolean;
   /** A reader makes its values. */
   readonly column: Column;
 }

@@ -20,6 +20,7 @@ export type FastPath =
   | "merged choices"
   | "merged states"
   | "padded decimals"
+  | "projected columns"
   | "repeated rows"
   | "scanned keys"
   | "side lookups"

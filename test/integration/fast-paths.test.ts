@@ -67,6 +67,22 @@ const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
         })),
   ],
   [
+    "batch",
+    "values that strings choose, which tie, are missing, or go beyond ASCII",
+    (rows) =>
+      rows
+        .map((it) => ({
+          ...it,
+          name: (it.price && `${it.id % 3 ? "é" : "e"}${it.id % 5}`) || undefined,
+        }))
+        .groupBy("shop")
+        .aggregate((of) => ({
+          last: of.maxBy("id", "name"),
+          first: of.minBy("name", (it) => it.at.toISOString()),
+          at: of.maxBy("at", (it) => it.at.toISOString().slice(0, 7)),
+        })),
+  ],
+  [
     "key codes",
     "labels of a flatMap, which later turn out to be many",
     (rows) =>

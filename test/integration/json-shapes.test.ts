@@ -1,8 +1,11 @@
 /** Lines of one shape, and the items of their lists, become columns that have the same values. */
 
+import { inspect } from "node:util";
 import fc from "fast-check";
 import { type Dataset, from, ndjson, run } from "sheaf";
+import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
+import type { FastPath } from "../../src/base/fast-paths.ts";
 import { onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
@@ -97,4 +100,76 @@ test.each([
     ).toBe(true);
     expect(taken).toBeGreaterThan(expected.length / 5);
   }
+});
+
+const optional = <T>(values: fc.Arbitrary<T>) => fc.option(values, { nil: undefined, freq: 6 });
+const plain = <T>(fields: { [K in keyof T]: fc.Arbitrary<T[K]> }) =>
+  fc.record(fields, { noNullPrototype: true });
+const drawn = plain({
+  buyer: plain({ id: fc.nat(40), tier: optional(fc.constantFrom("gold", "é")) }),
+  coupon: optional(fc.constantFrom("a", "b")),
+  shipping: optional(fc.option(plain({ cost: fc.nat(9), by: optional(fc.constant("dhl")) }))),
+  items: optional(
+    fc.option(fc.array(plain({ n: fc.nat(3), off: optional(fc.nat(9)) }), { maxLength: 3 })),
+  ),
+});
+const some = fc.sample(fc.noBias(drawn), 499);
+const texts = Array.from({ length: 3000 }, (_, id) => JSON.stringify({ ...some[id % 499], id }));
+type Sale = (typeof some)[number] & { id: number };
+const buyers = () =>
+  from(Array.from({ length: 30 }, (_, id) => ({ id, coupon: "none", n: id % 4 })));
+
+test.each<[FastPath, string, (sales: Dataset<Sale>) => unknown]>([
+  [
+    "compiled loop",
+    "a join",
+    (sales) =>
+      sales
+        .join(buyers(), (it) => it.buyer.id, "id")
+        .groupBy(([it, { n }]) => ({ n, tier: it.buyer.tier, isNull: it.shipping === null }))
+        .aggregate((of) => ({ cost: of.sum(([it]) => it.shipping?.cost) })),
+  ],
+  [
+    "batch",
+    "a spread, to which a field that is absent is not undefined",
+    (sales) =>
+      sales
+        .join(buyers(), (it) => it.buyer.id, "id")
+        .map(([it, buyer]) => ({ ...buyer, ...it }))
+        .groupBy("coupon")
+        .count(),
+  ],
+  [
+    "projected columns",
+    "a window",
+    (sales) =>
+      sales
+        .groupBy((it) => ({ buyer: it.buyer.id }))
+        .sortBy((it) => -it.id)
+        .window((of) => ({ before: of.lag("id") }))
+        .map((it) => ({ id: it.id, before: it.before, buyer: it.buyer.id })),
+  ],
+  [
+    "unnested rows",
+    "the items of lists",
+    (sales) =>
+      sales
+        .flatMap((it) => it.items ?? [])
+        .leftJoin(buyers(), "off", "id")
+        .map(([item, buyer]) => ({ item, n: buyer?.n, names: Object.keys(item).join() }))
+        .sortBy("names"),
+  ],
+])("%s: records that lack fields pass %s", async (path, _, given) => {
+  const query = given as (sales: Dataset<Sale>) => Dataset<object>;
+  using folder = new RunFolder({ "a.ndjson": `${texts.join("\n")}\n` });
+  let taken = 0;
+  onFastPath(path, (rows) => {
+    taken += rows;
+  });
+  const sales = from(ndjson<Sale>(), { path: folder.at("a.ndjson") });
+  const found = await query(sales).toArray({ slots: 1 });
+  const { output } = await testDataset(query(from(texts.map((it) => JSON.parse(it)))), {});
+  const sorted = (all: readonly unknown[]) => all.map((it) => inspect(it, { depth: 9 })).sort();
+  expect(sorted(found)).toEqual(sorted(output));
+  expect(taken).toBeGreaterThan(0);
 });

@@ -7,7 +7,6 @@ import { isUtf8 } from "node:buffer";
 import {
   type Batch,
   type Column,
-  ITEMS,
   type JsonValues,
   type LookedAt,
   rowRange,
@@ -17,6 +16,7 @@ import { noteFastPath } from "../../base/fast-paths.ts";
 import { copyDate } from "../../base/fine-date.ts";
 import { isInstant, type TypeName, typeNamed } from "../../types/type-names.ts";
 import { BatchRows } from "../rows/batch-rows.ts";
+import { type CellRange, cellsAt } from "./cell-range.ts";
 import {
   ABSENT,
   CELL_BYTES,
@@ -39,7 +39,7 @@ import {
   parsedValue,
   type WantedProperty,
 } from "./json-columns.ts";
-import { type CellRange, LineColumns } from "./line-columns.ts";
+import { LineColumns } from "./line-columns.ts";
 import { NestedValues } from "./nested-values.ts";
 
 /** The types whose values are those of their cells. */
@@ -70,12 +70,14 @@ export interface LineParser {
   /** For declared columns: those that `ITEMS` marks. */
   readonly lists?: LookedAt | undefined;
   /** Set if the columns are only some of the records' properties, as JSON has them. */
-  readonly whole?: {
-    readonly lookedAt: LookedAt;
-    readonly recordAt: (row: number) => unknown;
-    /** Set if the columns are those of this shape (`line-shape.ts`). */
-    readonly shape?: LookedAt | undefined;
-  };
+  readonly whole?: Whole;
+}
+
+interface Whole {
+  readonly lookedAt: LookedAt;
+  readonly recordAt: (row: number) => unknown;
+  /** Set if the columns are those of this shape (`line-shape.ts`). */
+  readonly shape?: LookedAt | undefined;
 }
 
 export class JsonBatches {
@@ -167,26 +169,17 @@ export class JsonBatches {
     const needsShape = whole?.lookedAt.size === 0;
     if (first >= limit || (needsShape && !this.#hasShape)) return undefined;
     this.#rowsEnd = 0;
-    const { words, starts } = this.#scratch!;
+    const { words } = this.#scratch!;
     this.#batched ??= new LineColumns(this.#scratch!, parse, whole !== undefined);
     const batched = this.#batched;
     const end = this.#knownEnd(first, limit);
     if (end === first || (end < limit && end - first < BATCH_ROWS_MIN)) return undefined;
     const stride = CELL_BYTES * this.#width;
     let rows = end - first;
-    const cells = words.byteOffset + first * stride;
-    const rangeAt = (index: number) => ({ first: cells + CELL_BYTES * index, stride, rows });
-    this.#hasShape &&= !batched.hasAbsent(rangeAt(this.#width - 1));
-    if (this.#hasShape) {
-      const all = [...whole!.shape!].map(([name, inner], at) =>
-        batched.columnOf(rangeAt(at), whole!.lookedAt.get(name) === ITEMS ? ITEMS : inner, true),
-      );
-      noteFastPath("lines of one shape", rows);
-      return { names: this.#fields, columns: all, rows: rowRange(0, rows) };
-    }
-    if (needsShape) return undefined;
+    const all = { first: words.byteOffset + first * stride, stride, rows };
+    if (whole) return this.#ofWhole(all, first, whole);
     const columns = this.#columns.wanted.map((property, index) => {
-      const range = rangeAt(index);
+      const range = cellsAt({ ...all, rows }, index);
       let own = this.#columnOf(range, property);
       if (own === undefined) {
         const held = mayBeLong(property)
@@ -200,20 +193,30 @@ export class JsonBatches {
     });
     this.#rowsMax = 2 * (rows < end - first ? Math.max(rows, BATCH_ROWS_MIN) : this.#rowsMax);
     if (rows === 0) return undefined;
-    const json = { first: starts.byteOffset + 4 * first, stride: 4 };
-    const recordAt = whole && Object.assign((row: number) => whole.recordAt(row), { json });
-    return { names: this.#fields, columns, rows: rowRange(0, rows), recordAt };
+    return { names: this.#fields, columns, rows: rowRange(0, rows) };
+  }
+
+  /** For records that are as JSON has them. Row 0 is the line `first`. */
+  #ofWhole(all: CellRange, first: number, whole: Whole): Batch | undefined {
+    const [batched, names, rows] = [this.#batched!, this.#fields, rowRange(0, all.rows)];
+    this.#hasShape &&= !batched.hasAbsent(cellsAt(all, this.#width - 1));
+    if (!this.#hasShape && whole.lookedAt.size === 0) return undefined;
+    const columns = batched.columnsOf(all, whole.shape ?? whole.lookedAt);
+    if (this.#hasShape) {
+      noteFastPath("lines of one shape", all.rows);
+      return { names, columns, rows };
+    }
+    const json = { first: this.#scratch!.starts.byteOffset + 4 * first, stride: 4 };
+    const some = batched.someFields(all, names, columns);
+    const recordAt = Object.assign((row: number) => whole.recordAt(row), { json, some });
+    return { names, columns, rows, recordAt };
   }
 
   /** Undefined if the values must be converted one by one. */
   #columnOf(range: CellRange, { name, kind, timeZone }: WantedProperty): Column | undefined {
     const batched = this.#batched!;
     if (kind === "bigint" || kind === "int64") return batched.bigintsOf(range);
-    if (kind in CELLS_OF)
-      return batched.columnOf(
-        range,
-        (this.#parser.whole?.lookedAt ?? this.#parser.lists)?.get(name),
-      );
+    if (kind in CELLS_OF) return batched.columnOf(range, name, this.#parser.lists?.get(name));
     return timeZone !== undefined && isInstant(kind) ? undefined : batched.exactOf(range, kind);
   }
 

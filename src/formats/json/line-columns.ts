@@ -14,6 +14,7 @@ import {
   type Items,
   type JsonValues,
   type LookedAt,
+  type SomeFields,
   valueAt,
 } from "../../api/batch.ts";
 import { code } from "../../kernels/generated/json-columns.ts";
@@ -23,6 +24,7 @@ import { textColumn } from "../rows/column-texts.ts";
 import { exactColumn, plainKindOf } from "../rows/exact-columns.ts";
 import { type MakeRow, rowMaker } from "../rows/make-row.ts";
 import { plainNumber } from "../rows/plain-cells.ts";
+import { type CellRange, cellsAt, commonOrder, objectsIn } from "./cell-range.ts";
 import {
   ABSENT,
   CELL_BYTES,
@@ -39,21 +41,13 @@ import {
   TEXT,
   TRUE,
 } from "./json-cells.ts";
-import { shapeOf } from "./line-shape.ts";
+import { shapeOf, together } from "./line-shape.ts";
 import { NestedValues } from "./nested-values.ts";
 
 type Functions = Record<
   "countKnown" | "hasLongNumber" | "kindsOf" | "toNumbers" | "toBigints" | "toPlaces" | "toTimes",
   (...numbers: number[]) => number
 >;
-
-/** The cells of a column. */
-export interface CellRange {
-  /** The address of the first one, and the distance between two. */
-  readonly first: number;
-  readonly stride: number;
-  readonly rows: number;
-}
 
 interface InnerNames {
   readonly names: readonly string[];
@@ -62,7 +56,8 @@ interface InnerNames {
 }
 
 const [MINUS, POINT, ZERO, NINE, LETTER_E] = [0x2d, 0x2e, 0x30, 0x39, 0x65];
-const SHAPES_MAX = 64;
+const SAMPLED_ITEMS = 8;
+const MISSING = (1 << ABSENT) | (1 << NULL);
 const MASKS = SCRATCH.offset;
 const COLUMNS = MASKS + 4 * NAMES_MAX;
 /** Columns of bigints have no other way, so there is room for them beyond it. */
@@ -74,8 +69,9 @@ export class LineColumns {
   readonly #parse: (text: string) => unknown;
   readonly #keepsNull: boolean;
   readonly #nested: NestedValues;
-  readonly #inner = new Map<LookedAt, InnerNames>();
-  readonly #shapes = new Map<string, LookedAt>();
+  readonly #inner = new WeakMap<LookedAt, InnerNames>();
+  /** By the name of a list: the properties that samples of its items have had. */
+  readonly #itemNames = new Map<string, LookedAt | undefined>();
   #end = COLUMNS;
 
   /** `parse` gets valid JSON. Without `keepsNull`, null becomes undefined. */
@@ -153,19 +149,24 @@ export class LineColumns {
     return true;
   }
 
-  hasAbsent({ first, stride, rows }: CellRange): boolean {
-    return (this.#functions.kindsOf(first, stride, rows) & (1 << ABSENT)) !== 0;
+  #kindsOf({ first, stride, rows }: CellRange): number {
+    return this.#functions.kindsOf(first, stride, rows);
   }
 
-  /**
-   * With `lookedAt`, nobody reads other properties of an object. With `isShape` they may, so objects
-   * get columns only if they have just these (`line-shape.ts`), and null stays null.
-   */
-  columnOf(range: CellRange, lookedAt?: LookedAt | string, isShape = false): Column {
+  hasAbsent(range: CellRange): boolean {
+    return (this.#kindsOf(range) & (1 << ABSENT)) !== 0;
+  }
+
+  /** `lookedAt` says which parts of the values of the property `name` should be columns too. */
+  columnOf(
+    range: CellRange,
+    name = "",
+    lookedAt?: LookedAt | string,
+    keepsNull: boolean = this.#keepsNull,
+  ): Column {
     const { first, stride, rows } = range;
     const { bytes } = this.#cells;
     const kinds = this.#functions.kindsOf(first, stride, rows);
-    const keepsNull = this.#keepsNull || isShape;
     const present = kinds & ~((1 << ABSENT) | (keepsNull ? 0 : 1 << NULL));
     const at = this.#end;
     const hasRoom = at + 8 * rows < LIMIT;
@@ -181,16 +182,19 @@ export class LineColumns {
       this.#end = (end + 7) & -8;
       return textColumn(bytes, new Int32Array(bytes.buffer, at, 2 * rows));
     }
-    const hasFields = kinds === 1 << OBJECT && typeof lookedAt === "object";
+    const [values, others] = [this.valuesOf(range, keepsNull), kinds & ~MISSING];
+    const hasFields = others === 1 << OBJECT && typeof lookedAt === "object";
+    const fields = hasFields && this.#fieldsOf(range, lookedAt, values, kinds !== others);
+    if (fields) return fields;
+    const found =
+      others === 1 << OTHER && lookedAt === ITEMS ? this.#itemsOf(range, name) : undefined;
+    const items = found && { ...found, mayLack: kinds !== others, mayBeNull: present !== others };
     const isPrimitive = (kinds & ((1 << OBJECT) | (1 << OTHER))) === 0;
-    const fields = hasFields && this.#fieldsOf(range, lookedAt, isShape);
-    const hasItems = lookedAt === ITEMS && present === 1 << OTHER;
-    const items = hasItems ? this.#itemsOf(range, kinds !== present) : undefined;
-    return fields || { kind: "values", at: this.valuesOf(range, keepsNull), isPrimitive, items };
+    return { kind: "values", at: values, isPrimitive, items };
   }
 
-  /** Undefined unless the items are plain values, or objects of one shape. */
-  #itemsOf({ first, stride, rows }: CellRange, mayLack: boolean): Items | undefined {
+  /** Undefined unless the items are plain values, or objects. */
+  #itemsOf({ first, stride, rows }: CellRange, name: string): Omit<Items, "mayLack"> | undefined {
     const start = this.#end;
     const cells = start + 8 * rows;
     const room = Math.min(BATCH_ROWS_MAX, Math.floor((LIMIT - cells) / CELL_BYTES));
@@ -198,21 +202,15 @@ export class LineColumns {
     if (count < 0) return undefined;
     this.#end = cells + CELL_BYTES * count;
     const range = { first: cells, stride: CELL_BYTES, rows: count };
-    const column = this.columnOf(range, count > 0 ? this.#shapeOf(range) : undefined, true);
+    const itemAt = this.valuesOf(range, true);
+    for (let at = 0; at < count; at += Math.ceil(count / SAMPLED_ITEMS))
+      this.#itemNames.set(name, together(this.#itemNames.get(name), shapeOf(itemAt(at))));
+    const column = this.columnOf(range, "", this.#itemNames.get(name), true);
     const places = new Int32Array(this.#cells.bytes.buffer, start, 2 * rows);
-    if (column.kind !== "values" || column.inner || column.isPrimitive)
-      return { places, mayLack, column };
+    if (column.kind !== "values" || column.inner || column.at.some || column.isPrimitive)
+      return { places, column };
     this.#end = start;
     return undefined;
-  }
-
-  /** That of the first value. Equal shapes are one object. */
-  #shapeOf(range: CellRange): LookedAt | undefined {
-    const shape = shapeOf(this.valuesOf(range)(0));
-    const text = JSON.stringify(shape, (_, it) => (it instanceof Map ? [...it] : it));
-    if (shape && !this.#shapes.has(text) && this.#shapes.size < SHAPES_MAX)
-      this.#shapes.set(text, shape);
-    return this.#shapes.get(text);
   }
 
   valuesOf({ first, stride }: CellRange, keepsNull: boolean = this.#keepsNull): JsonValues {
@@ -233,26 +231,47 @@ export class LineColumns {
 
   /** Undefined if the kernel cannot read one of the objects. */
   #fieldsOf(
-    { first, stride, rows }: CellRange,
+    range: CellRange,
     lookedAt: LookedAt,
-    isShape: boolean,
+    values: JsonValues,
+    mayLack: boolean,
   ): Column | undefined {
+    const { first, stride, rows } = range;
     const { names, encoded, make } = this.#inner.get(lookedAt) ?? this.#innerOf(lookedAt);
     const [cells, inner] = [this.#end, CELL_BYTES * names.length];
     if (encoded === undefined || cells + inner * rows > LIMIT) return undefined;
     if (!this.#cells.readObjects(first, stride, rows, encoded, cells)) return undefined;
-    const ranges = names.map((_, index) => ({
-      first: cells + CELL_BYTES * index,
-      stride: inner,
-      rows,
-    }));
-    if (isShape && (!this.#cells.areInOrder() || this.hasAbsent(ranges.at(-1)!))) return undefined;
+    const all = { first: cells, stride: inner, rows };
+    const areWhole =
+      !mayLack && this.#cells.areInOrder() && !this.hasAbsent(cellsAt(all, names.length - 1));
     this.#end += inner * rows;
-    const columns = ranges.map((it, index) =>
-      this.columnOf(it, lookedAt.get(names[index]!), isShape),
+    const columns = this.columnsOf(all, lookedAt);
+    if (areWhole) {
+      const at = (row: number) => make(columns.map((it) => valueAt(it, row)));
+      return { kind: "values", at, inner: { names, columns } };
+    }
+    const present = mayLack ? objectsIn(this.#cells.all, range) : undefined;
+    const some = { ...this.someFields(all, names, columns), present };
+    return { kind: "values", at: Object.assign(values, { some }) };
+  }
+
+  /** Those of the properties that are found at these cells, and at the ones after each. */
+  columnsOf(all: CellRange, lookedAt: LookedAt): Column[] {
+    return Array.from(lookedAt, ([name, inner], index) =>
+      this.columnOf(cellsAt(all, index), name, inner, true),
     );
-    const at = (row: number) => make(columns.map((it) => valueAt(it, row)));
-    return { kind: "values", at, inner: { names, columns } };
+  }
+
+  someFields(cells: CellRange, names: readonly string[], columns: readonly Column[]): SomeFields {
+    const orderOf = (wanted: readonly string[]) => {
+      const all = wanted.map((name) => names.indexOf(name));
+      if (all.includes(-1)) return undefined;
+      const indices = all.filter((index) => this.#kindsOf(cellsAt(cells, index)) !== 1 << ABSENT);
+      const mayLack = indices.some((index) => this.hasAbsent(cellsAt(cells, index)));
+      const order = mayLack ? undefined : commonOrder(this.#cells.all, cells, indices);
+      return order?.map((index) => names[index]!);
+    };
+    return { names, columns, orderOf };
   }
 
   #innerOf(lookedAt: LookedAt): InnerNames {

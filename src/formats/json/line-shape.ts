@@ -4,7 +4,7 @@
  */
 
 import type { LookedAt } from "../../api/batch.ts";
-import { encodedNames } from "./json-cells.ts";
+import { encodedNames, NAMES_MAX } from "./json-cells.ts";
 import { JsonColumns } from "./json-columns.ts";
 
 const DEPTH_MAX = 3;
@@ -35,7 +35,8 @@ export class ShapeFinder {
     const isMissed = before ? 2 * records > lines : LINES_PER_RECORD * records > lines;
     if (isMissed && lines > 0) {
       const shape = this.#tries++ < TRIES_MAX ? this.#seen : undefined;
-      this.shape = [...this.#lookedAt.keys()].every((it) => shape?.has(it)) ? shape : undefined;
+      const hasAll = shape && [...this.#lookedAt.keys()].every((it) => shape.has(it));
+      this.shape = hasAll ? together(shape, this.#lookedAt) : undefined;
     }
     this.#records = 0;
     return this.shape !== before;
@@ -57,4 +58,20 @@ export function anyColumns(names: LookedAt | undefined): JsonColumns {
   if (!names?.size) return new JsonColumns({ any: "json?" }, []);
   const any = [...names.keys()].map((column) => [column, { column, type: "json?" }]);
   return new JsonColumns(Object.fromEntries(any));
+}
+
+/** `one` itself, unless `other` has more. Further names come last. */
+export function together(
+  one: LookedAt | undefined,
+  other: LookedAt | undefined,
+): LookedAt | undefined {
+  if (one === undefined || other === undefined) return one ?? other;
+  let all = one;
+  for (const [name, inner] of other) {
+    const own = one.get(name);
+    const areMaps = typeof own === "object" && typeof inner === "object";
+    const both = areMaps ? together(own, inner)! : inner === "whole" ? (own ?? inner) : inner;
+    if (both !== own && all.size < NAMES_MAX) all = new Map(all).set(name, both);
+  }
+  return all;
 }

@@ -245,7 +245,7 @@ function begin(names: usize, count: i32, gaps: usize): void {
   }
 }
 
-/** Reads the object in each cell from `outer` on, as a line. False if one has to be parsed. */
+/** Reads each object in the cells from `outer` on, as a line. False if one has to be parsed. */
 export function readObjects(
   outer: usize,
   stride: usize,
@@ -261,7 +261,7 @@ export function readObjects(
     const next = row + (count as usize) * CELL_BYTES;
     for (let cell = row; cell < next; cell += CELL_BYTES) store<u64>(cell, ABSENT);
     const start = load<u32>(outer, 4);
-    const isEmpty = load<u8>(start, 1) === CLOSE_OBJECT;
+    const isEmpty = load<u32>(outer) !== OBJECT || load<u8>(start, 1) === CLOSE_OBJECT;
     if (!isEmpty && readObject(start, names, count, gaps, row) === 0) return false;
     row = next;
   }

@@ -55,12 +55,12 @@ export function useAt(path: Path, use: FieldUse): FieldUse {
   return path.reduceRight((inner, name) => new Map([[name, inner]]), use);
 }
 
-/** What a reader must give as columns. `areAllKnown` says that nothing else reads inner fields. */
-export function lookedAtOf(all: FieldUses, areAllKnown: boolean): LookedAt {
+/** What a reader must give as columns. */
+export function lookedAtOf(all: FieldUses): LookedAt {
   // A record that lacks such a field gives that of its prototype.
   const isOwn = (name: string) => name !== AS_LIST && !(name in Object.prototype);
   const inner = (use: FieldUse): LookedAt | string =>
-    areAllKnown && typeof use === "object" && use.size > 0 && [...use.keys()].every(isOwn)
+    typeof use === "object" && use.size > 0 && [...use.keys()].every(isOwn)
       ? new Map([...use].map(([name, each]) => [name, inner(each)]))
       : "whole";
   const names = all.has(AS_LIST) ? [] : [...all.keys()].filter(isOwn);

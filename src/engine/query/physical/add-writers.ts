@@ -78,11 +78,14 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
     const kept = fields?.filter((name) => fieldOf(use, name) === "kept");
     const format = stated.withFineTimes?.(kept) ?? stated;
     if (fields === undefined) {
-      const looked = withKeys || !format.lookingAt ? undefined : fieldsLookedAt(operator, graph);
+      const looked =
+        withKeys || !format.lookingAt
+          ? undefined
+          : fieldsLookedAt(operator, used[operator.id]!, graph);
       const looking = looked ? format.lookingAt!(withLoopedLists(looked, operator, whole)) : format;
       return [{ ...source, operator, fields, format: looking }];
     }
-    const inner = withLoopedLists(lookedAtOf(use as FieldUses, true), operator, whole);
+    const inner = withLoopedLists(lookedAtOf(use as FieldUses), operator, whole);
     return [{ ...source, operator, fields, format: format.only!(fields, inner) }];
   });
   return { ...whole, sources, writers, used };
@@ -122,9 +125,9 @@ export function usedFields(
 }
 
 /** The fields that are used of an operator's records for as long as they need not be whole. */
-function fieldsLookedAt(first: Operator, { operators, uses }: Graph): LookedAt {
+function fieldsLookedAt(first: Operator, used: FieldUse, { operators, uses }: Graph): LookedAt {
+  if (typeof used === "object") return lookedAtOf(used);
   let all = NO_USES;
-  let areAllKnown = false;
   for (let at: Operator | undefined = first; at !== undefined; ) {
     const parent: Operator = at;
     const [reader, other]: Operator[] = operators.filter(({ parents }) => parents.includes(parent));
@@ -138,10 +141,6 @@ function fieldsLookedAt(first: Operator, { operators, uses }: Graph): LookedAt {
     ];
     all = own.reduce(bothUses, all) as FieldUses;
     at = reader.kind === "filter" ? reader : undefined;
-    // After filters, an output makes whole records. Any other operator might take a column.
-    areAllKnown =
-      at === undefined ||
-      operators.every((next) => !next.parents.includes(reader) || next.kind === "write");
   }
-  return lookedAtOf(all, areAllKnown);
+  return lookedAtOf(all);
 }

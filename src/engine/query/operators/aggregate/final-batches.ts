@@ -15,7 +15,8 @@ import type { Accumulator, Kernel, StateReader } from "../../aggregates/aggregat
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { Grouping } from "../../physical/operators.ts";
 import { ColumnDecoder } from "../batches/column-decoder.ts";
-import { fieldsOf, gathered } from "../batches/columns.ts";
+import { fieldsOf } from "../batches/columns.ts";
+import { gathered } from "../batches/gathered.ts";
 import { ResultColumn } from "../batches/result-column.ts";
 import type { ChannelReducer } from "../shuffle/channel.ts";
 import type { WholeGroups } from "../shuffle/whole-groups.ts";

@@ -9,6 +9,7 @@ import {
   type Batch,
   type Column,
   type Fields,
+  type InnerColumns,
   type NumberColumn,
   withRows,
 } from "../../../../api/batch.ts";
@@ -20,7 +21,7 @@ import type { ProgressCells } from "../../../task/progress.ts";
 import type { FieldUse, FieldUses } from "../../expressions/uses.ts";
 import type { Push } from "../flow-task.ts";
 import { AskedDate, sharedDate } from "./asked-date.ts";
-import { hasObjects, innerOf, isWhole, withNested } from "./columns.ts";
+import { hasObjects, innerOf, isWhole, someOf, withNested } from "./columns.ts";
 import { DistinctRows } from "./distinct-rows.ts";
 
 /** What a loop does with each `record`. It may use `row`, `kept`, `break` and the names in `given`. */
@@ -66,10 +67,12 @@ class RecordCode {
   }
 
   #ofColumn(column: Column, use: FieldUse): string {
-    if (column.kind === "values" && column.inner !== undefined) {
-      const { present } = column.inner;
-      const value = this.ofFields(column.inner, use);
-      return present ? `${this.#cell(present)}[row] < 0 ? undefined : ${value}` : value;
+    const fields = fieldsFor(column, use);
+    if (fields !== undefined) {
+      const value = this.ofFields(fields, use);
+      if (fields.present === undefined) return value;
+      const missing = innerOf(column) ? "undefined" : `${this.#cell(column)}.at(row)`;
+      return `${this.#cell(fields.present)}[row] < 0 ? ${missing} : ${value}`;
     }
     if (column.kind === "values" && column.longs?.kind === "date" && use !== "kept")
       return this.#ofNumber(
@@ -179,13 +182,22 @@ export function hasAll(batch: Batch, uses: FieldUses): boolean {
   return isWhole(batch) || (names.length > 0 && [...uses.keys()].every((it) => names.includes(it)));
 }
 
+/** The columns that stand for the records of this one, to a function with this use. */
+function fieldsFor(column: Column, use: FieldUse): InnerColumns | undefined {
+  const some = someOf(column);
+  const areAll =
+    some && typeof use === "object" && [...use.keys()].every((it) => some.names.includes(it));
+  return areAll ? some : innerOf(column);
+}
+
 /** The columns whose values functions with these uses may change, or replace in a nested record. */
 export function changeableColumns({ names, columns }: Fields, uses: FieldUses): Column[] {
   return columns.flatMap((column, index) => {
-    const [use, inner] = [uses.get(names[index]!), innerOf(column)];
+    const use = uses.get(names[index]!);
     if (use === "kept") return hasObjects(column) ? withNested(column) : [];
     if (typeof use !== "object" || use.size === 0 || column.kind !== "values") return [];
-    return inner ? changeableColumns(inner, use) : hasObjects(column) ? [column] : [];
+    const inner = fieldsFor(column, use);
+    return inner ? changeableColumns(inner, use) : hasObjects(column) ? withNested(column) : [];
   });
 }
 

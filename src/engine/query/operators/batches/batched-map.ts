@@ -12,7 +12,6 @@ import {
   columnAt,
   columnOf,
   fieldsOf,
-  gathered,
   hasObjects,
   innerOf,
   isData,
@@ -20,6 +19,7 @@ import {
   withNested,
 } from "./columns.ts";
 import { DistinctRows } from "./distinct-rows.ts";
+import { gathered } from "./gathered.ts";
 import { type HeldResults, ResultColumn } from "./result-column.ts";
 
 export interface MappedFunction {

@@ -6,15 +6,13 @@
 import {
   type Batch,
   type Column,
-  columnOfDecimals,
-  columnOfLongs,
   type Decimals,
   type Fields,
   FLAGS,
   type InnerColumns,
   longsOf,
   type NumberColumn,
-  rowRange,
+  type SomeFields,
   type ValueColumn,
   valueAt,
 } from "../../../../api/batch.ts";
@@ -26,7 +24,6 @@ import { EXACT_POWERS } from "../../../../types/decimal.ts";
 import type { Path } from "../../expressions/uses.ts";
 import type { Picked } from "../../physical/operators.ts";
 import { castColumn } from "./cast-column.ts";
-import { gatherDoubles, gatherInts, gatherPlaces } from "./gather.ts";
 
 export const NO_COLUMN: Column = { kind: "values", at: () => undefined, isPrimitive: true };
 
@@ -117,7 +114,9 @@ const NO_FIELDS: Fields = { names: [], columns: [] };
 
 /** The batch whose records are the values of a column. */
 export function asBatch(column: Column, rows: Int32Array): Batch {
-  const fields = fieldsOf(column);
+  const [fields, some] = [fieldsOf(column), someOf(column)];
+  if (some && !some.present)
+    return { names: some.names, columns: some.columns, rows, recordAt: (column as ValueColumn).at };
   const { names, columns, isList } = fields ?? NO_FIELDS;
   const recordAt = fields && !isList ? undefined : (row: number) => valueAt(column, row);
   if (column.kind !== "values") plainColumns.set(recordAt!, column);
@@ -132,8 +131,8 @@ export function columnNamed({ names, columns }: Fields, name: string): Column | 
 export function columnAt(batch: Batch, [first, ...others]: Path): Column | undefined {
   let column = first === undefined ? asColumn(batch) : columnNamed(batch, first);
   for (const name of others) {
-    const fields: Fields | undefined = column && fieldsOf(column);
-    column = fields && columnNamed(fields, name);
+    const fields: InnerColumns | undefined = column && knownFieldsOf(column);
+    column = fields && !fields.present ? columnNamed(fields, name) : undefined;
   }
   return column;
 }
@@ -160,6 +159,15 @@ export function innerOf(column: Column): InnerColumns | undefined {
   return column.kind === "values" ? column.inner : undefined;
 }
 
+export function someOf(column: Column): SomeFields | undefined {
+  return column.kind === "values" ? column.at.some : undefined;
+}
+
+/** All fields of a column's records, or some of them. */
+export function knownFieldsOf(column: Column): InnerColumns | undefined {
+  return innerOf(column) ?? someOf(column);
+}
+
 /** A column, and all that it holds at any depth. */
 export function withNested(column: Column): Column[] {
   return addNested(column, []);
@@ -168,7 +176,7 @@ export function withNested(column: Column): Column[] {
 /** Appends them to `all`, and returns that. */
 export function addNested(column: Column, all: Column[]): Column[] {
   all.push(column);
-  const columns = innerOf(column)?.columns;
+  const columns = knownFieldsOf(column)?.columns;
   for (let i = 0; i < (columns?.length ?? 0); i++) addNested(columns![i]!, all);
   return all;
 }
@@ -184,7 +192,9 @@ export const origins: WeakMap<Column, Origin> = new WeakMap();
 
 /** Whether a reader makes its values. */
 export function isData(column: ValueColumn): boolean {
-  return column.isData === true || column.decimals !== undefined || column.at.json !== undefined;
+  return (
+    column.isData === true || (column.decimals ?? column.at.json ?? column.at.some) !== undefined
+  );
 }
 
 /** Whether a function could change a value of the column. */
@@ -222,74 +232,4 @@ function hasAllTexts(places: Int32Array, codes: Int32Array | undefined, rows: In
   for (let i = 0; i < rows.length; i++)
     if (places[2 * (codes === undefined ? rows[i]! : codes[rows[i]!]!) + 1]! < 0) return false;
   return true;
-}
-
-/** Gives at least so many bytes, which may hold anything. */
-interface Buffers {
-  takeBuffer(bytes: number): ArrayBuffer;
-}
-
-const NEW_BUFFERS: Buffers = { takeBuffer: (bytes) => new ArrayBuffer(bytes) };
-
-/** The column whose row `i` is the row `from[i]` of this one. It shares the objects of `at`. */
-export function gathered(column: Column, from: Int32Array, buffers: Buffers = NEW_BUFFERS): Column {
-  if (column === NO_COLUMN) return column;
-  const [{ length }, longs] = [from, longsOf(column)];
-  if (longs !== undefined) {
-    const values = new BigInt64Array(
-      pairsAt(wordsOf(longs.values), from, buffers).buffer,
-      0,
-      length,
-    );
-    return column.kind === "bigint"
-      ? { kind: "bigint", values }
-      : columnOfLongs(longs.kind, values);
-  }
-  if (column.kind === "values") {
-    const { inner, isPrimitive, flags, decimals } = column;
-    if (decimals !== undefined)
-      return columnOfDecimals(
-        gathered(decimals.unscaled, from, buffers) as NumberColumn,
-        decimals.scale,
-      );
-    if (flags !== undefined) return columnOfFlags(intsAt(flags, from, buffers));
-    if (inner === undefined) {
-      const items = column.items && {
-        ...column.items,
-        places: pairsAt(column.items.places, from, buffers),
-      };
-      return {
-        kind: "values",
-        at: (i) => column.at(from[i]!),
-        isPrimitive,
-        isData: isData(column),
-        items,
-      };
-    }
-    const columns = inner.columns.map((each) => gathered(each, from, buffers));
-    const { names, isList, present } = inner;
-    return columnOf({ names, columns, isList, present: present && intsAt(present, from, buffers) });
-  }
-  if (column.kind === "text") {
-    const { bytes, places, codes } = column;
-    const at = (i: number) => column.at(from[i]!);
-    if (codes) return { kind: "text", bytes, places, codes: intsAt(codes, from, buffers), at };
-    return { kind: "text", bytes, places: pairsAt(places, from, buffers), codes: undefined, at };
-  }
-  const { kind, values: all, mayLack } = column as NumberColumn;
-  const values = new Float64Array(buffers.takeBuffer(8 * length), 0, length);
-  gatherDoubles(all, from, rowRange(0, length), values);
-  return { kind, values, mayLack };
-}
-
-function intsAt(all: Int32Array, from: Int32Array, buffers: Buffers): Int32Array {
-  const ints = new Int32Array(buffers.takeBuffer(4 * from.length), 0, from.length);
-  gatherInts(all, from, rowRange(0, from.length), ints);
-  return ints;
-}
-
-function pairsAt(all: Int32Array, from: Int32Array, buffers: Buffers): Int32Array {
-  const pairs = new Int32Array(buffers.takeBuffer(8 * from.length), 0, 2 * from.length);
-  gatherPlaces(all, from, rowRange(0, from.length), pairs);
-  return pairs;
 }

@@ -88,7 +88,7 @@ export function jobBatches(
     return undefined;
   };
   if (format.lookingAt === undefined) return { format, mapRows };
-  const looked = uses && lookedAtOf(uses, true);
+  const looked = uses && lookedAtOf(uses);
   return looked?.size ? { format: format.lookingAt(looked), mapRows } : undefined;
 }
 

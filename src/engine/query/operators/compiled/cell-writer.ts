@@ -13,7 +13,7 @@ import { CodeWriter } from "../../expressions/code-writer.ts";
 import type { Expression } from "../../expressions/expression.ts";
 import type { Inference } from "../../expressions/typing.ts";
 import { ANY, isPrimitive, type ValueType } from "../../expressions/value-type.ts";
-import { innerOf } from "../batches/columns.ts";
+import { knownFieldsOf } from "../batches/columns.ts";
 import { indexAt, isOfRow, ownerOf, type Slot, slotOf } from "./layout.ts";
 import { isDateOfValue, timeOfValue, WallClock } from "./time-functions.ts";
 
@@ -101,7 +101,7 @@ export class CellWriter extends CodeWriter {
       return this.unlessOrphan(
         e,
         "true",
-        `${this.cell(e, "present", (it) => innerOf(it)!.present)}[${this.row(e)}] < 0`,
+        `${this.cell(e, "present", (it) => knownFieldsOf(it)!.present)}[${this.row(e)}] < 0`,
       );
     if (kind === "text" || item) return this.shared(`${this.length(e)} < 0`);
     if (isLong) return this.unlessOrphan(e, "true", this.#ofWords(e, lacksLong));

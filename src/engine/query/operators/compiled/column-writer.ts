@@ -17,7 +17,7 @@ import {
   operator,
 } from "../../expressions/expression.ts";
 import { fixedNumber } from "../../expressions/quick/fixed-string.ts";
-import { isPrimitive, NUMBER, type ValueType } from "../../expressions/value-type.ts";
+import { isPrimitive, mayBeNull, NUMBER, type ValueType } from "../../expressions/value-type.ts";
 import { childrenOf, isMissing, sharedObjects } from "../../expressions/walk.ts";
 import type { Bound } from "./cell-writer.ts";
 import { ItemWriter } from "./item-writer.ts";
@@ -172,7 +172,8 @@ export class ColumnWriter extends ItemWriter {
   #operator({ name, args }: ExpressionOf<"operator">): string | undefined {
     if (name === "+" && args.length === 2 && args.every((it) => this.type(it).kind === "number"))
       return this.shared(args.map((it) => this.numeric(it)).join(" + "));
-    if (name === "&&" && this.slot(args[0]!)?.kind === "record")
+    const first = this.slot(args[0]!);
+    if (name === "&&" && first?.kind === "record" && !mayBeNull(first.type))
       return this.value(operator("?:", args[0]!, args[1]!, constant(undefined)));
     if (
       /^[<>]=?$/.test(name) &&
@@ -189,10 +190,8 @@ export class ColumnWriter extends ItemWriter {
       Expression,
       Expression,
     ];
-    const isEqual = this.#equals(
-      e,
-      name.length === 2 && isMissing(other) ? constant(undefined) : other,
-    );
+    const asksIfMissing = name.length === 2 && isMissing(other) && this.slot(e);
+    const isEqual = asksIfMissing ? this.isMissing(e) : this.#equals(e, other);
     return isEqual && (name[0] === "=" ? isEqual : this.shared(`!${isEqual}`));
   }
 
@@ -203,7 +202,7 @@ export class ColumnWriter extends ItemWriter {
       return this.shared(`${this.length(e)} === ${this.length(other)} && !${order}`);
     }
     if (other.kind !== "constant" || !kind) return undefined;
-    if (kind === "primitives" || (kind === "objects" && !this.slot(e)!.item)) return undefined;
+    if (mayBeNull(this.slot(e)!.type)) return undefined;
     if (other.value === undefined) return this.isMissing(e);
     if (kind === "number" && typeof other.value === "number")
       return this.shared(`${this.number(e)} === ${this.value(other)}`);

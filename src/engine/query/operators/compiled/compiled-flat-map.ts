@@ -7,7 +7,7 @@ import { type Batch, type Column, type Items, itemsOf } from "../../../../api/ba
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { Expression } from "../../expressions/expression.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
-import { asColumn, columnNamed, innerOf } from "../batches/columns.ts";
+import { asColumn, columnNamed, knownFieldsOf } from "../batches/columns.ts";
 import { compiledFilter } from "./compiled-filter.ts";
 import { compiledMap } from "./compiled-map.ts";
 import { type FlatMapParts, flatMapParts } from "./flat-map-parts.ts";
@@ -63,7 +63,7 @@ export function compiledFlatMap(
 function itemsAt(batch: Batch, path: readonly string[]): Items | undefined {
   let column: Column | undefined = path.length === 0 ? asColumn(batch) : undefined;
   for (const [at, name] of path.entries()) {
-    const fields = at === 0 ? batch : column && innerOf(column);
+    const fields = at === 0 ? batch : column && knownFieldsOf(column);
     column = fields && columnNamed(fields, name);
   }
   return column && itemsOf(column);

@@ -3,7 +3,7 @@
  * one layout, and serves all batches that have it, in all tasks of a thread.
  */
 
-import { type Batch, type Column, type Fields, itemsOf } from "../../../../api/batch.ts";
+import { type Batch, type Column, itemsOf } from "../../../../api/batch.ts";
 import type { Expression } from "../../expressions/expression.ts";
 import { withoutDefault } from "../../expressions/loops.ts";
 import {
@@ -12,11 +12,12 @@ import {
   BIGINT,
   DATA,
   nullable,
+  orNull,
   STRING,
   type ValueType,
 } from "../../expressions/value-type.ts";
 import { childrenOf, has } from "../../expressions/walk.ts";
-import { asColumn, innerOf, isData, isWhole, origins } from "../batches/columns.ts";
+import { asColumn, isData, knownFieldsOf, origins } from "../batches/columns.ts";
 
 export interface Slot {
   /** Its place among the flattened columns. */
@@ -56,13 +57,11 @@ export type Plans<Plan> = { readonly signature: readonly unknown[]; readonly pla
 export class Layout {
   /** The records themselves, and then all columns, depth first. */
   readonly columns: Column[] = [];
-  readonly #batch: Batch;
   /** Primitives that are equal for equal layouts. A string would take long to build and hash. */
   readonly #signature: unknown[];
 
   /** `variant` is whatever else decides a plan. */
   constructor(batch: Batch, variant = 0) {
-    this.#batch = batch;
     this.#signature = [variant];
     this.#add(asColumn(batch));
   }
@@ -78,16 +77,9 @@ export class Layout {
     return plan;
   }
 
-  /** The records of a batch may have more fields than it has columns. */
-  #fieldsAt(index: number): Fields | undefined {
-    return (
-      innerOf(this.columns[index]!) ??
-      (index === 0 && this.#batch.names.length > 0 ? this.#batch : undefined)
-    );
-  }
-
   #add(column: Column): void {
-    const fields = this.#fieldsAt(this.columns.push(column) - 1);
+    const fields = knownFieldsOf(column);
+    this.columns.push(column);
     const signature = this.#signature;
     signature.push(column.kind);
     if (column.kind === "values")
@@ -96,8 +88,10 @@ export class Layout {
         isData(column),
         column.decimals?.scale,
         column.longs?.kind,
-        column.inner && !column.inner.present,
+        column.inner !== undefined,
+        fields && !fields.present,
         column.items?.mayLack,
+        column.items?.mayBeNull,
       );
     else if (column.kind === "text") signature.push(dictionaryOf(column));
     else if (column.kind !== "bigint") signature.push(column.mayLack);
@@ -114,7 +108,8 @@ export class Layout {
 
   #slot(cursor: { next: number }): Slot {
     const index = cursor.next++;
-    const [column, inner] = [this.columns[index]!, this.#fieldsAt(index)];
+    const column = this.columns[index]!;
+    const inner = knownFieldsOf(column);
     const fields = new Map(inner?.names.map((name) => [name, this.#slot(cursor)]));
     if (column.kind === "text")
       return {
@@ -139,7 +134,13 @@ export class Layout {
     if (column.items) {
       const item = this.#slot(cursor);
       const type = nullable(arrayOf(item.type), column.items.mayLack);
-      return { index, fields, kind: "objects", item, type: { ...type, mayBeNull: false } };
+      return {
+        index,
+        fields,
+        kind: "objects",
+        item,
+        type: { ...type, mayBeNull: column.items.mayBeNull === true },
+      };
     }
     // Other objects may come from a user's function, and have getters or methods.
     if (inner === undefined)
@@ -151,15 +152,12 @@ export class Layout {
         type: column.isPrimitive || isData(column) ? DATA : ANY,
       };
     const types = new Map(Array.from(fields, ([name, { type }]) => [name, type]));
-    const type: ValueType = inner.isList
+    const isOpen = inner !== column.inner;
+    const whole: ValueType = inner.isList
       ? { kind: "tuple", items: [...types.values()] }
-      : { kind: "object", fields: types, isOpen: index === 0 && !isWhole(this.#batch) };
-    return {
-      index,
-      fields,
-      kind: "record",
-      type: nullable(type, column.inner?.present !== undefined),
-    };
+      : { kind: "object", fields: types, ...(isOpen && { isOpen, others: DATA }) };
+    const type = inner.present === undefined ? whole : isOpen ? orNull(whole) : nullable(whole);
+    return { index, fields, kind: "record", type };
   }
 }
 

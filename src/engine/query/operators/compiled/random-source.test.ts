@@ -19,7 +19,7 @@ import { infer } from "../../expressions/typing.ts";
 import type { FieldUse } from "../../expressions/uses.ts";
 import { formOf, mayBeNull, type ValueType } from "../../expressions/value-type.ts";
 import { field, has } from "../../expressions/walk.ts";
-import { asBatch, asColumn, columnOf, listOf } from "../batches/columns.ts";
+import { asBatch, asColumn, columnOf, innerOf, listOf } from "../batches/columns.ts";
 import { compiledFilter } from "./compiled-filter.ts";
 import { compiledFlatMap } from "./compiled-flat-map.ts";
 import { compiledMap } from "./compiled-map.ts";
@@ -62,14 +62,32 @@ function randomRecords(next: () => number): Column {
   };
   const record = (fields: Record<string, Column>, present?: Int32Array) =>
     columnOf({ names: Object.keys(fields), columns: Object.values(fields), present });
+  /** As JSON has them: some are null, and they lack fields and have others. */
+  const mayBePartial = (whole: Column): Column => {
+    if (next() < 0.7) return whole;
+    const at = (row: number) => {
+      const value = valueAt(whole, row);
+      if (value === undefined) return row % 2 ? null : undefined;
+      const fields = Object.entries(value as object).filter(([, it]) => it !== undefined);
+      return { x: row, ...Object.fromEntries(fields) };
+    };
+    const some = { ...innerOf(whole)!, orderOf: () => undefined };
+    return { kind: "values", at: Object.assign(at, { some }) };
+  };
   const lists = (column: Column, mayLack: boolean): Column => {
     const lengths = some(mayLack ? [-1, 0, 1, 3] : [0, 1, 2, 4]);
     const places = Int32Array.from(some([0, 1, 3, 6]).flatMap((it, row) => [it, lengths[row]!]));
+    const missing = next() < 0.3 ? null : undefined;
     const at = (row: number) =>
       lengths[row]! < 0
-        ? undefined
+        ? missing
         : Array.from({ length: lengths[row]! }, (_, i) => valueAt(column, places[2 * row]! + i));
-    return { kind: "values", at, isData: true, items: { places, mayLack, column } };
+    return {
+      kind: "values",
+      at,
+      isData: true,
+      items: { places, mayLack, mayBeNull: missing === null, column },
+    };
   };
   const others = some([null, undefined, NaN, true, false, 1, "a", 1n]);
   return record({
@@ -85,16 +103,20 @@ function randomRecords(next: () => number): Column {
     ),
     big: { kind: "bigint", values: BigInt64Array.from(some([0n, 2n, 2n ** 62n])) },
     v: { kind: "values", at: (row) => others[row], isPrimitive: true },
-    o: record(
-      { n: numbers("number", false), c: texts(next() < 0.5), d: numbers("date", false) },
-      Int32Array.from(some([0, 0, -1])),
+    o: mayBePartial(
+      record(
+        { n: numbers("number", false), c: texts(next() < 0.5), d: numbers("date", false) },
+        Int32Array.from(some([0, 0, -1])),
+      ),
     ),
     ns: lists(numbers("number", false), false),
     ts: lists(texts(next() < 0.5), true),
     os: lists(
-      record(
-        { n: numbers("number", true), c: texts(next() < 0.5), d: numbers("date", false) },
-        next() < 0.3 ? Int32Array.from(some([0, 0, 0, -1])) : undefined,
+      mayBePartial(
+        record(
+          { n: numbers("number", true), c: texts(next() < 0.5), d: numbers("date", false) },
+          next() < 0.3 ? Int32Array.from(some([0, 0, 0, -1])) : undefined,
+        ),
       ),
       next() < 0.3,
     ),
@@ -134,7 +156,8 @@ function fits(value: unknown, type: ValueType): boolean {
     return value === null ? mayBeNull(type) : type.isNullable === true;
   if (type.kind === "object")
     return [...type.fields].every(
-      ([name, it]) => Object.hasOwn(value, name) && fits(Reflect.get(value, name), it),
+      ([name, it]) =>
+        (type.isOpen || Object.hasOwn(value, name)) && fits(Reflect.get(value, name), it),
     );
   if (type.kind === "tuple")
     return Array.isArray(value) && type.items.every((it, at) => fits(value[at], it));

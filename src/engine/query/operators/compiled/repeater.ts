@@ -10,7 +10,8 @@ import {
 import { fieldOf, fieldUsesOf } from "../../expressions/field-uses.ts";
 import { AS_LIST, type FieldUse, type FieldUses, NO_USES } from "../../expressions/uses.ts";
 import { changeableColumns, hasAll } from "../batches/batch-loops.ts";
-import { asBatch, columnOf, gathered, innerOf, isWhole, NO_COLUMN } from "../batches/columns.ts";
+import { asBatch, columnOf, innerOf, isWhole, NO_COLUMN } from "../batches/columns.ts";
+import { gathered } from "../batches/gathered.ts";
 import { ReusingBudget } from "../vectors/store.ts";
 import { type FlatMapParts, REPEATED_NAMES } from "./flat-map-parts.ts";
 

@@ -18,12 +18,12 @@ import {
   asBatch,
   columnOf,
   fieldsOf,
-  gathered,
   listOf,
   NO_COLUMN,
   origins,
   withNested,
 } from "../batches/columns.ts";
+import { gathered } from "../batches/gathered.ts";
 import type { Layout } from "../vectors/store.ts";
 import { ReusingBudget } from "../vectors/store.ts";
 import { Vector } from "../vectors/vector.ts";

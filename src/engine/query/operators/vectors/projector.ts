@@ -3,9 +3,10 @@
  * fields; a tuple keeps its length, and has `undefined` in their place. Other values stay whole.
  */
 
-import type { Column } from "../../../../api/batch.ts";
+import type { Column, InnerColumns, SomeFields } from "../../../../api/batch.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { Projection } from "../../physical/projections.ts";
-import { columnOf, NO_COLUMN } from "../batches/columns.ts";
+import { columnNamed, columnOf, NO_COLUMN } from "../batches/columns.ts";
 import { isRecord } from "./vector.ts";
 
 export class Projector {
@@ -45,8 +46,9 @@ export class Projector {
     const [fields, items] = [this.#fields, this.#items];
     if (fields === undefined || column.kind !== "values" || column.isPrimitive) return column;
     if (column.decimals || column.longs) return column;
-    if (!column.inner) return { kind: "values", at: (row) => this.value(column.at(row)) };
-    const { names, columns, isList, present } = column.inner;
+    const inner = column.inner ?? wholeOf(column.at.some, [...fields.keys()]);
+    if (!inner) return { kind: "values", at: (row) => this.value(column.at(row)) };
+    const { names, columns, isList, present } = inner;
     if (isList) {
       const kept = items && columns.map((each, at) => items[at]?.column(each) ?? NO_COLUMN);
       return kept ? columnOf({ names, columns: kept, isList, present }) : column;
@@ -56,4 +58,15 @@ export class Projector {
     const kept = this.#kept.map((name) => fields.get(name)!.column(columns[names.indexOf(name)]!));
     return columnOf({ names: this.#kept, columns: kept, isList, present });
   }
+}
+
+/** Just these fields, if the records agree on them. */
+function wholeOf(
+  some: SomeFields | undefined,
+  wanted: readonly string[],
+): InnerColumns | undefined {
+  const names = some?.present ? undefined : some?.orderOf(wanted);
+  if (names === undefined) return undefined;
+  noteFastPath("projected columns", 1);
+  return { names, columns: names.map((name) => columnNamed(some!, name)!) };
 }

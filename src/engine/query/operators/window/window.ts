@@ -16,11 +16,11 @@ import {
   asColumn,
   columnOf,
   fieldsOf,
-  gathered,
   listOf,
   pickedColumns,
   scalarKindOf,
 } from "../batches/columns.ts";
+import { gathered } from "../batches/gathered.ts";
 import { keyParts, valueParts } from "../batches/row-parts.ts";
 import { isPlainObject } from "../encoding/record-format.ts";
 import { type FlowTask, makerOf, refusedAt, type Sink } from "../flow-task.ts";

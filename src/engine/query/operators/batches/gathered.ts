@@ -1,0 +1,81 @@
+/** Makes the columns of rows that are repeated or reordered. */
+
+import {
+  type Column,
+  columnOfDecimals,
+  columnOfLongs,
+  type InnerColumns,
+  longsOf,
+  type NumberColumn,
+  rowRange,
+} from "../../../../api/batch.ts";
+import { wordsOf } from "../../../../base/longs.ts";
+import { columnOf, columnOfFlags, isData, NO_COLUMN, someOf } from "./columns.ts";
+import { gatherDoubles, gatherInts, gatherPlaces } from "./gather.ts";
+
+/** Gives at least so many bytes, which may hold anything. */
+interface Buffers {
+  takeBuffer(bytes: number): ArrayBuffer;
+}
+
+const NEW_BUFFERS: Buffers = { takeBuffer: (bytes) => new ArrayBuffer(bytes) };
+
+/** The column whose row `i` is the row `from[i]` of this one. It shares the objects of `at`. */
+export function gathered(column: Column, from: Int32Array, buffers: Buffers = NEW_BUFFERS): Column {
+  if (column === NO_COLUMN) return column;
+  const [{ length }, longs] = [from, longsOf(column)];
+  if (longs !== undefined) {
+    const values = new BigInt64Array(
+      pairsAt(wordsOf(longs.values), from, buffers).buffer,
+      0,
+      length,
+    );
+    return column.kind === "bigint"
+      ? { kind: "bigint", values }
+      : columnOfLongs(longs.kind, values);
+  }
+  if (column.kind === "values") {
+    const { inner, isPrimitive, flags, decimals } = column;
+    if (decimals !== undefined)
+      return columnOfDecimals(
+        gathered(decimals.unscaled, from, buffers) as NumberColumn,
+        decimals.scale,
+      );
+    if (flags !== undefined) return columnOfFlags(intsAt(flags, from, buffers));
+    if (inner) return columnOf(gatheredFields(inner, from, buffers));
+    const [{ items }, some] = [column, someOf(column)];
+    const at = Object.assign((i: number) => column.at(from[i]!), {
+      some: some && { ...gatheredFields(some, from, buffers), orderOf: some.orderOf },
+    });
+    const lists = items && { ...items, places: pairsAt(items.places, from, buffers) };
+    return { kind: "values", at, isPrimitive, isData: isData(column), items: lists };
+  }
+  if (column.kind === "text") {
+    const { bytes, places, codes } = column;
+    const at = (i: number) => column.at(from[i]!);
+    if (codes) return { kind: "text", bytes, places, codes: intsAt(codes, from, buffers), at };
+    return { kind: "text", bytes, places: pairsAt(places, from, buffers), codes: undefined, at };
+  }
+  const { kind, values: all, mayLack } = column as NumberColumn;
+  const values = new Float64Array(buffers.takeBuffer(8 * length), 0, length);
+  gatherDoubles(all, from, rowRange(0, length), values);
+  return { kind, values, mayLack };
+}
+
+function gatheredFields(fields: InnerColumns, from: Int32Array, buffers: Buffers): InnerColumns {
+  const { names, isList, present } = fields;
+  const columns = fields.columns.map((each) => gathered(each, from, buffers));
+  return { names, columns, isList, present: present && intsAt(present, from, buffers) };
+}
+
+function intsAt(all: Int32Array, from: Int32Array, buffers: Buffers): Int32Array {
+  const ints = new Int32Array(buffers.takeBuffer(4 * from.length), 0, from.length);
+  gatherInts(all, from, rowRange(0, from.length), ints);
+  return ints;
+}
+
+function pairsAt(all: Int32Array, from: Int32Array, buffers: Buffers): Int32Array {
+  const pairs = new Int32Array(buffers.takeBuffer(8 * from.length), 0, 2 * from.length);
+  gatherPlaces(all, from, rowRange(0, from.length), pairs);
+  return pairs;
+}

@@ -1,7 +1,7 @@
 /**
  * Makes the columns of a batch from the cells that a kernel has found in lines of NDJSON. A list or
- * an object is parsed only when somebody asks for it. An object of which only some properties are
- * read gets columns for these, and a list over which a loop goes gets a column of its items.
+ * an object is parsed only when somebody asks for it. The properties of an object that are read are
+ * columns too, and so are the items of a list over which a loop goes.
  *
  *     scratch   [a mask of kinds for each column][columns, decoded texts, cells of inner objects]
  */

@@ -17,6 +17,7 @@ export type FastPath =
   | "lazy lists"
   | "lines of one shape"
   | "longs"
+  | "map fields"
   | "merged choices"
   | "merged states"
   | "padded decimals"

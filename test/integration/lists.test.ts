@@ -1,4 +1,4 @@
-/** Functions that loop over the lists of a Parquet file, or unnest them, do so on columns. */
+/** Functions that read the lists and maps of a Parquet file, or unnest them, do so on columns. */
 
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
@@ -134,4 +134,35 @@ test("the fields of unnested items keep their types", async () => {
   await run(lines, { ...OPTIONS, output });
   const { schema } = parquetMetadata(new Uint8Array(readFileSync(output)).buffer);
   expect(schema.slice(1).map((it) => it.converted_type)).toEqual(["INT_16", "DATE"]);
+});
+
+test("the keys that a function reads of a map are columns", async () => {
+  const entry = (value: fc.Arbitrary<unknown>) =>
+    fc.tuple(fc.constantFrom("team", "tear", "é", "", "toString"), value);
+  const mapOf = (value: fc.Arbitrary<unknown>) =>
+    fc.array(entry(value), { maxLength: 4 }).map((pairs) => new Map(pairs));
+  const maps = plain({
+    labels: fc.option(mapOf(fc.constantFrom("x", "y")), { nil: undefined }),
+    sizes: mapOf(fc.option(fc.double({ noNaN: true, min: 1, max: 2 }))),
+  });
+  const all = fc.sample(fc.noBias(maps), 500);
+  const output = folder.at("maps.parquet");
+  await run(from(all), { ...OPTIONS, output });
+  type Maps = Record<"labels" | "sizes", Record<string, unknown> | undefined>;
+  const read = ({ labels, sizes }: Maps) => ({
+    team: labels?.team,
+    other: labels?.é ?? sizes![""],
+    kinds: `${typeof labels?.none} ${sizes!.team === null} ${sizes!.team === undefined}`,
+  });
+  let taken = 0;
+  onFastPath("map fields", (rows) => {
+    taken += rows;
+  });
+  const rows = from(parquet(), { path: output }) as unknown as Dataset<Maps>;
+  const objects = all.map(({ labels, sizes }) => ({
+    labels: labels && Object.fromEntries(labels),
+    sizes: Object.fromEntries(sizes),
+  }));
+  expect(await linesOf(rows.map(read))).toBe(asLines(objects.map(read)));
+  expect(taken).toBeGreaterThan(900);
 });

@@ -4,7 +4,14 @@
  * and reads the last row of each page.
  */
 
-import { BATCH_ROWS_MAX, BATCH_ROWS_USUAL, type Column, valueAt } from "../../api/batch.ts";
+import {
+  BATCH_ROWS_MAX,
+  BATCH_ROWS_USUAL,
+  type Column,
+  type ValueColumn,
+  valueAt,
+} from "../../api/batch.ts";
+import { isWellFormed } from "../../api/codec/wtf8.ts";
 import { bytesOf } from "../../base/bytes/copy-bytes.ts";
 import { ownCopy } from "../../base/compiled.ts";
 import { noteFastPath } from "../../base/fast-paths.ts";
@@ -12,9 +19,11 @@ import { isSwitchedOff } from "../../kernels/slot-memory.ts";
 import { rowOfColumnsMaker } from "../rows/make-row.ts";
 import type { Piece } from "./column-piece.ts";
 import { type Entries, type LeafCursor, levelsDisagree } from "./leaf-cursor.ts";
+import { mapFields } from "./map-fields.ts";
 import { countOf } from "./pages/data-page.ts";
 import { groupOf, type SchemaNode } from "./parquet-schema.ts";
 import { hasPlainNames, withNulls } from "./struct-column.ts";
+import { TextPiece } from "./text-piece.ts";
 
 /** Makes a map of its pairs. */
 type MakeMap = (pairs: [key: unknown, value: unknown][]) => unknown;
@@ -94,7 +103,10 @@ export class PlainLists {
       const pairs = listAt(row);
       return pairs && makeMap(pairs as Parameters<MakeMap>[0]);
     };
-    return { kind: "values", at, isData: true, mayLack };
+    const [names, [keys, values]] = [this.#list.keys, (column as ValueColumn).inner!.columns];
+    const mayFind = names?.every((it) => isWellFormed.call(it)) && keys instanceof TextPiece;
+    const some = mayFind ? mapFields(names!, places, keys, values!, mayLack) : undefined;
+    return { kind: "values", at: Object.assign(at, { some }), isData: true, mayLack };
   }
 
   #takeItems(ahead: readonly Entries[], entries: number, items: number): Column {
@@ -111,7 +123,10 @@ export class PlainLists {
     });
     if (type) return columns[0]!;
     const [keys, values] = columns as [Column, Column];
-    if (this.#makeMap) return { kind: "values", at: (i) => [valueAt(keys, i), valueAt(values, i)] };
+    if (this.#makeMap) {
+      const at = (row: number) => [valueAt(keys, row), valueAt(values, row)];
+      return { kind: "values", at, inner: { names: ["0", "1"], columns, isList: true } };
+    }
     const names = children.map(({ element }) => element.name);
     const areWhole = children.map((it) => it.type!.words === "integers");
     const kinds = columns.map(({ kind }) => kind);

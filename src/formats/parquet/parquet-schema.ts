@@ -21,6 +21,8 @@ export interface SchemaNode {
   readonly endLeaf: number;
   /** The type of a leaf's values; undefined for a group. */
   readonly type: ValueType | undefined;
+  /** For a map of which only these keys are read. */
+  readonly keys?: readonly string[];
 }
 
 /** A column at the top of the schema. */
@@ -60,11 +62,14 @@ export function leavesOf(node: SchemaNode): SchemaNode[] {
   return node.children.length === 0 ? [node] : node.children.flatMap(leavesOf);
 }
 
-/** A struct with only these fields. It keeps at least one, which tells where it is missing. */
+/**
+ * A struct with only these fields, or a map that knows them as its `keys`. A struct keeps at least
+ * one, which tells where it is missing.
+ */
 export function projectedNode(node: SchemaNode, fields: LookedAt | string | undefined): SchemaNode {
-  const isStruct =
-    node.children.length > 0 && node.repetition === 0 && groupOf(node).kind === "struct";
-  if (!isStruct || typeof fields !== "object") return node;
+  if (node.children.length === 0 || node.repetition > 0 || typeof fields !== "object") return node;
+  const { kind } = groupOf(node);
+  if (kind !== "struct") return kind === "map" ? { ...node, keys: [...fields.keys()] } : node;
   const kept = node.children.filter(({ element }) => fields.has(element.name));
   const children = kept.map((it) => projectedNode(it, fields.get(it.element.name)));
   return { ...node, children: kept.length > 0 ? children : node.children.slice(0, 1) };

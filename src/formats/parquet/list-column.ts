@@ -36,6 +36,7 @@ export class PlainLists {
   /** For each row, and for the next: the number of entries before it, and that of items. */
   readonly #starts = new Int32Array(2 * BATCH_ROWS_USUAL + 2);
   readonly #places = new Int32Array(2 * BATCH_ROWS_USUAL);
+  readonly #listReader: typeof listReader;
   #present: Int32Array | undefined;
   #items: Column | undefined;
   #mayLack = false;
@@ -50,6 +51,7 @@ export class PlainLists {
     this.#list = list;
     this.#item = item;
     this.#makeMap = makeMap;
+    this.#listReader = ownCopy(list.firstLeaf, listReader);
   }
 
   /** Undefined for any other column. */
@@ -90,7 +92,7 @@ export class PlainLists {
     const [column, mayLack, makeMap] = [this.#items!, this.#mayLack, this.#makeMap];
     const places = this.#places.subarray(2 * first, 2 * end);
     const itemAt = "at" in column ? column.at.bind(column) : (row: number) => valueAt(column, row);
-    const listAt = ownCopy(this.#list.firstLeaf, listReader)(places, itemAt);
+    const listAt = this.#listReader(places, itemAt);
     if (makeMap === undefined)
       return {
         kind: "values",

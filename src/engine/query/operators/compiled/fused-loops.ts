@@ -58,7 +58,9 @@ export function feed(
 }
 
 export function fusedLoops(root: Expression, input: Slot): Expression {
-  if (has(root, "count")) return root;
+  const mayLoop = (e: Expression) =>
+    e.kind === "loop" || (e.kind === "call" && e.name === "includes");
+  if (!nodesOf(root).some(mayLoop) || has(root, "count")) return root;
   const uses = new Map<Expression, number>();
   for (const e of nodesOf(root))
     if (e.kind !== "variable")

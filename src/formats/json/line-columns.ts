@@ -91,19 +91,20 @@ export class LineColumns {
   }
 
   /** The cells are integers, or missing. */
-  bigintsOf({ first, stride, rows }: CellRange): Column {
+  bigintsOf(range: CellRange): Column {
+    const { first, stride, rows } = range;
     const values = new BigInt64Array(this.#cells.bytes.buffer, this.#end, rows);
     this.#functions.toBigints(first, stride, rows, this.#end);
     this.#end += 8 * rows;
-    const kinds = this.#functions.kindsOf(first, stride, rows);
-    return columnOfBigints(values, (kinds & ((1 << ABSENT) | (1 << NULL))) !== 0);
+    const kinds = this.#kindsOf(range);
+    return columnOfBigints(values, (kinds & MISSING) !== 0);
   }
 
   /** For a type that JSON does not have. Undefined if its values must be converted one by one. */
   exactOf(range: CellRange, type: TypeName): Column | undefined {
     const { first, stride, rows } = range;
     const [kind, at] = [plainKindOf(type), this.#end];
-    const kinds = this.#functions.kindsOf(first, stride, rows);
+    const kinds = this.#kindsOf(range);
     if (type.startsWith("decimal") && this.#functions.hasLongNumber(first, stride, rows))
       return undefined;
     if (kind === "text" || (kind === "number" && (kinds & (1 << TEXT)) === 0))
@@ -166,7 +167,7 @@ export class LineColumns {
   ): Column {
     const { first, stride, rows } = range;
     const { bytes } = this.#cells;
-    const kinds = this.#functions.kindsOf(first, stride, rows);
+    const kinds = this.#kindsOf(range);
     const present = kinds & ~((1 << ABSENT) | (keepsNull ? 0 : 1 << NULL));
     const at = this.#end;
     const hasRoom = at + 8 * rows < LIMIT;

@@ -124,7 +124,7 @@ export function usedFields(
   return used;
 }
 
-/** The fields that are used of an operator's records for as long as they need not be whole. */
+/** The fields that are `used`. Of records that are needed whole, those that are read before that. */
 function fieldsLookedAt(first: Operator, used: FieldUse, { operators, uses }: Graph): LookedAt {
   if (typeof used === "object") return lookedAtOf(used);
   let all = NO_USES;

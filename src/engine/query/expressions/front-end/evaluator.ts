@@ -26,6 +26,7 @@ import {
   type Frame,
   Inexact,
   isExpression,
+  isUnary,
   LAZY,
   type Machine,
   type Program,
@@ -95,9 +96,8 @@ class Evaluator implements Machine {
     const more = params
       .slice(params.at(-1)?.type === "RestElement" ? 0 : args.length)
       .map(() => this.build.opaque("has further parameters", [], READS));
-    const isUnary = callee.kind === "standard" && /^(Boolean|Number|String)$/.test(callee.name);
-    const given = isUnary ? args.slice(0, 1) : [...args, ...more];
-    if (callee.kind === "standard" && !isUnary)
+    const given = isUnary(callee) ? args.slice(0, 1) : [...args, ...more];
+    if (callee.kind === "standard" && !isUnary(callee))
       return this.build.opaque(`is ${callee.name}`, args, ANY_EFFECTS);
     return this.build.finish(
       this.build.region(() => this.settle(this.invoke(callee, given, { type: "Noop" }))),

@@ -10,7 +10,7 @@ import { typeOf } from "../typing.ts";
 import { ANY } from "../value-type.ts";
 import { field, has, sizeOf } from "../walk.ts";
 import { append, joined } from "./list-drafts.ts";
-import { type Frame, isExpression, type Machine, type Value } from "./machine.ts";
+import { type Frame, isExpression, isUnary, type Machine, type Value } from "./machine.ts";
 
 const METHODS = /^(some|every|find|findIndex|filter|map|flatMap|reduce)$/;
 const TYPED_NODES_MAX = 1000;
@@ -48,8 +48,7 @@ export function methodLoop(
   if (!isOwnList(list) || states.some(({ start }) => has(start, "opaque"))) return undefined;
   const [turn, whole] = [turnOf(list), variable("state")];
   const all = [...states.map((it) => it.variable), turn.item, turn.index, whole];
-  const isUnary = f.kind === "standard" && /^(Boolean|Number|String)$/.test(f.name);
-  const args = isUnary ? all.slice(0, 1) : all;
+  const args = isUnary(f) ? all.slice(0, 1) : all;
   const body = bodyOf(machine, () => machine.settle(machine.invoke(f, args, maker)));
   if (body === undefined || nodesInBody(body).has(whole)) return undefined;
   const e = loop(name as Loop["name"], { ...turn, body, states });

@@ -91,3 +91,8 @@ export const UNKNOWN_CALL = "calls a function that is not known";
 /** The reason of an inner function that other code may call at any time. */
 export const CALLBACK = "passes on a function";
 export const LAZY = "is async or a generator";
+
+/** Whether it is a standard function that ignores all arguments but the first. */
+export function isUnary(f: Value): boolean {
+  return f.kind === "standard" && /^(Boolean|Number|String)$/.test(f.name);
+}

@@ -116,7 +116,7 @@ export class ColumnWriter extends ItemWriter {
     if (rounded)
       return this.shared(`${this.constant(fixedNumber)}(${rounded.map((it) => this.value(it))})`);
     if (e.kind === "field")
-      return this.#fieldOfText(e) ?? this.#splitPart(e.of, e.name) ?? super.write(e);
+      return this.#lengthOrCharacter(e) ?? this.#splitPart(e.of, e.name) ?? super.write(e);
     if (e.kind === "check" && this.#splitPart(e.args[0]!, "0")) return "undefined";
     return (
       (e.kind === "operator" ? this.#operator(e) : e.kind === "call" ? this.#call(e) : undefined) ??
@@ -255,7 +255,7 @@ export class ColumnWriter extends ItemWriter {
   }
 
   /** The length of a column's list or text, or one of a text's first characters. */
-  #fieldOfText({ of, name, isOptional }: ExpressionOf<"field">): string | undefined {
+  #lengthOrCharacter({ of, name, isOptional }: ExpressionOf<"field">): string | undefined {
     const { kind, item } = this.slot(of) ?? {};
     if (item ? name !== "length" : kind !== "text" || !/^(length|\d)$/.test(name)) return undefined;
     if (!isOptional) this.require(of);

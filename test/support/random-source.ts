@@ -41,6 +41,7 @@ const BRANCHES: Record<string, string> = {
     <D>.getUTCHours() § <D>.getUTCSeconds() § RATES[<S>] § tools.twice(<N>) § total(<N>, <N>) § ignore(<A>, <N>) §
     x = <N> § x ||= <N> § must(<N>) § ({ a: <A>, b: <N> }).b § [1, 2][<N>] § TIERS.findIndex((t) => t.from < r.m) §
     <L>.length § <L>.reduce((v, it) => v + <N>, <N>) § <L>.findIndex((it, v) => <B>) § <L>.find((it) => <B>)?.n §
+    r.os.find((it) => (count("a"), <B>))?.n § r.ns.findIndex((v) => (count("b"), <B>)) §
     Math.max(...r.ns) § Math.min(...<L>.map((it) => <N>)) § r.ns[1] § r.ns.at(-1) § r.ts?.length § r.os[0].n §
     r.ns.filter((v) => <B>).map((v) => <N>).reduce((a, v, i) => a + v * i, 0) § r.ns.reduce((a, v) => <A>, <A>)`,
   S: `<S> + <A> § \`\${<A>}-\${<N>}\` § <S>.slice(0, 2) § <S>?.slice(1, 3) § <S>.toUpperCase() § <S> || <S> § <S> ?? <S> §
@@ -69,6 +70,8 @@ const BRANCHES: Record<string, string> = {
     <L>.some((it) => <B>) § <L>.every((it, v) => <B>) § r.ts.includes("a") § r.ts?.includes(<S>) § r.ns.includes(-0) § r.ts §
     r.c.split("a").some((w) => w > <S>) § it === r.os[0] § r.os.indexOf(it) > 0 § r.os.find((it) => <B>) === r.os[0] § it.d === r.os[1]?.d`,
   A: `<N> § <S> § <D> § <B> § [<A>, [<S>, <N>]] § { n: <N>, s: <S>, 1: <B> } § { ...r, n: <N> } § { n: <A>, ...r.o } §
+    ({ m: <A>, s: <A>, ...r }).m § ({ c: <S>, ...r, n: <N> }).c § ({ ...r.o, ...r }).c § ({ c: <N>, ...{ ...r.o } }).c + 1 §
+    { x: <A>, ...r, e: <D> } § { m: <N>, ...r } § { ...{ ...r, s: <S> }, 1: r.s } §
     { a: { b: r.s, d: <D> } } § <A> && <A> § <A> ?? <A> § y ??= <A> § (({ n, ...rest }) => rest)(r) § r.big * 2n §
     <L> § r.os[0] § r.ts.flatMap((t) => <A>) § new Set(r.ns.map(() => r.d)).size § r.ts.map(Number)`,
   T: `{ const o = { ...r.o, s: <S> }; if (<B>) o.n = <N>; o.s += <S>; y = o.n; if (<B>) return o; } §

@@ -26,12 +26,22 @@ const LIST: FieldUses = new Map([[AS_LIST, NO_USES]]);
 
 /** Undefined if the function may use the record as a whole, or change it. */
 export function fieldUsesOf(e: Expression): FieldUses | undefined {
-  const use = inputUse(e, "kept") ?? NO_USES;
+  const use = ownUse(e, "kept") ?? NO_USES;
   return typeof use === "object" ? use : undefined;
 }
 
 /** The use of the record, if the value of `e` has the use `wanted`. */
 export function inputUse(e: Expression, wanted: Wanted): Wanted {
+  return useIn(e, wanted, false);
+}
+
+/** The same for a record of the function's own, which has `undefined` for a lacking field. */
+function ownUse(e: Expression, wanted: Wanted): Wanted {
+  return useIn(e, wanted, true);
+}
+
+function useIn(e: Expression, wanted: Wanted, isOwn: boolean): Wanted {
+  const of = (it: Expression, use: Wanted) => useIn(it, use, isOwn);
   switch (e.kind) {
     case "input":
       return wanted;
@@ -40,24 +50,32 @@ export function inputUse(e: Expression, wanted: Wanted): Wanted {
       return undefined;
     case "field": {
       const use = wanted === undefined ? NO_USES : new Map([[e.name, wanted]]);
-      return inputUse(e.of, /^\d+$/.test(e.name) ? bothUses(LIST, use) : use);
+      return of(e.of, /^\d+$/.test(e.name) ? bothUses(LIST, use) : use);
     }
     case "object":
-      return together(e.parts.map(({ value }, at) => inputUse(value, useOfPart(e, at, wanted))));
+      return together(
+        e.parts.map(({ name, value }, at) => {
+          const use = useOfPart(e, at, wanted);
+          // Such an `undefined` would replace a default.
+          const mayReplace =
+            name === undefined && at > 0 && typeof use === "object" && use.size > 0;
+          return of(value, isOwn && mayReplace ? "kept" : use);
+        }),
+      );
     case "array":
-      return together(e.args.map((it, at) => inputUse(it, fieldOf(wanted, String(at)))));
+      return together(e.args.map((it, at) => of(it, fieldOf(wanted, String(at)))));
     case "sequence":
     case "orTrue":
       return together(
-        e.args.map((it, at) => inputUse(it, at === e.args.length - 1 ? wanted : undefined)),
+        e.args.map((it, at) => of(it, at === e.args.length - 1 ? wanted : undefined)),
       );
     case "check":
-      return inputUse(e.args[0]!, e.name === "array" ? LIST : NO_USES);
+      return of(e.args[0]!, e.name === "array" ? LIST : NO_USES);
     case "operator":
-      return together(e.args.map((it, at) => inputUse(it, useOfOperand(e, at, wanted))));
+      return together(e.args.map((it, at) => of(it, useOfOperand(e, at, wanted))));
     default: {
       const asks = e.kind === "call" && e.args.length === 1 && READS_DATE.test(e.name);
-      return together(e.args.map((it) => inputUse(it, asks ? "asked" : "kept")));
+      return together(e.args.map((it) => of(it, asks ? "asked" : "kept")));
     }
   }
 }
@@ -113,8 +131,8 @@ export function returnedBy(e: Expression): Returned | undefined {
       : [{ value: result }];
   const uses =
     together([
-      inputUse(e, undefined),
-      ...all.map(({ value }) => (pathOf(value) ? undefined : inputUse(value, "kept"))),
+      ownUse(e, undefined),
+      ...all.map(({ value }) => (pathOf(value) ? undefined : ownUse(value, "kept"))),
     ]) ?? NO_USES;
   if (typeof uses !== "object") return undefined;
   return {

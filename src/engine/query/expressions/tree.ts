@@ -6,7 +6,7 @@
 import { type Expression, type ExpressionOf, operator, sequence, UNDEFINED } from "./expression.ts";
 import { SELECTS } from "./standard.ts";
 import { infer, typeOf } from "./typing.ts";
-import { ANY, type ValueType } from "./value-type.ts";
+import { ANY, isSureField, type ValueType } from "./value-type.ts";
 import {
   childrenOf,
   field,
@@ -28,12 +28,14 @@ export { childrenOf, field, isSame, pathOf, pathsOf, withChildren } from "./walk
  */
 export function substitute(e: Expression, input: Expression, inputType: ValueType): Expression {
   const value = simplify(input, inputType);
-  const composed = transform(e, (it) => {
+  const composed = transform(e, (it, original) => {
     if (it.kind === "input") return value;
     // `input` may have the same loop, which may then be within its own body.
     if (it.kind === "variable") return { ...it };
     const of = withoutSteps(childrenOf(it)[0] ?? it);
     if (of.kind !== "array" && of.kind !== "object") return it;
+    // The parts of a literal of `e` itself may fail as before.
+    if (withoutSteps(childrenOf(original)[0] ?? original).kind === of.kind) return it;
     if (it.kind === "field") return partOf(of, it.name, inputType) ?? it;
     return it.kind === "check" && (it.name === "present" || of.kind === "array") ? UNDEFINED : it;
   });
@@ -62,9 +64,9 @@ export function partOf(
     if (type.kind !== "object" || (type.isOpen && !type.fields.has(name))) return undefined;
     if (!type.fields.has(name)) continue;
     if (optional) return undefined;
-    if (value.kind === "object") return partOf(value, name, inputType);
-    if (!type.isNullable) return field(value, name);
-    optional = { kind: "field", of: value, name, isOptional: true };
+    if (value.kind === "object" && isSureField(type, name)) return partOf(value, name, inputType);
+    if (!type.isNullable && isSureField(type, name)) return field(value, name);
+    optional = { kind: "field", of: value, name, ...(type.isNullable && { isOptional: true }) };
   }
   return name in Object.prototype ? undefined : (optional ?? UNDEFINED);
 }

@@ -18,6 +18,7 @@ import {
   isCoercible,
   isPlain,
   isPrimitive,
+  isSureField,
   MISSING,
   mayBeNull,
   NUMBER,
@@ -177,6 +178,7 @@ export class Inference {
   #object({ parts }: ExpressionOf<"object">, facts: readonly Fact[]): ValueType {
     const fields = new Map<string, ValueType>();
     let others: ValueType | undefined;
+    let mayLack = false;
     for (const { name, value, except } of parts) {
       const type = this.#visit(value, facts);
       if (name !== undefined) {
@@ -184,8 +186,8 @@ export class Inference {
         continue;
       }
       if (type.kind === "any") this.#hidden([value]);
-      const isSure = type.kind === "object" && !type.isNullable;
-      if (!isSure || type.isOpen) {
+      const earlier = others;
+      if (type.kind !== "object" || type.isNullable || type.isOpen) {
         others = isPlain(type) ? (others ?? DATA) : ANY;
         for (const [each, old] of fields) {
           const added = fieldType(type, each);
@@ -193,10 +195,14 @@ export class Inference {
             fields.set(each, union(old, added));
         }
       }
-      for (const [each, inner] of isSure ? type.fields : [])
-        if (!except?.includes(each)) fields.set(each, inner);
+      for (const [each, inner] of type.kind === "object" && !type.isNullable ? type.fields : []) {
+        if (except?.includes(each)) continue;
+        if (isSureField(type, each)) fields.set(each, inner);
+        else if (!fields.has(each)) fields.set(each, union(earlier ?? MISSING, inner));
+        mayLack ||= !isSureField(type, each);
+      }
     }
-    return { kind: "object", fields, ...(others && { isOpen: true, others }) };
+    return { kind: "object", fields, ...(others && { isOpen: true, others, mayLack }) };
   }
 
   #selection({ name, args }: ExpressionOf<"operator">, facts: readonly Fact[]): ValueType {

@@ -21,6 +21,8 @@ export type ValueType = {
       readonly isOpen?: boolean;
       /** The type of those others, if more is known. */
       readonly others?: ValueType;
+      /** Set if it may lack those of `fields` that may be missing. */
+      readonly mayLack?: boolean;
     }
   | { readonly kind: "tuple"; readonly items: readonly ValueType[] }
   /** Whatever a reader or a decoder makes. It has no getters and no methods of the user's. */
@@ -115,6 +117,12 @@ function presentUnion(one: ValueType, other: ValueType): ValueType {
   if (formOf(one) === "array" && formOf(other) === "array")
     return arrayOf(union(elementOf(one), elementOf(other)));
   return { kind: "data", isCoercible: isCoercible(one) && isCoercible(other) };
+}
+
+/** Whether a value of this type has this field, if it is not missing. */
+export function isSureField(type: ValueType, name: string): boolean {
+  if (type.kind !== "object" || !type.fields.has(name)) return false;
+  return !type.mayLack || !type.fields.get(name)!.isNullable;
 }
 
 /** The type of `value[name]`, if the value is not missing. */

@@ -28,9 +28,10 @@ export class ItemWriter extends CellWriter {
     if (/^(reduce|for|collect)$/.test(e.name)) return this.fold(e, ...this.#turns(e));
     if (e.name === "some") return this.variable(`${this.#search(e, true)} >= 0`);
     if (e.name === "every") return this.variable(`${this.#search(e, false)} < 0`);
-    if (e.name === "findIndex") {
+    if (e.name === "findIndex" || e.name === "find") {
       const found = this.#search(e, true);
-      return this.variable(`${found} < 0 ? -1 : ${found} - ${this.start(list)}`);
+      const index = this.variable(`${found} < 0 ? -1 : ${found} - ${this.start(list)}`);
+      return e.name === "find" ? this.variable(`${this.value(list)}?.[${index}]`) : index;
     }
     const [head, enter] = this.#turns(e);
     const all = this.variable("[]");

@@ -155,7 +155,7 @@ export class Layout {
     const isOpen = inner !== column.inner;
     const whole: ValueType = inner.isList
       ? { kind: "tuple", items: [...types.values()] }
-      : { kind: "object", fields: types, ...(isOpen && { isOpen, others: DATA }) };
+      : { kind: "object", fields: types, ...(isOpen && { isOpen, others: DATA, mayLack: true }) };
     const type = inner.present === undefined ? whole : isOpen ? orNull(whole) : nullable(whole);
     return { index, fields, kind: "record", type };
   }

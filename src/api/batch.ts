@@ -60,12 +60,24 @@ export type JsonValues = ((row: number) => unknown) & {
 };
 
 /**
- * The columns of some fields of records that a reader makes, and that may have others. A record
- * lacks a field that is `undefined`. A value that is not `present` may also be null.
+ * Columns of records that differ in their fields, or may have further ones. A column is `undefined`
+ * where a record lacks its field. A value that is not `present` may also be null.
  */
 export interface SomeFields extends InnerColumns {
-  /** Those of these fields that the records have, if all have the same ones in the same order. */
-  orderOf(names: readonly string[]): readonly string[] | undefined;
+  /** Set if the records have no further fields. Their shapes are then known. */
+  readonly areAll?: boolean | undefined;
+  /** Which of these fields each record has; with `areAll`, in its order. */
+  shapes(): RecordShapes | undefined;
+}
+
+/** The names of a record's fields. */
+export type Shape = readonly string[];
+
+export interface RecordShapes {
+  /** They need not differ, and some may be those of no row. */
+  readonly all: readonly Shape[];
+  /** For each row, an index of `all`. */
+  readonly codes: Int32Array;
 }
 
 /** Any other values. Each call gives objects that no other row has. */
@@ -164,6 +176,8 @@ export interface InnerColumns extends Fields {
 }
 
 export type Column = NumberColumn | BigintColumn | TextColumn | ValueColumn;
+
+export const NO_COLUMN: Column = { kind: "values", at: () => undefined, isPrimitive: true };
 
 export interface Batch extends Fields {
   /** The rows of the columns that are records, in ascending order. */

@@ -11,11 +11,13 @@ export type FastPath =
   | "candidates"
   | "collected probes"
   | "compiled loop"
+  | "decoded shapes"
   | "distinct rows"
   | "hash shuffle"
   | "key codes"
   | "lazy lists"
   | "lines of one shape"
+  | "lines of several shapes"
   | "longs"
   | "map fields"
   | "merged choices"
@@ -26,8 +28,11 @@ export type FastPath =
   | "scanned keys"
   | "side lookups"
   | "sort ranges"
+  | "spread columns"
+  | "stored shapes"
   | "unnested rows"
-  | "window rows";
+  | "window rows"
+  | "written shapes";
 
 const notes: Channel = channel("sheaf:fast-path");
 

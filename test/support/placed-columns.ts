@@ -14,7 +14,7 @@ export function placedColumns(memory: SlotMemory): PlacedColumns {
     return end - byteLength;
   };
   const placed = {
-    ...{ memory, rows: 0, place, placeRows: place },
+    ...{ memory, rows: 0, place, placeRows: place, placeColumn: place },
     enter: (rows: Int32Array) => void Object.assign(placed, { rows: place(rows) }),
     placeTexts: ({ bytes, places, codes }: TextColumn) => [
       place(bytes),

@@ -21,19 +21,3 @@ export function objectsIn(words: Int32Array, { first, stride, rows }: CellRange)
     found[row] = words[(first + row * stride) >> 2] === OBJECT ? 0 : -1;
   return found;
 }
-
-/** The indices of these properties in the order in which all rows have them, if there is one. */
-export function commonOrder(
-  words: Int32Array,
-  { first, stride, rows }: CellRange,
-  indices: readonly number[],
-): number[] | undefined {
-  const startOf = (index: number) => (first + CELL_BYTES * index + 4) >> 2;
-  const order = indices.toSorted((a, b) => words[startOf(a)]! - words[startOf(b)]!);
-  for (let at = 1; at < order.length; at++) {
-    const [before, after] = [startOf(order[at - 1]!), startOf(order[at]!)];
-    for (let shift = 0; shift < (rows * stride) >> 2; shift += stride >> 2)
-      if (words[before + shift]! > words[after + shift]!) return undefined;
-  }
-  return order;
-}

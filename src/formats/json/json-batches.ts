@@ -76,8 +76,8 @@ export interface LineParser {
 interface Whole {
   readonly lookedAt: LookedAt;
   readonly recordAt: (row: number) => unknown;
-  /** Set if the columns are those of this shape (`line-shape.ts`). */
-  readonly shape?: LookedAt | undefined;
+  /** Set if the columns are those of all names that were seen (`seen-names.ts`). */
+  readonly seen?: LookedAt | undefined;
 }
 
 export class JsonBatches {
@@ -97,8 +97,9 @@ export class JsonBatches {
   #lines: NestedValues | undefined;
   /** The values of those columns of the latest batch that some of its lines leave to a folder. */
   readonly #inFolders = new Map<number, unknown>();
-  /** Whether the lines of the last `take` have the shape, as far as batches have shown. */
-  #hasShape = false;
+  /** What the kernel has said of the lines of the last `take`. */
+  #areInOrder = false;
+  #hasOthers = true;
   readonly #rows: BatchRows;
   /** The lines that `#rows` has. */
   #rowsStart = 0;
@@ -128,7 +129,8 @@ export class JsonBatches {
     const from = bytes.byteOffset;
     const to = from + bytes.lastIndexOf(NEWLINE) + 1;
     this.count = cells.readLines(from, to, this.#lineBytesMax, this.#names!);
-    this.#hasShape = this.#parser.whole?.shape !== undefined && cells.areInOrder();
+    this.#hasOthers = this.#parser.whole?.seen === undefined || cells.hasOthers();
+    this.#areInOrder = !this.#hasOthers && cells.areInOrder();
     return cells.starts[this.count]! - from;
   }
 
@@ -166,8 +168,7 @@ export class JsonBatches {
   batchFrom(first: number, rowsMax: number): Batch | undefined {
     const limit = Math.min(this.count, first + Math.min(rowsMax, this.#rowsMax));
     const { parse, whole } = this.#parser;
-    const needsShape = whole?.lookedAt.size === 0;
-    if (first >= limit || (needsShape && !this.#hasShape)) return undefined;
+    if (first >= limit || (whole?.lookedAt.size === 0 && this.#hasOthers)) return undefined;
     this.#rowsEnd = 0;
     const { words } = this.#scratch!;
     this.#batched ??= new LineColumns(this.#scratch!, parse, whole !== undefined);
@@ -199,15 +200,15 @@ export class JsonBatches {
   /** For records that are as JSON has them. Row 0 is the line `first`. */
   #ofWhole(all: CellRange, first: number, whole: Whole): Batch | undefined {
     const [batched, names, rows] = [this.#batched!, this.#fields, rowRange(0, all.rows)];
-    this.#hasShape &&= !batched.hasAbsent(cellsAt(all, this.#width - 1));
-    if (!this.#hasShape && whole.lookedAt.size === 0) return undefined;
-    const columns = batched.columnsOf(all, whole.shape ?? whole.lookedAt);
-    if (this.#hasShape) {
+    const lookedAt = whole.seen ?? whole.lookedAt;
+    const columns = batched.columnsOf(all, lookedAt);
+    if (this.#areInOrder && !batched.hasAbsent(cellsAt(all, this.#width - 1))) {
       noteFastPath("lines of one shape", all.rows);
       return { names, columns, rows };
     }
     const json = { first: this.#scratch!.starts.byteOffset + 4 * first, stride: 4 };
-    const some = batched.someFields(all, names, columns);
+    const some = batched.someFields(all, lookedAt, columns, this.#hasOthers);
+    if (some.areAll) noteFastPath("lines of several shapes", all.rows);
     const recordAt = Object.assign((row: number) => whole.recordAt(row), { json, some });
     return { names, columns, rows, recordAt };
   }

@@ -11,7 +11,7 @@ import { JSON_SCRATCH } from "../../kernels/scratch.ts";
 import { memoryOf, PerMemory, type SlotMemory } from "../../kernels/slot-memory.ts";
 
 type Functions = Record<
-  "readLines" | "readObjects" | "readItems" | "areInOrder",
+  "readLines" | "readObjects" | "readItems" | "areInOrder" | "hasOthers",
   (...numbers: number[]) => number
 >;
 
@@ -104,6 +104,11 @@ export class JsonCells {
   /** Whether the objects of the latest call have only the first of its names, in their order. */
   areInOrder(): boolean {
     return this.#functions.areInOrder() === 1;
+  }
+
+  /** Whether one of them has a further property, or one twice. */
+  hasOthers(): boolean {
+    return this.#functions.hasOthers() === 1;
   }
 
   /** Writes cells at `to` for the objects in these cells. False if one has to be parsed. */

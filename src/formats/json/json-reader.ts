@@ -24,7 +24,7 @@ import { JsonBatches } from "./json-batches.ts";
 import { FolderValues, PropertyFault } from "./json-columns.ts";
 import type { JsonSettings } from "./json-settings.ts";
 import { jsonReading } from "./json-source.ts";
-import { anyColumns, ShapeFinder } from "./line-shape.ts";
+import { anyColumns, NameFinder } from "./seen-names.ts";
 
 const SPACE = 0x20;
 /** Each batch has a fixed cost, and lines of JSON are long. */
@@ -50,10 +50,10 @@ export class JsonReader implements RecordReader<Position, unknown> {
   readonly #lines: TextReader;
   readonly #settings: JsonSettings;
   #batches: JsonBatches;
-  readonly #shapes: ShapeFinder | undefined;
+  readonly #finder: NameFinder | undefined;
   /** Whether records are just the columns of `#batches`. */
   readonly #hasColumns: boolean;
-  /** Whether batches pay even if their lines have no common shape. */
+  /** Whether batches pay even if their lines have unknown names. */
   readonly #looksAtColumns: boolean;
   /** The index of the next line among those that the kernel (`#batches`) has read. */
   #line = 0;
@@ -78,7 +78,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
     this.#folders = columns && new FolderValues(columns);
     const hasBatches = columns ? !columns.hasOthers : lookedAt !== undefined;
     this.#settings = settings;
-    this.#shapes = lookedAt && new ShapeFinder(lookedAt);
+    this.#finder = lookedAt && new NameFinder(lookedAt);
     this.#batches = this.#newBatches();
     this.#hasColumns = columns?.hasOthers === false;
     this.#looksAtColumns = this.#hasColumns || (lookedAt?.size ?? 0) > 0;
@@ -95,13 +95,13 @@ export class JsonReader implements RecordReader<Position, unknown> {
   }
 
   #newBatches(): JsonBatches {
-    const [{ text, columns, lookedAt, lists }, shape] = [this.#settings, this.#shapes?.shape];
+    const [{ text, columns, lookedAt, lists }, seen] = [this.#settings, this.#finder?.names];
     const parse = (json: string): unknown =>
       LONG_DIGITS.test(json) ? this.#parseExactly(json, false) : JSON.parse(json);
     const parser = lookedAt
-      ? { parse, whole: { lookedAt, recordAt: this.#recordAt, shape } }
+      ? { parse, whole: { lookedAt, recordAt: this.#recordAt, seen } }
       : { parse, inFolder: this.#inFolder, lists };
-    const read = columns?.hasOthers === false ? columns : anyColumns(shape ?? lookedAt);
+    const read = columns?.hasOthers === false ? columns : anyColumns(seen ?? lookedAt);
     return new JsonBatches(read, text.lineBytesMax, parser);
   }
 
@@ -141,7 +141,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
     if (value !== undefined)
       this.value = this.#checked(value, this.#settings.columns ? this.#lines.decodeTaken() : "");
     else if (!this.#read(this.#lines.decodeTaken())) return false;
-    this.#shapes?.noteRecord(this.value);
+    this.#finder?.noteRecord(this.value);
     return true;
   }
 
@@ -152,7 +152,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
   }
 
   nextBatch(rowsMax: number): Batch | undefined {
-    if (!this.#looksAtColumns && !this.#shapes?.shape) return undefined;
+    if (!this.#looksAtColumns && !this.#finder?.names) return undefined;
     const batch = this.#joined ? undefined : this.#batches.batchFrom(this.#line, rowsMax);
     this.#earn(batch?.rows.length ?? (this.#looksAtColumns ? -1 : 0));
     this.#lines.pieceBytesMax = this.#credit > 0 ? BATCH_PIECE_BYTES : PIECE_BYTES;
@@ -204,7 +204,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
   }
 
   fill(): boolean | Promise<boolean> {
-    if (this.#shapes?.revise(this.#batches.count))
+    if (this.#finder?.revise(this.#batches.count))
       this.#lines.taker = this.#batches = this.#newBatches();
     this.#leavePiece();
     if (this.#breaks.has(this.#lines.file)) this.#breaks.pass(this.#lines.key.byte);

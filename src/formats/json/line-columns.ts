@@ -14,6 +14,7 @@ import {
   type Items,
   type JsonValues,
   type LookedAt,
+  type RecordShapes,
   type SomeFields,
   valueAt,
 } from "../../api/batch.ts";
@@ -24,7 +25,8 @@ import { textColumn } from "../rows/column-texts.ts";
 import { exactColumn, plainKindOf } from "../rows/exact-columns.ts";
 import { type MakeRow, rowMaker } from "../rows/make-row.ts";
 import { plainNumber } from "../rows/plain-cells.ts";
-import { type CellRange, cellsAt, commonOrder, objectsIn } from "./cell-range.ts";
+import { type CellRange, cellsAt, objectsIn } from "./cell-range.ts";
+import { CellShapes } from "./cell-shapes.ts";
 import {
   ABSENT,
   CELL_BYTES,
@@ -41,8 +43,8 @@ import {
   TEXT,
   TRUE,
 } from "./json-cells.ts";
-import { shapeOf, together } from "./line-shape.ts";
 import { NestedValues } from "./nested-values.ts";
+import { SeenNames } from "./seen-names.ts";
 
 type Functions = Record<
   "countKnown" | "hasLongNumber" | "kindsOf" | "toNumbers" | "toBigints" | "toPlaces" | "toTimes",
@@ -53,6 +55,7 @@ interface InnerNames {
   readonly names: readonly string[];
   readonly encoded: Buffer | undefined;
   readonly make: MakeRow;
+  readonly shapes: CellShapes;
 }
 
 const [MINUS, POINT, ZERO, NINE, LETTER_E] = [0x2d, 0x2e, 0x30, 0x39, 0x65];
@@ -71,7 +74,7 @@ export class LineColumns {
   readonly #nested: NestedValues;
   readonly #inner = new WeakMap<LookedAt, InnerNames>();
   /** By the name of a list: the properties that samples of its items have had. */
-  readonly #itemNames = new Map<string, LookedAt | undefined>();
+  readonly #itemNames = new Map<string, SeenNames>();
   #end = COLUMNS;
 
   /** `parse` gets valid JSON. Without `keepsNull`, null becomes undefined. */
@@ -204,9 +207,10 @@ export class LineColumns {
     this.#end = cells + CELL_BYTES * count;
     const range = { first: cells, stride: CELL_BYTES, rows: count };
     const itemAt = this.valuesOf(range, true);
-    for (let at = 0; at < count; at += Math.ceil(count / SAMPLED_ITEMS))
-      this.#itemNames.set(name, together(this.#itemNames.get(name), shapeOf(itemAt(at))));
-    const column = this.columnOf(range, "", this.#itemNames.get(name), true);
+    const seen = this.#itemNames.get(name) ?? new SeenNames();
+    this.#itemNames.set(name, seen);
+    for (let at = 0; at < count; at += Math.ceil(count / SAMPLED_ITEMS)) seen.note(itemAt(at));
+    const column = this.columnOf(range, "", seen.all, true);
     const places = new Int32Array(this.#cells.bytes.buffer, start, 2 * rows);
     if (column.kind !== "values" || column.inner || column.at.some || column.isPrimitive)
       return { places, column };
@@ -238,13 +242,14 @@ export class LineColumns {
     mayLack: boolean,
   ): Column | undefined {
     const { first, stride, rows } = range;
-    const { names, encoded, make } = this.#inner.get(lookedAt) ?? this.#innerOf(lookedAt);
+    const { names, encoded, make } = this.#innerOf(lookedAt);
     const [cells, inner] = [this.#end, CELL_BYTES * names.length];
     if (encoded === undefined || cells + inner * rows > LIMIT) return undefined;
     if (!this.#cells.readObjects(first, stride, rows, encoded, cells)) return undefined;
     const all = { first: cells, stride: inner, rows };
     const areWhole =
       !mayLack && this.#cells.areInOrder() && !this.hasAbsent(cellsAt(all, names.length - 1));
+    const hasOthers = this.#cells.hasOthers();
     this.#end += inner * rows;
     const columns = this.columnsOf(all, lookedAt);
     if (areWhole) {
@@ -252,7 +257,7 @@ export class LineColumns {
       return { kind: "values", at, inner: { names, columns } };
     }
     const present = mayLack ? objectsIn(this.#cells.all, range) : undefined;
-    const some = { ...this.someFields(all, names, columns), present };
+    const some = { ...this.someFields(all, lookedAt, columns, hasOthers), present };
     return { kind: "values", at: Object.assign(values, { some }) };
   }
 
@@ -263,22 +268,27 @@ export class LineColumns {
     );
   }
 
-  someFields(cells: CellRange, names: readonly string[], columns: readonly Column[]): SomeFields {
-    const orderOf = (wanted: readonly string[]) => {
-      const all = wanted.map((name) => names.indexOf(name));
-      if (all.includes(-1)) return undefined;
-      const indices = all.filter((index) => this.#kindsOf(cellsAt(cells, index)) !== 1 << ABSENT);
-      const mayLack = indices.some((index) => this.hasAbsent(cellsAt(cells, index)));
-      const order = mayLack ? undefined : commonOrder(this.#cells.all, cells, indices);
-      return order?.map((index) => names[index]!);
+  someFields(
+    cells: CellRange,
+    lookedAt: LookedAt,
+    columns: readonly Column[],
+    hasOthers: boolean,
+  ): SomeFields {
+    const { names, shapes: finder } = this.#innerOf(lookedAt);
+    let found: RecordShapes | undefined;
+    const shapes = () => {
+      found ??= finder.of(this.#cells.all, cells);
+      return found;
     };
-    return { names, columns, orderOf };
+    return { names, columns, areAll: !hasOthers && shapes() !== undefined, shapes };
   }
 
   #innerOf(lookedAt: LookedAt): InnerNames {
-    const names = [...lookedAt.keys()];
-    const inner = { names, encoded: encodedNames(names, () => false), make: rowMaker(names) };
-    this.#inner.set(lookedAt, inner);
-    return inner;
+    if (!this.#inner.has(lookedAt)) {
+      const names = [...lookedAt.keys()];
+      const [encoded, make] = [encodedNames(names, () => false), rowMaker(names)];
+      this.#inner.set(lookedAt, { names, encoded, make, shapes: new CellShapes(names) });
+    }
+    return this.#inner.get(lookedAt)!;
   }
 }

@@ -16,7 +16,7 @@ export function mapFields(
   noteFastPath("map fields", places.length / 2);
   const lengthOf = (_: number, row: number) => places[2 * row + 1]!;
   const present = mayLack ? new Int32Array(places.length / 2).map(lengthOf) : undefined;
-  return { names, columns, present, orderOf: () => undefined };
+  return { names, columns, present, shapes: () => undefined };
 }
 
 /** For each map, its last entry with this key, or -1. */

@@ -3,7 +3,7 @@
  * string is made. The bytes are those that the records would give.
  */
 
-import { BATCH_ROWS_MAX, type Batch, type Column, valueAt } from "../../api/batch.ts";
+import { BATCH_ROWS_MAX, type Column, valueAt } from "../../api/batch.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { code } from "../../kernels/generated/lines.ts";
 import { WRITTEN_LINES_SCRATCH as SCRATCH } from "../../kernels/scratch.ts";
@@ -20,6 +20,16 @@ export interface LineStyle {
   /** Writes any value that the kernel leaves. */
   readonly write: (part: ByteWriter, value: unknown, name: string) => void;
 }
+
+/** It stands before a field that some records lack, and has no value of its own. */
+export interface Skip {
+  readonly kind: "skip";
+  /** For each row its shape, and for each shape 1 if it lacks the field. */
+  readonly codes: Int32Array;
+  readonly lacks: Uint8Array;
+}
+
+export type LineCell = Column | Skip;
 
 interface Functions {
   write(...numbers: number[]): number;
@@ -38,6 +48,7 @@ const KINDS = {
   optionalBigint: 8,
   nanos: 9,
   values: 10,
+  skip: 11,
 } as const;
 const CELL_NUMBERS = 6;
 /** Lines are moved to the part when they have this size, so they stay in the processor's caches. */
@@ -62,22 +73,24 @@ export class BatchLines {
     this.#missing = [Buffer.from(style.missing.padEnd(4)).readInt32LE(), style.missing.length];
   }
 
-  /** False, and nothing written, if a column has values that might be refused. */
-  append(part: ByteWriter, batch: Batch, { placed, blocks }: BatchRoom): boolean {
-    const { fields, separator, write } = this.#style;
-    const columns = fields.map(([name]) => batch.columns[batch.names.indexOf(name)]!);
-    if (placed === undefined || !columns.every((column) => isData(column, batch.rows)))
+  /**
+   * `cells` has one for each field of the style. False, and nothing written, if a column has values
+   * that might be refused.
+   */
+  append(part: ByteWriter, cells: readonly LineCell[], rows: Int32Array, room: BatchRoom): boolean {
+    const [{ fields, separator, write }, { placed, blocks }] = [this.#style, room];
+    if (placed === undefined || !cells.every((it) => it.kind === "skip" || isData(it, rows)))
       return false;
-    placed.enter(batch.rows);
-    const plan = this.#place(placed, columns, batch.rows);
+    placed.enter(rows);
+    const plan = this.#place(placed, cells, rows);
     if (plan === undefined) return false;
     const kernel = placed.memory.kernel<Functions>(code)!;
-    const room = Buffer.from(placed.memory.buffer, SCRATCH.offset, SCRATCH.bytes);
+    const scratch = Buffer.from(placed.memory.buffer, SCRATCH.offset, SCRATCH.bytes);
     const lines = this.#lines;
     const [missing, missingBytes] = this.#missing;
-    const rowsEnd = placed.rows + 4 * batch.rows.length;
+    const rowsEnd = placed.rows + 4 * rows.length;
     const limit = SCRATCH.offset + SCRATCH.bytes;
-    lines.bytes = room;
+    lines.bytes = scratch;
     lines.position = 0;
     for (let row = placed.rows, cell = plan; row < rowsEnd; ) {
       const full = Math.min(MOVED_BYTES, blocks.blockBytes - part.position);
@@ -103,12 +116,12 @@ export class BatchLines {
         const index = (cell - plan) / (4 * CELL_NUMBERS);
         const field = fields[index]!;
         lines.writeText(field[1]);
-        write(lines, valueAt(columns[index]!, batch.rows[(row - placed.rows) / 4]!), field[0]);
+        write(lines, valueAt(cells[index] as Column, rows[(row - placed.rows) / 4]!), field[0]);
         cell += 4 * CELL_NUMBERS;
-        if (lines.position < 2 * MOVED_BYTES && lines.bytes === room) continue;
+        if (lines.position < 2 * MOVED_BYTES && lines.bytes === scratch) continue;
       }
       part.writeBytes(lines.bytes, 0, lines.position);
-      lines.bytes = room;
+      lines.bytes = scratch;
       lines.position = 0;
       if (isBetweenLines) blocks.flushIfLarge();
     }
@@ -116,12 +129,13 @@ export class BatchLines {
   }
 
   /** Puts the columns and the kernel's plan into the slot's memory. Returns the plan's address. */
-  #place(placed: PlacedColumns, columns: readonly Column[], rows: Int32Array): number | undefined {
+  #place(placed: PlacedColumns, cells: readonly LineCell[], rows: Int32Array): number | undefined {
     let before = placed.place(this.#befores);
     if (before === undefined) return undefined;
     for (const [index, bytes] of this.#beforeBytes.entries()) {
-      const column = columns[index];
-      const [kind = 0, ...addresses] = column ? this.#cellOf(placed, column, rows) : [];
+      const cell = cells[index];
+      const [kind = 0, ...addresses] = cell ? this.#cellOf(placed, cell, rows) : [];
+      if (kind === KINDS.skip && addresses.includes(undefined)) return undefined;
       const known = addresses.includes(undefined) ? KINDS.values : kind;
       this.#plan.set([known, before, bytes, ...(addresses as number[])], CELL_NUMBERS * index);
       before += bytes;
@@ -130,7 +144,9 @@ export class BatchLines {
   }
 
   /** The kind of a cell of the plan, and its addresses. */
-  #cellOf(placed: PlacedColumns, column: Column, rows: Int32Array): (number | undefined)[] {
+  #cellOf(placed: PlacedColumns, column: LineCell, rows: Int32Array): (number | undefined)[] {
+    if (column.kind === "skip")
+      return [KINDS.skip, placed.placeColumn(column.codes), placed.place(column.lacks)];
     if (column.kind === "text") return [KINDS.text, ...placed.placeTexts(column)];
     if (column.kind !== "values") return [KINDS[column.kind], placed.placeRows(column.values)];
     const { decimals, longs } = column;
@@ -155,10 +171,10 @@ export class BatchLines {
 
 const truths = new Float64Array(BATCH_ROWS_MAX);
 
-function isData(column: Column | undefined, rows: Int32Array): boolean {
-  if (column?.kind === "values")
+function isData(column: Column, rows: Int32Array): boolean {
+  if (column.kind === "values")
     return Boolean(column.isPrimitive || column.decimals || column.longs || column.at.json);
-  for (let i = 0; column?.kind === "date" && i < rows.length; i++)
+  for (let i = 0; column.kind === "date" && i < rows.length; i++)
     if (Math.abs(column.values[rows[i]!]!) > TIME_MAX) return false;
-  return column !== undefined;
+  return true;
 }

@@ -21,8 +21,8 @@ export interface PartEncoder<Encoded> {
    * which it must do if a record may be refused.
    */
   appendBatch?(part: ByteWriter, batch: Batch, room: BatchRoom): boolean;
-  /** Set if `appendBatch` also takes batches whose `recordAt` has `json`. */
-  readonly takesJson?: boolean;
+  /** Set if `appendBatch` may also get batches that have `recordAt`. */
+  readonly takesRecords?: boolean;
   finish?(part: ByteWriter): void;
 }
 
@@ -41,6 +41,7 @@ export interface PlacedColumns {
   enter(rows: Int32Array): void;
   place(view: ArrayBufferView): number | undefined;
   placeRows(values: Float64Array | BigInt64Array): number | undefined;
+  placeColumn(codes: Int32Array): number | undefined;
   /** The addresses of the bytes, the places and the codes. */
   placeTexts(column: TextColumn): (number | undefined)[];
 }

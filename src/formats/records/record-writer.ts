@@ -8,6 +8,7 @@ import { assert } from "../../base/assert.ts";
 import { frameBytes } from "../../files/commit/part/file-frame.ts";
 import { PartWriter } from "../../files/commit/part/part-writer.ts";
 import { fieldNames } from "../../types/data-type.ts";
+import { wholeShapes, withoutShapes } from "../rows/record-shapes.ts";
 import { isTwin } from "../rows/twins.ts";
 import { AllShapes, nothingLeft } from "./all-shapes.ts";
 import {
@@ -160,15 +161,23 @@ class PartsWriter implements RecordWriter {
 
   writeBatch(given: Batch, placed?: PlacedColumns): boolean {
     if (given.rows.length === 0) return true;
-    const [folder, batch] = this.#folders ? (this.#folders.ofBatch(given) ?? []) : ["", given];
+    const own = this.#takesAsTable(given) ? withoutShapes(given) : given;
+    const [folder, batch] = this.#folders ? (this.#folders.ofBatch(own) ?? []) : ["", own];
     if (batch === undefined) return false;
     const part = this.#part?.folder === folder ? this.#part! : this.#open(folder!, this.#encoder);
-    if (batch.recordAt && !(batch.recordAt.json && part.encoder.takesJson)) return false;
+    if (batch.recordAt && !part.encoder.takesRecords) return false;
     const room = { placed, blocks: part.writer };
     if (part.encoder.appendBatch?.(part.writer.writer, batch, room) !== true) return false;
     part.writer.flushIfLarge();
     part.records += batch.rows.length;
     return true;
+  }
+
+  /** Whether the shapes of its records make no difference. */
+  #takesAsTable({ recordAt }: Batch): boolean {
+    const { format, partitionBy } = this.#options.destination;
+    const shapes = isTabular(format) && !this.#names ? wholeShapes(recordAt?.some) : undefined;
+    return shapes?.all.every((it) => partitionBy.every((name) => it.includes(name))) === true;
   }
 
   finish(): void {

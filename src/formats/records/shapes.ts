@@ -13,6 +13,7 @@ import { show } from "../../base/wording/show.ts";
 import { type DataType, isComplete, someType } from "../../types/data-type.ts";
 import type { Decimal } from "../../types/decimal.ts";
 import type { Row } from "../rows/make-row.ts";
+import { codesIn, rowsWith, wholeShapes } from "../rows/record-shapes.ts";
 import { isTwin } from "../rows/twins.ts";
 import { fitTest, givenTypes, plannedFields } from "./column-types.ts";
 import { type Destination, isTyped } from "./destination.ts";
@@ -148,26 +149,32 @@ export class Shapes {
   }
 
   /** As `add`, column by column. False if the caller must add the records too, as if one throws. */
-  addBatch({ names, columns, rows, recordAt }: Batch): boolean {
+  addBatch(batch: Batch): boolean {
+    const { names, columns, rows, recordAt } = batch;
     const isInOrder = names.every((name) => !/^\d+$/.test(name));
-    if (recordAt !== undefined || !isInOrder || this.#format === "piped") return false;
-    const fields = names.map((name) =>
-      this.#hasTwins && isTwin(name) ? undefined : this.#root.field(name),
-    );
+    const shapes = wholeShapes(recordAt?.some);
+    if ((recordAt && !shapes) || !isInOrder || this.#format === "piped") return false;
+    const seen = new Set(shapes ? codesIn(shapes, rows).flatMap((it) => shapes.all[it]!) : names);
+    const fields = Array.from(seen, (name) => {
+      const shape = this.#hasTwins && isTwin(name) ? undefined : this.#root.field(name);
+      return [name, shape] as const;
+    });
     try {
-      for (const [index, shape] of fields.entries()) {
-        const [name, column] = [names[index]!, columns[index]!];
+      for (const [name, shape] of fields) {
+        const column = columns[names.indexOf(name)]!;
         const planned = this.#tentative.find((it) => it.name === name);
         const isSettled = isTyped(this.#format) && this.#settled.has(name);
         if (shape === undefined || (isSettled && !planned)) continue;
-        for (const row of tellingRows(column, rows, planned?.type)) {
+        const own = shapes ? rowsWith(shapes, name, rows) : rows;
+        for (const row of tellingRows(column, own, planned?.type)) {
           const value = valueAt(column, row);
           this.#note(name, value, shape);
           if (planned) this.#test(planned, value, this.#root);
         }
+        if (planned && own.length < rows.length) this.#test(planned, undefined, this.#root);
       }
       for (const it of rows.length > 0 ? this.#tentative : [])
-        if (!names.includes(it.name)) this.#test(it, undefined, this.#root);
+        if (!seen.has(it.name)) this.#test(it, undefined, this.#root);
       return true;
     } catch {
       return false;

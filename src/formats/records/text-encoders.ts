@@ -1,6 +1,6 @@
 /** The formats of a dataset that are lines of text: CSV, NDJSON, JSON and text itself. */
 
-import type { Batch, Column, Fields } from "../../api/batch.ts";
+import { type Batch, NO_COLUMN } from "../../api/batch.ts";
 import { type CsvStyle, csvDialect } from "../../api/csv-style.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { writePlainNumber } from "../../base/bytes/number-text.ts";
@@ -10,6 +10,7 @@ import { JSON_FRAME } from "../json/json-output.ts";
 import { rowValues } from "../rows/make-row.ts";
 import type { Cell } from "../rows/table.ts";
 import { BatchLines, type LineStyle } from "./batch-lines.ts";
+import { JsonLeaves } from "./json-leaves.ts";
 import type { BatchRoom, RecordEncoder } from "./record-encoder.ts";
 import { dateText, recordJson, rowJson } from "./record-json.ts";
 import { isNested, kindOf, rowOf, unwritable } from "./record-values.ts";
@@ -23,48 +24,24 @@ function lineEncoder(encode: (record: unknown) => string): RecordEncoder<string>
 /** The fields in `without` are in the names of folders. */
 export function ndjsonEncoder(without: readonly string[]): RecordEncoder<string> {
   const json = jsonWithout(without);
-  let known:
-    | { readonly frame: string; readonly names: string[]; readonly lines: BatchLines }
-    | undefined;
-  const whole = new BatchLines(jsonStyle([["", ""]], ""));
+  let known: { readonly frame: string; readonly lines: BatchLines } | undefined;
   const appendBatch = (part: ByteWriter, batch: Batch, room: BatchRoom): boolean => {
     const { rows, recordAt } = batch;
-    if (recordAt !== undefined)
-      return whole.append(
-        part,
-        { names: [""], columns: [{ kind: "values", at: recordAt }], rows },
-        room,
-      );
-    const [texts, columns] = [[""], [] as Column[]];
-    addLeaves(batch, texts, columns);
+    const leaves = new JsonLeaves(rows);
+    if (recordAt === undefined) leaves.addFields(batch);
+    else leaves.add({ kind: "values", at: recordAt });
+    const { texts, cells } = leaves;
     const frame = texts.join("\n");
     if (known?.frame !== frame) {
-      const fields = columns.map((_, at) => [String(at), texts[at]!] as const);
-      const lines = new BatchLines(jsonStyle(fields, texts.at(-1)!));
-      known = { frame, names: fields.map(([name]) => name), lines };
+      const fields = cells.map((_, at) => [String(at), texts[at]!] as const);
+      known = { frame, lines: new BatchLines(jsonStyle(fields, texts.at(-1)!)) };
     }
-    const { names, lines } = known;
-    return columns.length > 0 && lines.append(part, { names, columns, rows }, room);
+    return cells.length > 0 && known.lines.append(part, cells, rows, room);
   };
   return {
     encode: (record) => `${json(record)}\n`,
-    open: () => ({ append: writeLongText, appendBatch, takesJson: true }),
+    open: () => ({ append: writeLongText, appendBatch, takesRecords: true }),
   };
-}
-
-/** Lists the columns within nested records, and the texts that stand around their values. */
-function addLeaves({ names, columns, isList }: Fields, texts: string[], leaves: Column[]): void {
-  const write = (text: string) => texts.push(texts.pop() + text);
-  // An object has the names that are integers first.
-  const inOrder = Object.entries(Object.fromEntries(names.map((name, at) => [name, columns[at]!])));
-  write(isList ? "[" : "{");
-  for (const [index, [name, column]] of inOrder.entries()) {
-    write(`${index === 0 ? "" : ","}${isList ? "" : `${JSON.stringify(name)}:`}`);
-    const inner = column.kind === "values" ? column.inner : undefined;
-    if (inner !== undefined && inner.present === undefined) addLeaves(inner, texts, leaves);
-    else texts[leaves.push(column)] = "";
-  }
-  write(isList ? "]" : "}");
 }
 
 function jsonStyle(fields: LineStyle["fields"], end: string): LineStyle {
@@ -169,7 +146,10 @@ export function csvEncoder(names: readonly string[], style: CsvStyle): RecordEnc
     encode: (record) => lineOf(valuesOf(rowOf(record))),
     open: () => ({
       append: (part) => part.writeBytes(line.bytes, 0, line.position),
-      appendBatch: (part, batch, room) => takesBatches && lines.append(part, batch, room),
+      appendBatch(part, batch, room) {
+        const cells = names.map((name) => batch.columns[batch.names.indexOf(name)] ?? NO_COLUMN);
+        return takesBatches && lines.append(part, cells, batch.rows, room);
+      },
     }),
   };
 }

@@ -7,7 +7,7 @@
  *     gaps     [its first 32 bytes][length u32][index of its name]   64 bytes each
  *     starts   [start of line 0][start of line 1]...[end]            u32
  *     cells    [kind u32][start u32][end u32][unused]                for each line and name, or
- *              [kind u32][0][value f64]                              for a number
+ *              [kind u32][start u32][value f64]                           for a number
  *
  * A *gap* is the text before a property's value, such as `{"id":` or `, "url": `. Most lines have
  * the same gaps as the previous line. Then one comparison validates a gap and identifies its
@@ -161,9 +161,16 @@ function readGap(from: usize, mark: u8, gap: usize, names: usize, count: i32): b
 /** Not 0 if a property has not been in the place that its name has in `names`. */
 let misplaced: i32 = 0;
 
+/** Not 0 if a property has had no name in `names`, or the name of an earlier one. */
+let others: u32 = 0;
+
 /** For the latest call of `readLines` or `readObjects`. */
 export function areInOrder(): bool {
   return misplaced === 0;
+}
+
+export function hasOthers(): bool {
+  return others !== 0;
 }
 
 /** Reads the object at `from`; returns its end, or 0 if `JSON.parse` has to read it. */
@@ -201,10 +208,11 @@ function readObject(from: usize, names: usize, count: i32, gaps: usize, cells: u
       const cell = cells + ((index & ~OTHER_SPELLING) as usize) * CELL_BYTES;
       // Which of several spellings counts is left to JavaScript.
       if (index >= OTHER_SPELLING && load<u32>(cell) !== ABSENT) return 0;
+      others |= load<u32>(cell, 4);
       store<u32>(cell, kind);
       store<u32>(cell, start as u32, 4);
       store<u32>(cell, at as u32, 8);
-    }
+    } else others = 1;
     if (load<u8>(at) === CLOSE_OBJECT) return at + 1;
     if (gap < lastGap) gap += GAP_BYTES;
   }
@@ -238,6 +246,7 @@ function begin(names: usize, count: i32, gaps: usize): void {
     store<i32>(gaps + gap * GAP_BYTES, i32.MAX_VALUE, GAP_LENGTH);
   }
   misplaced = 0;
+  others = 0;
   looseBits = 0;
   for (let name = names; name < names + (count as usize) * NAME_BYTES; name += NAME_BYTES) {
     const length = looseLength(name);

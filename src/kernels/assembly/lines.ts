@@ -33,6 +33,8 @@ const DECIMAL = 7;
 /** In these two, the least integer stands for a missing value. */
 const OPTIONAL_BIGINT = 8;
 const NANOS = 9;
+/** It skips the next cell if the byte at `places` for the row's code at `values` is 1. */
+const SKIP = 11;
 const TRUE: u64 = 0x65757274;
 const FALSE: u64 = 0x65736c6166;
 
@@ -77,7 +79,7 @@ export function write(
     const beforeBytes = load<u32>(cell, BEFORE_BYTES) as usize;
     const at = out + beforeBytes;
     if (at + SPARE_BYTES > limit) {
-      if (kind !== END) break;
+      if (kind !== END && kind !== SKIP) break;
     }
     const before = load<u32>(cell, BEFORE) as usize;
     v128.store(out, v128.load(before));
@@ -164,6 +166,9 @@ export function write(
       store<u32>(at, missing);
       end =
         from === 0 ? at + missingBytes : copyJson(from, at, limit - ROOM_BYTES, limit - ROOM_BYTES);
+    } else if (kind === SKIP) {
+      end = at;
+      cell += CELL_BYTES * load<u8>(load<u32>(cell, PLACES) + load<u32>(values + (row << 2)));
     }
     if (end === 0) break;
     out = end;

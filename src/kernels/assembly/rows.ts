@@ -32,6 +32,7 @@ import {
 const VALUE = 0;
 const DESCENDING = 2;
 const RAW = 3;
+const UNDO = 4;
 
 export function begin(count: usize, starts: usize, ends: usize, first: u32, stride: u32): void {
   const step = i32x4.splat(4 * stride);
@@ -131,6 +132,8 @@ export function putTexts(
       end = inline.always(writeText(start, from, length));
     } else if (form === RAW) {
       end = copyBytes(from, length, start);
+    } else if (form === UNDO) {
+      end = start - length;
     } else {
       end = inline.always(writeTextKey(start, from, length));
       if (form === DESCENDING) invert(start, end);

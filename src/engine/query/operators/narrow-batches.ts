@@ -1,6 +1,6 @@
 /** What the operators of `narrow.ts` make of a batch: a filter drops rows, a map gives columns. */
 
-import type { Batch, Column } from "../../../api/batch.ts";
+import { type Batch, type Column, NO_COLUMN } from "../../../api/batch.ts";
 import type { Picker } from "../../../api/dataset/nodes.ts";
 import { type Expression, INPUT, UNDEFINED } from "../expressions/expression.ts";
 import { exactOf } from "../expressions/loops.ts";
@@ -17,7 +17,7 @@ import { functionsAt, type Graph, type Operator, type OperatorOf } from "../phys
 import { filterLoop } from "./batches/batch-loops.ts";
 import { type ChangeBatch, mappedOf } from "./batches/batch-ways.ts";
 import { BatchedMap, type MappedFunction } from "./batches/batched-map.ts";
-import { asBatch, columnOf, listOf, NO_COLUMN } from "./batches/columns.ts";
+import { asBatch, columnOf, listOf } from "./batches/columns.ts";
 import { compiledFilter } from "./compiled/compiled-filter.ts";
 import { compiledFlatMap, type Followers } from "./compiled/compiled-flat-map.ts";
 import { compiledMap } from "./compiled/compiled-map.ts";

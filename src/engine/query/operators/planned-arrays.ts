@@ -5,11 +5,12 @@
 
 import { inspect } from "node:util";
 import { crc32 } from "node:zlib";
+import type { Shape } from "../../../api/batch.ts";
 import { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
 import { hashBytes } from "../../../base/bytes/hash.ts";
 import type { WholeGraph } from "../physical/add-writers.ts";
 import { RecordDecoder } from "./encoding/record-decoder.ts";
-import { RecordEncoder, type Shape } from "./encoding/record-encoder.ts";
+import { RecordEncoder } from "./encoding/record-encoder.ts";
 import type { PlannedArray, Work } from "./work.ts";
 
 const WHOLE = { depth: 8, maxArrayLength: null, maxStringLength: null };

@@ -73,7 +73,8 @@ export function keyTypesOf(parts: readonly RowPart[], rows: Int32Array): string 
 function typeOf(part: RowPart, rows: Int32Array): string | undefined {
   if (typeof part === "number" || part instanceof Uint8Array) return String(part);
   const { column, form } = part;
-  // Of other values, only booleans have codes.
+  if (form === FORM.undo) return undefined;
+  // Of other values, only booleans and shapes have codes.
   if (form === FORM.raw) return column.kind === "text" && column.codes ? "boolean" : undefined;
   return column.kind === "number" && hasMinusZero(column.values, rows)
     ? undefined

@@ -6,6 +6,7 @@ import {
   type Decimals,
   FLAGS,
   longsOf,
+  NO_COLUMN,
   valueAt,
 } from "../../../../api/batch.ts";
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
@@ -14,7 +15,7 @@ import { lacksLong, nearestLong, wordsOf } from "../../../../base/longs.ts";
 import { Decimal, EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import { shortened } from "../batches/cast-column.ts";
-import { innerOf, NO_COLUMN, withNested } from "../batches/columns.ts";
+import { innerOf, withNested } from "../batches/columns.ts";
 import { ROW_BYTES_MAX } from "../batches/row-bytes.ts";
 import type { RecordCopier } from "../encoding/record-decoder.ts";
 import { isOfDate } from "../frozen-values.ts";

@@ -1,7 +1,7 @@
 /**
  * Decodes the values of many records as a column (`encoding/record-format.ts`). Each record has a
- * cursor, and all move past one value at a time. Records of one shape become a column for each
- * field, and texts stay in their bytes. Values without a common kind are decoded one by one.
+ * cursor, and all move past one value at a time. Records become a column for each field, and
+ * texts stay in their bytes. Values without a common kind are decoded one by one.
  */
 
 import {
@@ -14,11 +14,21 @@ import {
 } from "../../../../api/batch.ts";
 import { viewOf } from "../../../../base/bytes/byte-views.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { clearLong, lacksLong, setNanos, setTime } from "../../../../base/longs.ts";
+import { areDense, commonOrder, lacking } from "../../../../formats/rows/record-shapes.ts";
 import { EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { type RecordDecoder, readNumber } from "../encoding/record-decoder.ts";
 import { isNumberTag, SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
-import { columnOf, columnOfFlags, listOf, textAt } from "./columns.ts";
+import {
+  columnOf,
+  columnOfFlags,
+  columnOfShapes,
+  listOf,
+  sortedFields,
+  textAt,
+} from "./columns.ts";
+import { readNumbers, readShapes, readTexts, skipValues } from "./decoding-loops.ts";
 
 /** Further values are decoded one by one. */
 const COLUMNS_MAX = 256;
@@ -67,6 +77,8 @@ export class ColumnDecoder {
       const names = decoder.shapes[((tag - SHAPES) << 8) | second]!;
       if (names.length <= COLUMNS_MAX && this.#skipSame(tag, second))
         return columnOf({ names, columns: names.map(() => this.read(decoder, false)) });
+      const records = this.#records(decoder);
+      if (records) return records;
     } else if (tag === TAG.array) {
       const length = second - SMALL_NUMBERS;
       if (mayBeList && length > 0 && length <= LIST_LENGTH_MAX && this.#skipSame(tag, second))
@@ -91,6 +103,28 @@ export class ColumnDecoder {
       if (bytes[cursors[i]!] !== tag || bytes[cursors[i]! + 1] !== second) return false;
     for (let i = 0; i < length; i++) cursors[i]! += 2;
     return true;
+  }
+
+  /** Of several shapes. While a field is read, the records that lack it point to `undefined`. */
+  #records(decoder: RecordDecoder): Column | undefined {
+    const [{ bytes }, rows] = [this.#reader, this.#rows];
+    const shapes = readShapes(bytes, this.cursors, rows, decoder.shapes);
+    const [names, nothing] = [shapes && commonOrder(shapes.all), bytes.indexOf(TAG.undefined)];
+    if (!shapes || !names || nothing < 0 || names.length > COLUMNS_MAX) return undefined;
+    if (!areDense(names.length, Math.max(...shapes.all.map((it) => it.length)))) return undefined;
+    for (let i = 0; i < rows.length; i++) this.cursors[i]! += 2;
+    const [{ codes }, kept] = [shapes, new Int32Array(rows.length)];
+    const columns = names.map((name) => {
+      const lacks = lacking(shapes.all, name);
+      if (!lacks.includes(1)) return this.read(decoder, false);
+      kept.set(this.cursors.subarray(0, rows.length));
+      for (let i = 0; i < rows.length; i++) if (lacks[codes[rows[i]!]!]) this.cursors[i] = nothing;
+      const column = this.read(decoder, false);
+      for (let i = 0; i < rows.length; i++) if (lacks[codes[rows[i]!]!]) this.cursors[i] = kept[i]!;
+      return column;
+    });
+    noteFastPath("decoded shapes", rows.length);
+    return columnOfShapes(sortedFields({ names, columns }), shapes);
   }
 
   get #room(): Room {
@@ -200,87 +234,4 @@ export class ColumnDecoder {
     };
     return { kind: "values", at, isPrimitive, isData: true };
   }
-}
-
-/** Notes where each value begins. Returns whether none is an object. */
-function skipValues(
-  decoder: RecordDecoder,
-  reader: ByteReader,
-  cursors: Int32Array,
-  rows: Int32Array,
-  starts: Int32Array,
-): boolean {
-  let isPrimitive = true;
-  for (let i = 0; i < rows.length; i++) {
-    reader.position = starts[rows[i]!] = cursors[i]!;
-    if (decoder.skip(reader)) isPrimitive = false;
-    cursors[i] = reader.position;
-  }
-  return isPrimitive;
-}
-
-/** Returns whether a value is missing; undefined if one is of another kind, or NaN. */
-function readNumbers(
-  view: DataView,
-  cursors: Int32Array,
-  moved: Int32Array,
-  rows: Int32Array,
-  values: Float64Array,
-  kind: "number" | "date",
-): boolean | undefined {
-  const isDate = kind === "date";
-  let mayLack = false;
-  for (let i = 0; i < rows.length; i++) {
-    const row = rows[i]!;
-    let at = cursors[i]!;
-    let tag = view.getUint8(at++);
-    if (tag === TAG.undefined) {
-      values[row] = Number.NaN;
-      moved[i] = at;
-      mayLack = true;
-      continue;
-    }
-    if (isDate) {
-      if (tag !== TAG.date) return undefined;
-      tag = view.getUint8(at++);
-    }
-    if (tag === TAG.double) {
-      const value = view.getFloat64(at, true);
-      if (Number.isNaN(value)) return undefined;
-      values[row] = value;
-      at += 8;
-    } else if (tag === TAG.int32) {
-      values[row] = view.getInt32(at, true);
-      at += 4;
-    } else if (tag === TAG.uint16) {
-      values[row] = view.getUint16(at, true);
-      at += 2;
-    } else if (tag >= SMALL_NUMBERS && tag < SHAPES) values[row] = tag - SMALL_NUMBERS;
-    else return undefined;
-    moved[i] = at;
-  }
-  return mayLack;
-}
-
-function readTexts(
-  bytes: Buffer,
-  cursors: Int32Array,
-  moved: Int32Array,
-  rows: Int32Array,
-  places: Int32Array,
-): boolean {
-  for (let i = 0; i < rows.length; i++) {
-    let at = cursors[i]!;
-    const tag = bytes[at++]!;
-    let length = -1;
-    if (tag === TAG.shortText) length = bytes[at++]!;
-    else if (tag === TAG.text) {
-      length = bytes.readInt32LE(at);
-      at += 4;
-    } else if (tag !== TAG.undefined) return false;
-    places[2 * rows[i]!] = at;
-    places[2 * rows[i]! + 1] = length;
-    moved[i] = length < 0 ? at : at + length;
-  }
-  return true;
 }

@@ -11,7 +11,10 @@ import {
   FLAGS,
   type InnerColumns,
   longsOf,
+  NO_COLUMN,
   type NumberColumn,
+  type RecordShapes,
+  type Shape,
   type SomeFields,
   type ValueColumn,
   valueAt,
@@ -24,8 +27,6 @@ import { EXACT_POWERS } from "../../../../types/decimal.ts";
 import type { Path } from "../../expressions/uses.ts";
 import type { Picked } from "../../physical/operators.ts";
 import { castColumn } from "./cast-column.ts";
-
-export const NO_COLUMN: Column = { kind: "values", at: () => undefined, isPrimitive: true };
 
 const listNames: (readonly string[])[] = [];
 
@@ -48,6 +49,33 @@ export function columnOf(inner: InnerColumns): Column {
     return make(values);
   };
   return { kind: "values", at, inner };
+}
+
+/** A column of records that have no other fields. `missingAt` gives those that are not `present`. */
+export function columnOfShapes(
+  { names, columns, present }: InnerColumns,
+  shapes: RecordShapes,
+  missingAt?: (row: number) => unknown,
+): Column {
+  const makers: ((row: number) => unknown)[] = [];
+  const makerOf = (shape: Shape) => {
+    const [make, own] = [rowMaker(shape), shape.map((name) => columns[names.indexOf(name)]!)];
+    return (row: number) => make(own.map((column) => valueAt(column, row)));
+  };
+  const at = (row: number): unknown => {
+    if (present !== undefined && present[row]! < 0) return missingAt?.(row);
+    const code = shapes.codes[row]!;
+    makers[code] ??= makerOf(shapes.all[code]!);
+    return makers[code](row);
+  };
+  const some = { names, columns, present, areAll: true, shapes: () => shapes };
+  return { kind: "values", at: Object.assign(at, { some }) };
+}
+
+/** Batches then have one layout, whichever shape has come first. */
+export function sortedFields(given: InnerColumns): InnerColumns {
+  const names = given.names.toSorted();
+  return { names, columns: names.map((it) => columnNamed(given, it)!), present: given.present };
 }
 
 /** Booleans, each as its index in `FLAGS`. */

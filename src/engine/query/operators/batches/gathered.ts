@@ -6,11 +6,14 @@ import {
   columnOfLongs,
   type InnerColumns,
   longsOf,
+  NO_COLUMN,
   type NumberColumn,
+  type RecordShapes,
   rowRange,
+  type SomeFields,
 } from "../../../../api/batch.ts";
 import { wordsOf } from "../../../../base/longs.ts";
-import { columnOf, columnOfFlags, isData, NO_COLUMN, someOf } from "./columns.ts";
+import { columnOf, columnOfFlags, isData, someOf } from "./columns.ts";
 import { gatherDoubles, gatherInts, gatherPlaces } from "./gather.ts";
 
 /** Gives at least so many bytes, which may hold anything. */
@@ -45,7 +48,7 @@ export function gathered(column: Column, from: Int32Array, buffers: Buffers = NE
     if (inner) return columnOf(gatheredFields(inner, from, buffers));
     const [{ items }, some] = [column, someOf(column)];
     const at = Object.assign((i: number) => column.at(from[i]!), {
-      some: some && { ...gatheredFields(some, from, buffers), orderOf: some.orderOf },
+      some: some && gatheredSome(some, from, buffers),
     });
     const lists = items && { ...items, places: pairsAt(items.places, from, buffers) };
     return { kind: "values", at, isPrimitive, isData: isData(column), items: lists };
@@ -66,6 +69,16 @@ function gatheredFields(fields: InnerColumns, from: Int32Array, buffers: Buffers
   const { names, isList, present } = fields;
   const columns = fields.columns.map((each) => gathered(each, from, buffers));
   return { names, columns, isList, present: present && intsAt(present, from, buffers) };
+}
+
+function gatheredSome(some: SomeFields, from: Int32Array, buffers: Buffers): SomeFields {
+  let found: RecordShapes | undefined;
+  const shapes = () => {
+    const given = some.shapes();
+    found ??= given && { all: given.all, codes: intsAt(given.codes, from, buffers) };
+    return found;
+  };
+  return { ...gatheredFields(some, from, buffers), areAll: some.areAll, shapes };
 }
 
 function intsAt(all: Int32Array, from: Int32Array, buffers: Buffers): Int32Array {

@@ -19,8 +19,11 @@ import { currentSlotMemory, PerMemory, type SlotMemory } from "../../../../kerne
 import { scalarKindOf } from "./columns.ts";
 import { copyTexts, gatherPlaces, longestEntry, SPARE_BYTES, type Texts } from "./gather.ts";
 
-/** How a column is written: as a record has it, as a key in either order, or as its own bytes. */
-export const FORM = { value: 0, key: 1, descending: 2, raw: 3 } as const;
+/**
+ * How a column is written: as a record has it, as a key in either order, or as its own bytes. With
+ * `undo`, a row loses as many bytes as its text has.
+ */
+export const FORM = { value: 0, key: 1, descending: 2, raw: 3, undo: 4 } as const;
 export type Form = (typeof FORM)[keyof typeof FORM];
 
 /** A column, bytes that are the same in each row, or the list in which the place is noted. */

@@ -8,23 +8,20 @@ import {
   type Column,
   type Decimals,
   FLAGS,
+  NO_COLUMN,
   rowRange,
+  type Shape,
+  type SomeFields,
   type TextColumn,
   type ValueColumn,
 } from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { wordsOf } from "../../../../base/longs.ts";
+import { codesIn, commonOrder, wholeShapes } from "../../../../formats/rows/record-shapes.ts";
 import { LIST_KEY, objectKeyOf, writeKey, writeSortKey } from "../encoding/keys.ts";
 import type { RecordEncoder } from "../encoding/record-encoder.ts";
 import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
-import {
-  columnNamed,
-  fieldsOf,
-  NO_COLUMN,
-  nearestOf,
-  presentRows,
-  scalarKindOf,
-} from "./columns.ts";
+import { columnNamed, fieldsOf, nearestOf, presentRows, scalarKindOf, someOf } from "./columns.ts";
 import { FORM, type Form, type RowPart } from "./row-bytes.ts";
 
 /** No error with this place is shown. */
@@ -35,7 +32,9 @@ export function valueParts(column: Column, rows: Int32Array, encoder: RecordEnco
   if (column === NO_COLUMN) return [Uint8Array.of(TAG.undefined)];
   if (column.kind === "values" && column.decimals?.unscaled.mayLack === false)
     return decimalParts(column.decimals, rows);
-  const fields = fieldsOf(column);
+  const [fields, some] = [fieldsOf(column), someOf(column)];
+  const shaped = some && shapedParts(some, rows, encoder);
+  if (shaped) return shaped;
   const length = fields?.columns.length ?? 0;
   if (fields?.isList && SMALL_NUMBERS + length < SHAPES) {
     const head = Uint8Array.of(TAG.array, SMALL_NUMBERS + length);
@@ -48,6 +47,34 @@ export function valueParts(column: Column, rows: Int32Array, encoder: RecordEnco
   const columns = encoder.shapes[shape]!.map((name) => columnNamed(fields!, name)!);
   const head = Uint8Array.of(SHAPES | (shape >> 8), shape);
   return [head, ...columns.flatMap((each) => valueParts(each, rows, encoder))];
+}
+
+/** A field that a record lacks is written as `undefined`, and that byte is taken back. */
+function shapedParts(
+  some: SomeFields,
+  rows: Int32Array,
+  encoder: RecordEncoder,
+): RowPart[] | undefined {
+  const shapes = wholeShapes(some);
+  if (shapes === undefined) return undefined;
+  const [{ all, codes }, found] = [shapes, codesIn(shapes, rows)];
+  const order = commonOrder(found.map((code) => all[code]!));
+  const bytes = Buffer.alloc(2 * all.length);
+  for (const code of order ? found : []) {
+    const number = encoder.numberOfNames(all[code]!);
+    if (number < 0) return undefined;
+    bytes.writeUInt16BE((SHAPES << 8) | number, 2 * code);
+  }
+  const byShape = (form: Form, lengthOf: (shape: Shape) => number): RowPart => {
+    const places = Int32Array.from(all.flatMap((shape, code) => [2 * code, lengthOf(shape)]));
+    return { column: { kind: "text", bytes, places, codes, at: NOT_READ }, form };
+  };
+  const fields = order?.flatMap((name) => {
+    const parts = valueParts(columnNamed(some, name)!, rows, encoder);
+    const mayLack = found.some((code) => !all[code]!.includes(name));
+    return mayLack ? [...parts, byShape(FORM.undo, (it) => Number(!it.includes(name)))] : parts;
+  });
+  return fields && [byShape(FORM.raw, () => 2), ...fields];
 }
 
 function decimalParts({ unscaled, scale }: Decimals, rows: Int32Array): RowPart[] {

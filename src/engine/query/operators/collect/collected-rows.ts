@@ -8,6 +8,7 @@ import {
   type Batch,
   type Column,
   columnOfLongs,
+  NO_COLUMN,
   rowRange,
 } from "../../../../api/batch.ts";
 import type { FoundWords } from "../../../../api/words/found-words.ts";
@@ -15,7 +16,7 @@ import { compiled } from "../../../../base/compiled.ts";
 import { NO_LONG } from "../../../../base/longs.ts";
 import type { Getter } from "../../physical/operators.ts";
 import { putNanos } from "../batches/column-values.ts";
-import { asBatch, columnOf, listOf, NO_COLUMN } from "../batches/columns.ts";
+import { asBatch, columnOf, listOf } from "../batches/columns.ts";
 import type { Push } from "../flow-task.ts";
 import { JoinedTexts } from "./joined-texts.ts";
 import { CHECKS, checksOf, type Layout, type Leaf } from "./layout.ts";

@@ -3,10 +3,11 @@
  * that it is. One loop computes all other values, and what they have in common only once.
  */
 
-import { BATCH_ROWS_MAX, type Column } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, type Column, NO_COLUMN, type ValueColumn } from "../../../../api/batch.ts";
 import {
   type Expression,
   type ExpressionOf,
+  type Property,
   resultOf,
   stepsOf,
 } from "../../expressions/expression.ts";
@@ -22,14 +23,7 @@ import {
 } from "../../expressions/walk.ts";
 import { type ChangeBatch, mappedOf } from "../batches/batch-ways.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
-import {
-  addNested,
-  asBatch,
-  columnOf,
-  columnOfFlags,
-  listOf,
-  NO_COLUMN,
-} from "../batches/columns.ts";
+import { addNested, asBatch, columnOf, columnOfFlags, listOf, someOf } from "../batches/columns.ts";
 import { type HeldResults, ResultColumn } from "../batches/result-column.ts";
 import type { Bound } from "./cell-writer.ts";
 import { isAbsent, isOfRow, Layout, type Plans, slotOf } from "./layout.ts";
@@ -37,6 +31,7 @@ import { ResultDictionary } from "./result-dictionary.ts";
 import { ResultTexts } from "./result-texts.ts";
 import { ResultWriter } from "./result-writer.ts";
 import { bind, type LoopHost, RowLoop } from "./row-loop.ts";
+import { Spread } from "./spread-columns.ts";
 
 /** Makes a column of the result from the flattened columns of the input, and the computed ones. */
 type Assemble = (input: readonly Column[], computed: readonly Column[]) => Column;
@@ -78,7 +73,7 @@ export function compiledMap(
     });
     if (!plan?.isPossible) return undefined;
     const { columns } = layout;
-    if (!isLast && plan.repeatsObjectOf(columns)) return undefined;
+    if (!plan.takes(columns) || (!isLast && plan.repeatsObjectOf(columns))) return undefined;
     const results = plan.encodings.map(resultAt);
     if (held.bytes > 0)
       for (const it of buffers.values()) if (it instanceof ResultColumn) it.clear();
@@ -135,6 +130,7 @@ class MapPlan {
   readonly encodings: Encoding[] = [];
   /** The input's columns whose objects may be in the result, once for each place. */
   readonly #passedOn: number[] = [];
+  readonly #spreads: (readonly [Spread, column: number])[] = [];
   isPossible: boolean;
   readonly #bound: Bound;
   readonly #writer: ResultWriter;
@@ -166,6 +162,11 @@ class MapPlan {
     this.loop = new RowLoop(writer, ["held", "passed", ...names]);
   }
 
+  /** Whether its spreads take these columns. */
+  takes(columns: readonly Column[]): boolean {
+    return this.#spreads.every(([spread, at]) => spread.takes(someOf(columns[at]!)!));
+  }
+
   /** Whether two columns of the result would stand for the same objects. */
   repeatsObjectOf(columns: readonly Column[]): boolean {
     if (this.#passedOn.length < 2) return false;
@@ -190,13 +191,39 @@ class MapPlan {
     const parts =
       e.kind === "array" ? { ...e.args } : e.kind === "object" ? this.#fieldsOf(e) : undefined;
     const names = Object.keys(parts ?? {});
-    if (names.length === 0) return this.#compute(e);
+    if (names.length === 0) return (e.kind === "object" && this.#around(e)) || this.#compute(e);
     this.#noteObject(e);
     const inner = (Object.values(parts!) as Expression[]).map((it) => this.#place(it));
     return (given, computed) => {
       const columns = inner.map((assemble) => assemble(given, computed));
       return columnOf(e.kind === "array" ? listOf(columns) : { names, columns });
     };
+  }
+
+  /** For a literal with one spread whose records have only `SomeFields`. */
+  #around(e: ExpressionOf<"object">): Assemble | undefined {
+    const { input } = this.#bound;
+    const parts = spliced(e);
+    const at = parts.findIndex((it) => it.name === undefined && !this.#spread(it.value));
+    const { value, except = [] } = parts[at] ?? {};
+    const slot = value && isOfRow(input, value) ? slotOf(input, value) : undefined;
+    if (slot?.kind !== "record" || slot.type.kind !== "object" || !slot.type.isOpen) return;
+    if (slot.type.isNullable || this.#mayBeOrphan(value!)) return undefined;
+    const [before, after] = [parts.slice(0, at), parts.slice(at + 1)].map((own) =>
+      this.#fieldsOf({ ...e, parts: own }),
+    );
+    if (before === undefined || after === undefined) return undefined;
+    if (this.#bound.inference.failing.has(e)) this.#writer.step(e);
+    this.#noteObject(e);
+    this.#passedOn.push(slot.index);
+    const spread = new Spread(Object.keys(before), except, Object.keys(after));
+    const own = [before, after].flatMap(Object.values<Expression>).map((it) => this.#place(it));
+    this.#spreads.push([spread, slot.index]);
+    return (given, computed) =>
+      spread.columnOf(
+        given[slot.index] as ValueColumn,
+        own.map((assemble) => assemble(given, computed)),
+      );
   }
 
   #mayBeOrphan(path: Expression): boolean {
@@ -294,4 +321,13 @@ class MapPlan {
 
 function isNewDate(e: Expression): boolean {
   return e.kind === "call" && e.name === "new Date";
+}
+
+/** The parts of a literal, with those of the literals that it spreads. */
+function spliced({ parts }: ExpressionOf<"object">): Property[] {
+  return parts.flatMap((it) =>
+    it.name === undefined && it.value.kind === "object" && !it.except?.length
+      ? spliced(it.value)
+      : it,
+  );
 }

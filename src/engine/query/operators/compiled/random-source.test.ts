@@ -64,14 +64,16 @@ function randomRecords(next: () => number): Column {
     columnOf({ names: Object.keys(fields), columns: Object.values(fields), present });
   /** As JSON has them: some are null, and they lack fields and have others. */
   const mayBePartial = (whole: Column): Column => {
-    if (next() < 0.7) return whole;
+    if (next() < 0.6) return whole;
+    const areAll = next() < 0.5;
     const at = (row: number) => {
       const value = valueAt(whole, row);
       if (value === undefined) return row % 2 ? null : undefined;
       const fields = Object.entries(value as object).filter(([, it]) => it !== undefined);
-      return { x: row, ...Object.fromEntries(fields) };
+      return Object.fromEntries(areAll ? fields.toReversed() : [["x", row], ...fields]);
     };
-    const some = { ...innerOf(whole)!, orderOf: () => undefined };
+    const all = Array.from(ROWS, (row) => Object.keys(at(row) ?? {}).filter((it) => it !== "x"));
+    const some = { ...innerOf(whole)!, areAll, shapes: () => ({ all, codes: ROWS }) };
     return { kind: "values", at: Object.assign(at, { some }) };
   };
   const lists = (column: Column, mayLack: boolean): Column => {
@@ -90,7 +92,7 @@ function randomRecords(next: () => number): Column {
     };
   };
   const others = some([null, undefined, NaN, true, false, 1, "a", 1n]);
-  return record({
+  const all = record({
     ...{ n: numbers("number", false), m: numbers("number", true), s: texts(false), c: texts(true) },
     ...{ d: numbers("date", false), e: numbers("date", true) },
     paid: columnOfDecimals(
@@ -122,6 +124,7 @@ function randomRecords(next: () => number): Column {
     ),
     pair: columnOf(listOf([numbers("number", false), texts(false)])),
   });
+  return next() < 0.5 ? all : mayBePartial(all);
 }
 
 const shown = (value: unknown) => inspect(value, { depth: 9 });
@@ -144,11 +147,8 @@ function pruned(value: unknown, use: FieldUse | undefined): unknown {
   if (value instanceof Date) return use === "number" ? value.getTime() : value;
   if (!isObject(value) || value instanceof Decimal || typeof use !== "object") return use && value;
   if (Array.isArray(value)) return value.map((it, at) => pruned(it, use.get(String(at))));
-  return Object.fromEntries(
-    Object.entries(value).flatMap(([name, it]) =>
-      use.has(name) ? [[name, pruned(it, use.get(name))]] : [],
-    ),
-  );
+  const names = [...use.keys()].filter((it) => Object.hasOwn(value, it) || !(it in value));
+  return Object.fromEntries(names.map((it) => [it, pruned(Reflect.get(value, it), use.get(it))]));
 }
 
 function fits(value: unknown, type: ValueType): boolean {

@@ -5,12 +5,13 @@ import {
   type Batch,
   type Column,
   type Items,
+  NO_COLUMN,
   rowRange,
 } from "../../../../api/batch.ts";
 import { fieldOf, fieldUsesOf } from "../../expressions/field-uses.ts";
 import { AS_LIST, type FieldUse, type FieldUses, NO_USES } from "../../expressions/uses.ts";
 import { changeableColumns, hasAll } from "../batches/batch-loops.ts";
-import { asBatch, columnOf, innerOf, isWhole, NO_COLUMN } from "../batches/columns.ts";
+import { asBatch, columnOf, innerOf, isWhole } from "../batches/columns.ts";
 import { gathered } from "../batches/gathered.ts";
 import { ReusingBudget } from "../vectors/store.ts";
 import { type FlatMapParts, REPEATED_NAMES } from "./flat-map-parts.ts";

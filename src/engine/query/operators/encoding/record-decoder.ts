@@ -3,6 +3,7 @@
  * are not checked again. Each call gives new objects, which the caller may change.
  */
 
+import type { Shape } from "../../../../api/batch.ts";
 import { readWtf8 } from "../../../../api/codec/wtf8.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import { assert } from "../../../../base/assert.ts";
@@ -11,7 +12,7 @@ import { compiled } from "../../../../base/compiled.ts";
 import { dateAt, FineDate } from "../../../../base/fine-date.ts";
 import { literal, rowMaker } from "../../../../formats/rows/make-row.ts";
 import { Decimal } from "../../../../types/decimal.ts";
-import { RecordEncoder, type Shape } from "./record-encoder.ts";
+import { RecordEncoder } from "./record-encoder.ts";
 import { BYTE_ARRAYS, isNumberTag, SHAPES, SMALL_NUMBERS, TAG } from "./record-format.ts";
 
 /** A shape gets a generated function after this many objects. Most rare shapes never do. */

@@ -5,6 +5,7 @@
  * cannot be promised is refused.
  */
 
+import type { Shape } from "../../../../api/batch.ts";
 import { isWellFormed, writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
@@ -23,9 +24,6 @@ import {
   Unfit,
   unfitRecord,
 } from "./record-format.ts";
-
-/** A shape: the names of an object's fields, in their order. */
-export type Shape = readonly string[];
 
 /**
  * Objects that serve as dictionaries have ever new shapes. Once the names take this many

@@ -4,6 +4,7 @@
  * have some shapes: then it lists them, as JSON. So a file is read from its beginning.
  */
 
+import type { Shape } from "../../../../api/batch.ts";
 import type { AnyCodec } from "../../../../api/codec/codec.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import { AssertionError } from "../../../../base/assert.ts";
@@ -12,7 +13,7 @@ import { VALUE_BYTES_MAX } from "../../../../base/limits.ts";
 import { valueTooLarge } from "../../../task/emit/emitted-size.ts";
 import type { ReduceSink } from "../../../task/reduce/reduce-sink.ts";
 import { RecordDecoder } from "./record-decoder.ts";
-import { RecordEncoder, type Shape } from "./record-encoder.ts";
+import { RecordEncoder } from "./record-encoder.ts";
 
 const NO_KEY = Buffer.alloc(0);
 

@@ -109,7 +109,7 @@ export class BroadcastJoin {
 function sharesObjects(column: Column): boolean {
   return (
     column.kind === "values" &&
-    (column.inner?.columns.some(sharesObjects) ??
+    ((column.at.some?.areAll ? column.at.some : column.inner)?.columns.some(sharesObjects) ??
       !(column.isPrimitive || column.decimals || column.longs))
   );
 }

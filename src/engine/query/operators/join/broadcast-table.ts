@@ -5,13 +5,12 @@
  */
 
 import { join as joinPath } from "node:path";
-import type { Column } from "../../../../api/batch.ts";
+import { type Column, NO_COLUMN } from "../../../../api/batch.ts";
 import { MIB } from "../../../../base/limits.ts";
 import { sizeInWords } from "../../../../base/wording/size.ts";
 import { FinalSharedFailure, isCausedByRecord } from "../../../task/record-failure.ts";
 import { isFilter, type Operator, type OperatorOf } from "../../physical/operators.ts";
 import { joinProjection } from "../../physical/projections.ts";
-import { NO_COLUMN } from "../batches/columns.ts";
 import type { FlowTask } from "../flow-task.ts";
 import { keptSide, runsOf, sideRecords, sidesInUse } from "../sides.ts";
 import { Projector } from "../vectors/projector.ts";

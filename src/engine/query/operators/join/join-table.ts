@@ -7,20 +7,23 @@ import {
   BATCH_ROWS_MAX,
   type Batch,
   type Column,
+  NO_COLUMN,
   rowRange,
   type TextColumn,
   valueAt,
 } from "../../../../api/batch.ts";
 import type { JoinKind } from "../../../../api/dataset/nodes.ts";
+import { wholeShapes } from "../../../../formats/rows/record-shapes.ts";
 import type { SharedValue } from "../../../task/step-code.ts";
 import { isFilter } from "../../physical/operators.ts";
 import {
   asBatch,
   columnOf,
+  columnOfShapes,
   fieldsOf,
   listOf,
-  NO_COLUMN,
   origins,
+  someOf,
   withNested,
 } from "../batches/columns.ts";
 import { gathered } from "../batches/gathered.ts";
@@ -217,5 +220,8 @@ export function pairsOf(left: Column, right: Column, rows: Int32Array): Batch {
 function onlyIn(present: Int32Array, column: Column): Column {
   const fields = fieldsOf(column);
   if (fields !== undefined) return columnOf({ ...fields, present });
+  const some = someOf(column);
+  const shapes = wholeShapes(some);
+  if (some && shapes) return columnOfShapes({ ...some, present }, shapes);
   return { kind: "values", at: (row) => (present[row]! < 0 ? undefined : valueAt(column, row)) };
 }

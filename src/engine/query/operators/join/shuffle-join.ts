@@ -6,9 +6,8 @@
  * in that of its right rows; unmatched right rows come last. `spilled-join.ts` keeps this order.
  */
 
-import { BATCH_ROWS_MAX, type Batch, rowRange } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, type Batch, NO_COLUMN, rowRange } from "../../../../api/batch.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
-import { NO_COLUMN } from "../batches/columns.ts";
 import type { FlowTask } from "../flow-task.ts";
 import type { ChannelReducer, HotKey } from "../shuffle/channel.ts";
 import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";

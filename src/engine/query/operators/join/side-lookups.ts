@@ -10,6 +10,7 @@ import {
   BATCH_ROWS_USUAL,
   type Batch,
   type Column,
+  NO_COLUMN,
   rowRange,
   withRows,
 } from "../../../../api/batch.ts";
@@ -22,11 +23,12 @@ import { field, has, isSame, nodesOf, transform } from "../../expressions/walk.t
 import type { OperatorOf } from "../../physical/operators.ts";
 import { changeableColumns, hasAll } from "../batches/batch-loops.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
-import { asBatch, asColumn, columnOf, isWhole, listOf, NO_COLUMN } from "../batches/columns.ts";
+import { asBatch, asColumn, columnOf, isWhole, listOf } from "../batches/columns.ts";
 import { compiledMap } from "../compiled/compiled-map.ts";
 import type { LoopHost } from "../compiled/row-loop.ts";
 import { Budget } from "../vectors/store.ts";
-import { isRecord, Vector } from "../vectors/vector.ts";
+import { isRecord } from "../vectors/struct-store.ts";
+import { Vector } from "../vectors/vector.ts";
 import { joinKeys } from "./join-keys.ts";
 import { JoinTable, Probe } from "./join-table.ts";
 

@@ -4,7 +4,13 @@
  * bad input record. The key of a record is the function that takes it.
  */
 
-import { type Batch, type BatchReader, rowRange, valueAt } from "../../../../api/batch.ts";
+import {
+  type Batch,
+  type BatchReader,
+  NO_COLUMN,
+  rowRange,
+  valueAt,
+} from "../../../../api/batch.ts";
 import type { RecordReader } from "../../../../api/input.ts";
 import { jsonText } from "../../../../api/json/json-text.ts";
 import { RECORD_EXCERPT_CHARS_MAX } from "../../../../base/limits.ts";
@@ -12,7 +18,7 @@ import { show } from "../../../../base/wording/show.ts";
 import { contentOf } from "../../../../files/read/record-content.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
 import type { KeyCount } from "../../../task/task-spec.ts";
-import { asBatch, asColumn, NO_COLUMN } from "../batches/columns.ts";
+import { asBatch, asColumn } from "../batches/columns.ts";
 import { gathered } from "../batches/gathered.ts";
 import type { Push } from "../flow-task.ts";
 import { HELD_RECORDS_MAX, tooManyHeld } from "../record-units.ts";

@@ -3,7 +3,7 @@
  * types, which are encoded as records. A chunk has their lengths as int32, and then their bytes.
  */
 
-import { BATCH_ROWS_MAX, type Column, rowRange } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, type Column, rowRange, type Shape } from "../../../../api/batch.ts";
 import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { copyBytes } from "../../../../base/bytes/copy-bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
@@ -12,7 +12,7 @@ import { MIB } from "../../../../base/limits.ts";
 import { ColumnDecoder } from "../batches/column-decoder.ts";
 import { copyTexts, SPARE_BYTES, type Texts } from "../batches/gather.ts";
 import { RecordDecoder } from "../encoding/record-decoder.ts";
-import { RecordEncoder, type Shape } from "../encoding/record-encoder.ts";
+import { RecordEncoder } from "../encoding/record-encoder.ts";
 import { TAG } from "../encoding/record-format.ts";
 import {
   type Budget,

@@ -1,24 +1,33 @@
 /**
  * Applies a projection to records and to columns, with the same result. An object loses its other
  * fields; a tuple keeps its length, and has `undefined` in their place. Other values stay whole.
+ * What is left is only read by name, so its fields are put in one order.
  */
 
-import type { Column, InnerColumns, SomeFields } from "../../../../api/batch.ts";
+import {
+  type Column,
+  type InnerColumns,
+  NO_COLUMN,
+  type Shape,
+  type ValueColumn,
+} from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { asKeys } from "../../../../formats/rows/record-shapes.ts";
 import type { Projection } from "../../physical/projections.ts";
-import { columnNamed, columnOf, NO_COLUMN } from "../batches/columns.ts";
-import { isRecord } from "./vector.ts";
+import { columnNamed, columnOf, columnOfShapes } from "../batches/columns.ts";
+import { isRecord } from "./struct-store.ts";
 
 export class Projector {
   readonly #fields: ReadonlyMap<string, Projector> | undefined;
+  readonly #names: Shape = [];
   /** Set if all fields are indices. */
   readonly #items: (Projector | undefined)[] | undefined;
-  #given: readonly string[] = [];
-  #kept: readonly string[] = [];
+  readonly #kept = new WeakMap<Shape, Shape>();
 
   constructor(projection: Projection) {
     if (projection === "all") return;
     this.#fields = new Map(projection.map(([name, inner]) => [name, new Projector(inner)]));
+    this.#names = asKeys([...this.#fields.keys()]);
     if (!projection.every(([name]) => /^(0|[1-9]\d?)$/.test(name))) return;
     this.#items = [];
     for (const [name, inner] of this.#fields) this.#items[Number(name)] = inner;
@@ -35,9 +44,9 @@ export class Projector {
     }
     if (!isRecord(value)) return value;
     const kept: Record<string, unknown> = {};
-    for (const name in value) {
-      const field = fields.get(name);
-      if (field !== undefined) kept[name] = field.value(value[name]);
+    for (const name of this.#names) {
+      const field = value[name];
+      if (field !== undefined || name in value) kept[name] = fields.get(name)!.value(field);
     }
     return kept;
   }
@@ -46,27 +55,38 @@ export class Projector {
     const [fields, items] = [this.#fields, this.#items];
     if (fields === undefined || column.kind !== "values" || column.isPrimitive) return column;
     if (column.decimals || column.longs) return column;
-    const inner = column.inner ?? wholeOf(column.at.some, [...fields.keys()]);
-    if (!inner) return { kind: "values", at: (row) => this.value(column.at(row)) };
-    const { names, columns, isList, present } = inner;
-    if (isList) {
-      const kept = items && columns.map((each, at) => items[at]?.column(each) ?? NO_COLUMN);
-      return kept ? columnOf({ names, columns: kept, isList, present }) : column;
-    }
-    if (names !== this.#given) this.#kept = names.filter((name) => fields.has(name));
-    this.#given = names;
-    const kept = this.#kept.map((name) => fields.get(name)!.column(columns[names.indexOf(name)]!));
-    return columnOf({ names: this.#kept, columns: kept, isList, present });
+    if (column.inner === undefined)
+      return this.#ofShapes(column) ?? { kind: "values", at: (row) => this.value(column.at(row)) };
+    const { names, columns, isList, present } = column.inner;
+    if (!isList) return columnOf(this.#fieldsOf(column.inner));
+    const kept = items && columns.map((each, at) => items[at]?.column(each) ?? NO_COLUMN);
+    return kept ? columnOf({ names, columns: kept, isList, present }) : column;
   }
-}
 
-/** Just these fields, if the records agree on them. */
-function wholeOf(
-  some: SomeFields | undefined,
-  wanted: readonly string[],
-): InnerColumns | undefined {
-  const names = some?.present ? undefined : some?.orderOf(wanted);
-  if (names === undefined) return undefined;
-  noteFastPath("projected columns", 1);
-  return { names, columns: names.map((name) => columnNamed(some!, name)!) };
+  #ofShapes({ at }: ValueColumn): Column | undefined {
+    const { some } = at;
+    const hasAll = some?.areAll || this.#names.every((name) => some?.names.includes(name));
+    const shapes = hasAll ? some?.shapes() : undefined;
+    if (!some || !shapes) return undefined;
+    noteFastPath("projected columns", 1);
+    const all = shapes.all.map((shape) => this.#keptOf(shape));
+    if (!some.present && all.length > 0 && all.every((it) => it.length === this.#names.length))
+      return columnOf(this.#fieldsOf(some));
+    return columnOfShapes(this.#fieldsOf(some), { all, codes: shapes.codes }, at);
+  }
+
+  #fieldsOf(given: InnerColumns): InnerColumns {
+    const names = this.#keptOf(given.names);
+    const columns = names.map((name) => this.#fields!.get(name)!.column(columnNamed(given, name)!));
+    return { names, columns, present: given.present };
+  }
+
+  #keptOf(shape: Shape): Shape {
+    if (!this.#kept.has(shape))
+      this.#kept.set(
+        shape,
+        this.#names.filter((name) => shape.includes(name)),
+      );
+    return this.#kept.get(shape)!;
+  }
 }

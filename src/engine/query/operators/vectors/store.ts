@@ -17,7 +17,15 @@ export type Layout =
   | "text"
   | { readonly scale: number }
   | { readonly shapes: readonly (readonly string[])[] }
-  | { readonly names: readonly string[]; readonly isList: boolean; readonly of: readonly Layout[] };
+  | StructLayout;
+
+export interface StructLayout {
+  readonly names: readonly string[];
+  readonly isList: boolean;
+  readonly of: readonly Layout[];
+  /** Set if the records have several shapes: for each, its indices in `names`. */
+  readonly variants?: readonly (readonly number[])[] | undefined;
+}
 
 /** In each method, `length` is the number of values that the store has. */
 export interface Store {

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { onFastPath } from "../../../../../test/support/fast-paths.ts";
 import { type Column, rowRange, valueAt } from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { FineDate } from "../../../../base/fine-date.ts";
@@ -33,12 +34,43 @@ const fields = {
   e: mostly(fc.boolean()),
   f: mostly(fc.bigInt(-(10n ** 15n), 10n ** 15n).map((digits) => new Decimal(digits, 2))),
 };
-const record = fc.option(fc.record(fields, { noNullPrototype: true }), { nil: undefined });
-const records = fc.array(mostly(fc.tuple(mostly(fc.double()), mostly(record))), {
-  maxLength: 400,
-  size: "max",
-});
-const projections = fc.constantFrom<Projection>("all", [], [["1", [["b", "all"]]]]);
+const whole = fc.record(fields, { noNullPrototype: true });
+const namesOf = (names: string[]) =>
+  fc.tuple(whole, fc.shuffledSubarray(names)).map(([all, some]) => {
+    const more = some.map((name) => [name, name in {} ? 1 : Reflect.get(all, name)]);
+    return Object.fromEntries([["g", all.g], ...more]);
+  });
+// Few shapes, more than a vector takes, and a name that it refuses.
+const records = fc
+  .constantFrom(
+    whole,
+    whole,
+    ...["ab7", "abcdef", "b"].map((it) => namesOf([...it])),
+    namesOf(["a", "valueOf"]),
+  )
+  .chain((given) => {
+    const record = fc.option(given, { nil: undefined });
+    const pair = mostly(fc.tuple(mostly(fc.double()), mostly(record)));
+    return fc.array(pair, { maxLength: 400, size: "max" });
+  });
+const projections = fc.constantFrom<Projection>(
+  "all",
+  "all",
+  [],
+  [
+    [
+      "1",
+      [
+        ["b", "all"],
+        ["a", "all"],
+      ],
+    ],
+  ],
+);
+
+/** It shows the order of fields, and tells a lacking one from `undefined`. */
+const namesIn = (values: unknown[]) =>
+  JSON.stringify(values, (_, it) => (Object(it) === it ? it : 0));
 
 function vectorOf(values: readonly unknown[]): Vector {
   const vector = new Vector();
@@ -66,7 +98,10 @@ function chunksOf(
 }
 
 it("rows and batches of any size give the same chunks, which hold the projected records", () => {
-  let appended = 0;
+  let [appended, shaped] = [0, 0];
+  onFastPath("stored shapes", (rows) => {
+    shaped += rows;
+  });
   fc.assert(
     fc.property(records, fc.integer({ min: 1, max: 90 }), projections, (all, size, projection) => {
       const projector = new Projector(projection);
@@ -89,10 +124,11 @@ it("rows and batches of any size give the same chunks, which hold the projected 
         const chunk = reader.read(bytes, 0);
         return valuesOf(chunk.slice(0, chunk.length), chunk.length);
       });
-      expect(read).toEqual(expected);
+      expect([read, namesIn(read)]).toEqual([expected, namesIn(expected)]);
     }),
-    { numRuns: 60 },
+    { numRuns: 80 },
   );
+  expect(shaped).toBeGreaterThan(100);
   expect(appended).toBeGreaterThan(1000);
 });
 
@@ -102,7 +138,9 @@ it("a vector gathers its values in any order", () => {
       const all = given.slice(0, count);
       const indices = Int32Array.from(all.keys(), (index) => (index * 6) % all.length);
       const column = vectorOf(all).gather(indices, rowRange(0, all.length));
-      expect(valuesOf(column, all.length)).toEqual(Array.from(indices, (index) => all[index]));
+      const expected = Array.from(indices, (index) => all[index]);
+      const read = valuesOf(column, all.length);
+      expect([read, namesIn(read)]).toEqual([expected, namesIn(expected)]);
     }),
     { numRuns: 30 },
   );

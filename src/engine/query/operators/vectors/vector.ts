@@ -7,20 +7,15 @@
  * as rows or in batches.
  */
 
-import { BATCH_ROWS_MAX, type Column, valueAt } from "../../../../api/batch.ts";
+import { type Column, NO_COLUMN, valueAt } from "../../../../api/batch.ts";
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
-import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
-import { grown } from "../../../../base/bytes/key-table.ts";
-import { type MakeRow, rowMaker } from "../../../../formats/rows/make-row.ts";
 import { Decimal, EXACT_POWERS } from "../../../../types/decimal.ts";
-import { columnOf, innerOf, NO_COLUMN } from "../batches/columns.ts";
-import { gatherInts } from "../batches/gather.ts";
-import { fieldsOfArray } from "../encoding/record-format.ts";
 import { EncodedStore } from "./byte-stores.ts";
 import { FlagStore } from "./flag-store.ts";
 import { LongStore } from "./long-stores.ts";
 import { DecimalStore, NumberStore } from "./number-stores.ts";
-import { Budget, type Layout, readArray, type Store, scatterInts, writeArray } from "./store.ts";
+import { Budget, type Layout, type Store } from "./store.ts";
+import { isRecord, StructStore } from "./struct-store.ts";
 import { TextStore } from "./text-store.ts";
 
 /** Each value counts as this, and a string also with its bytes. */
@@ -53,7 +48,7 @@ export class Vector {
   readonly budget: Budget;
   readonly #mayBeTuple: boolean;
   readonly #nestedMax: number;
-  /** The indices of the fields that lead to it. */
+  /** The names of the fields that lead to it. */
   readonly #path: string;
   #store = MISSING;
 
@@ -71,14 +66,8 @@ export class Vector {
     else if ("scale" in layout) vector.#store = new DecimalStore(layout.scale, vector.budget);
     else if ("shapes" in layout)
       vector.#store = new EncodedStore(vector.budget, mayBeTuple, layout.shapes);
-    else {
-      const { names, isList, of } = layout;
-      vector.#store = new StructStore(
-        names,
-        isList,
-        of.map((it) => Vector.of(it, isList)),
-      );
-    }
+    else
+      vector.#store = new StructStore(layout, (_, at) => Vector.of(layout.of[at]!, layout.isList));
     return vector;
   }
 
@@ -150,18 +139,16 @@ export class Vector {
     const isList = Array.isArray(value);
     if (isList ? !this.#mayBeTuple || value.length > TUPLE_LENGTH_MAX : !isRecord(value)) return;
     const names = isList ? Array.from(value.keys(), String) : Object.keys(value as object);
-    if (names.length > Math.min(FIELDS_MAX, this.#nestedMax)) return undefined;
+    const fieldsMax = Math.min(FIELDS_MAX, this.#nestedMax);
+    if (names.length > fieldsMax) return undefined;
     const share = this.#nestedMax / Math.max(2, names.length);
-    return new StructStore(
-      names,
-      isList,
-      names.map((_, index) => new Vector(budget, isList, share, `${this.#path}.${index}`)),
-    );
+    const newField = (name: string) => new Vector(budget, isList, share, `${this.#path}.${name}`);
+    return new StructStore({ names, isList }, newField, fieldsMax);
   }
 
   /** All values must be tuples of one length. */
   field(index: number): Vector {
-    return (this.#store as StructStore).fields[index]!;
+    return (this.#store as StructStore<Vector>).fields[index]!;
   }
 
   at(index: number): unknown {
@@ -206,131 +193,4 @@ function scalarStore(layout: Extract<Layout, string>, budget: Budget): Store {
     return new LongStore(layout, budget);
   if (layout === "flag") return new FlagStore();
   return layout === "text" ? new TextStore(budget, "") : MISSING;
-}
-
-export function isRecord(value: unknown): value is Record<string, unknown> {
-  return (
-    typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype
-  );
-}
-
-type SharedStruct = { readonly present: Int32Array | undefined; readonly fields: unknown[] };
-
-/** Records or tuples with the same fields. */
-class StructStore implements Store {
-  readonly #names: readonly string[];
-  readonly #isList: boolean;
-  readonly fields: readonly Vector[];
-  /** -1 for each value that is `undefined`, once there is one. */
-  #present: Int32Array | undefined;
-  #gathered: Int32Array | undefined;
-  #make: MakeRow | undefined;
-
-  constructor(names: readonly string[], isList: boolean, fields: readonly Vector[]) {
-    this.#names = names;
-    this.#isList = isList;
-    this.fields = fields;
-  }
-
-  get layout(): Layout {
-    return { names: this.#names, isList: this.#isList, of: this.fields.map((it) => it.layout) };
-  }
-
-  add(value: unknown, length: number): boolean {
-    const names = this.#names;
-    const fields = this.fields;
-    this.#present &&= grown(this.#present, length + 1);
-    if (value === undefined) {
-      this.#present ??= new Int32Array(length + 1);
-      this.#present[length] = -1;
-      for (const field of fields) field.add(undefined);
-    } else if (this.#isList) {
-      if (!Array.isArray(value) || value.length !== names.length || fieldsOfArray(value))
-        return false;
-      for (let i = 0; i < fields.length; i++) fields[i]!.add(value[i]);
-    } else {
-      if (!isRecord(value)) return false;
-      let count = 0;
-      for (const name in value) if (name !== names[count++]) return false;
-      if (count !== names.length) return false;
-      count = 0;
-      for (const name in value) fields[count++]!.add(value[name]);
-    }
-    return true;
-  }
-
-  append(column: Column, rows: Int32Array, length: number): boolean {
-    const [inner, names] = [innerOf(column), this.#names];
-    if (inner?.names.length !== names.length || !inner.isList === this.#isList) return false;
-    if (inner.names.some((name, index) => name !== names[index])) return false;
-    const { columns, present } = inner;
-    for (let start = 0; start < rows.length; ) {
-      let end = present ? start : rows.length;
-      while (end < rows.length && present![rows[end]!]! >= 0) end++;
-      if (end === start) this.add(undefined, length + end++);
-      else {
-        const run = rows.subarray(start, end);
-        for (let i = 0; i < columns.length; i++) this.fields[i]!.append(columns[i]!, run);
-      }
-      start = end;
-    }
-    this.#present &&= grown(this.#present, length + rows.length);
-    return true;
-  }
-
-  at(index: number): unknown {
-    if (this.#present?.[index] === -1) return undefined;
-    const values = this.fields.map((field) => field.at(index));
-    if (this.#isList) return values;
-    this.#make ??= rowMaker(this.#names);
-    return this.#make(values);
-  }
-
-  slice(start: number, end: number): Column {
-    const columns = this.fields.map((field) => field.slice(start, end));
-    return this.#columnOf(columns, this.#present?.subarray(start, end));
-  }
-
-  gather(indices: Int32Array, rows: Int32Array): Column {
-    const columns = this.fields.map((field) => field.gather(indices, rows));
-    return this.#columnOf(columns, this.#gatherPresent(indices, rows));
-  }
-
-  #gatherPresent(indices: Int32Array, rows: Int32Array): Int32Array | undefined {
-    if (this.#present === undefined) return undefined;
-    this.#gathered ??= new Int32Array(BATCH_ROWS_MAX);
-    gatherInts(this.#present, indices, rows, this.#gathered);
-    return this.#gathered;
-  }
-
-  #columnOf(columns: readonly Column[], present: Int32Array | undefined): Column {
-    return columnOf({ names: this.#names, columns, isList: this.#isList, present });
-  }
-
-  scatter(targets: Int32Array): void {
-    if (this.#present) scatterInts(this.#present, targets);
-    for (const field of this.fields) field.scatter(targets);
-  }
-
-  share(length: number): SharedStruct {
-    const present = this.#present && sharedCopy(this.#present.subarray(0, length));
-    return { present, fields: this.fields.map((field) => field.share()) };
-  }
-
-  adopt({ present, fields }: SharedStruct, length: number): void {
-    this.#present = present;
-    for (const [index, field] of this.fields.entries()) field.adopt(fields[index], length);
-  }
-
-  encode(start: number, end: number, to: ByteWriter): void {
-    to.writeByte(this.#present ? 1 : 0);
-    if (this.#present) writeArray(to, this.#present.subarray(start), 4 * (end - start));
-    for (const field of this.fields) field.encode(start, end, to);
-  }
-
-  decode(from: ByteReader, count: number): void {
-    this.#present = from.bytes[from.position++] === 1 ? new Int32Array(count) : undefined;
-    if (this.#present) readArray(from, this.#present, 4 * count);
-    for (const field of this.fields) field.decode(from, count);
-  }
 }

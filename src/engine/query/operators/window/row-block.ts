@@ -6,7 +6,7 @@
  */
 
 import type { Buffer } from "node:buffer";
-import { type Column, rowRange, valueAt } from "../../../../api/batch.ts";
+import { type Column, NO_COLUMN, rowRange, valueAt } from "../../../../api/batch.ts";
 import { ByteViews } from "../../../../base/bytes/byte-views.ts";
 import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
@@ -17,7 +17,7 @@ import { currentSlotMemory } from "../../../../kernels/slot-memory.ts";
 import { PLACE_WORDS } from "../../../shuffle/record-batches.ts";
 import type { Getter, Picked } from "../../physical/operators.ts";
 import { ColumnDecoder } from "../batches/column-decoder.ts";
-import { asBatch, NO_COLUMN, pickedColumns, withNested } from "../batches/columns.ts";
+import { asBatch, pickedColumns, withNested } from "../batches/columns.ts";
 import { type RecordDecoder, readNumber } from "../encoding/record-decoder.ts";
 import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
 

@@ -1,0 +1,109 @@
+/** The loops of `column-decoder.ts`. Each reads one value at each cursor. */
+
+import type { RecordShapes, Shape } from "../../../../api/batch.ts";
+import type { ByteReader } from "../../../../base/bytes/bytes.ts";
+import { SHAPES_MAX } from "../../../../formats/rows/record-shapes.ts";
+import type { RecordDecoder } from "../encoding/record-decoder.ts";
+import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
+
+/** Notes where each value begins. Returns whether none is an object. */
+export function skipValues(
+  decoder: RecordDecoder,
+  reader: ByteReader,
+  cursors: Int32Array,
+  rows: Int32Array,
+  starts: Int32Array,
+): boolean {
+  let isPrimitive = true;
+  for (let i = 0; i < rows.length; i++) {
+    reader.position = starts[rows[i]!] = cursors[i]!;
+    if (decoder.skip(reader)) isPrimitive = false;
+    cursors[i] = reader.position;
+  }
+  return isPrimitive;
+}
+
+/** Returns whether a value is missing; undefined if one is of another kind, or NaN. */
+export function readNumbers(
+  view: DataView,
+  cursors: Int32Array,
+  moved: Int32Array,
+  rows: Int32Array,
+  values: Float64Array,
+  kind: "number" | "date",
+): boolean | undefined {
+  const isDate = kind === "date";
+  let mayLack = false;
+  for (let i = 0; i < rows.length; i++) {
+    const row = rows[i]!;
+    let at = cursors[i]!;
+    let tag = view.getUint8(at++);
+    if (tag === TAG.undefined) {
+      values[row] = Number.NaN;
+      moved[i] = at;
+      mayLack = true;
+      continue;
+    }
+    if (isDate) {
+      if (tag !== TAG.date) return undefined;
+      tag = view.getUint8(at++);
+    }
+    if (tag === TAG.double) {
+      const value = view.getFloat64(at, true);
+      if (Number.isNaN(value)) return undefined;
+      values[row] = value;
+      at += 8;
+    } else if (tag === TAG.int32) {
+      values[row] = view.getInt32(at, true);
+      at += 4;
+    } else if (tag === TAG.uint16) {
+      values[row] = view.getUint16(at, true);
+      at += 2;
+    } else if (tag >= SMALL_NUMBERS && tag < SHAPES) values[row] = tag - SMALL_NUMBERS;
+    else return undefined;
+    moved[i] = at;
+  }
+  return mayLack;
+}
+
+export function readTexts(
+  bytes: Buffer,
+  cursors: Int32Array,
+  moved: Int32Array,
+  rows: Int32Array,
+  places: Int32Array,
+): boolean {
+  for (let i = 0; i < rows.length; i++) {
+    let at = cursors[i]!;
+    const tag = bytes[at++]!;
+    let length = -1;
+    if (tag === TAG.shortText) length = bytes[at++]!;
+    else if (tag === TAG.text) {
+      length = bytes.readInt32LE(at);
+      at += 4;
+    } else if (tag !== TAG.undefined) return false;
+    places[2 * rows[i]!] = at;
+    places[2 * rows[i]! + 1] = length;
+    moved[i] = length < 0 ? at : at + length;
+  }
+  return true;
+}
+
+/** The cursors stay. Undefined if a value is no record, or too many shapes differ. */
+export function readShapes(
+  bytes: Buffer,
+  cursors: Int32Array,
+  rows: Int32Array,
+  known: readonly Shape[],
+): RecordShapes | undefined {
+  const [codes, byNumber] = [new Int32Array(rows.at(-1)! + 1), new Int32Array(known.length)];
+  const all: Shape[] = [];
+  for (let i = 0; i < rows.length; i++) {
+    const at = cursors[i]!;
+    if (bytes[at]! < SHAPES || all.length > SHAPES_MAX) return undefined;
+    const number = ((bytes[at]! - SHAPES) << 8) | bytes[at + 1]!;
+    byNumber[number] ||= all.push(known[number]!);
+    codes[rows[i]!] = byNumber[number]! - 1;
+  }
+  return { all, codes };
+}

@@ -1,0 +1,87 @@
+/**
+ * The records of a literal such as `{ ...record, name: value }`, where those of the spread have
+ * several shapes, or fields without a column. No value is copied: their shapes follow from these.
+ */
+
+import {
+  type Column,
+  type Fields,
+  type RecordShapes,
+  type Shape,
+  type SomeFields,
+  type ValueColumn,
+  valueAt,
+} from "../../../../api/batch.ts";
+import { compiled } from "../../../../base/compiled.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { literal } from "../../../../formats/rows/make-row.ts";
+import { asKeys } from "../../../../formats/rows/record-shapes.ts";
+import { columnNamed } from "../batches/columns.ts";
+
+type Make = (record: unknown, values: readonly unknown[]) => unknown;
+
+export class Spread {
+  /** The fields before the spread, those that it leaves out, and those after it. */
+  readonly #before: Shape;
+  readonly #except: Shape;
+  readonly #after: Shape;
+  readonly #make: Make;
+  readonly #results = new WeakMap<Shape, Shape>();
+
+  constructor(before: Shape, except: Shape, after: Shape) {
+    [this.#before, this.#except, this.#after] = [before, except, after];
+    const fields = (names: Shape, first: number) =>
+      names.map((name, at) => `${literal([name], [`values[${first + at}]`]).slice(1, -1)},`);
+    const unwanted = except.map((name, at) => `${JSON.stringify(name)}: unwanted${at},`);
+    this.#make = compiled<Make>(
+      ["record", "values"],
+      `const ${except.length === 0 ? "rest" : `{ ${unwanted.join("")} ...rest }`} = record;
+      return { ${fields(before, 0).join("")} ...rest, ${fields(after, before.length).join("")} };`,
+    )!;
+  }
+
+  /** Whether each field comes from one place for all of these records. */
+  takes(some: SomeFields): boolean {
+    return this.#before.every((name) => this.#isReplaced(name, some) !== undefined);
+  }
+
+  /** Whether the spread replaces an earlier field; undefined if that is not the same for all. */
+  #isReplaced(name: string, some: SomeFields): boolean | undefined {
+    if (this.#except.includes(name) || this.#after.includes(name)) return false;
+    if (!some.names.includes(name)) return some.areAll ? false : undefined;
+    const answers = new Set(some.shapes()?.all.map((shape) => shape.includes(name)));
+    return answers.size === 1 ? answers.has(true) : undefined;
+  }
+
+  #resultOf(shape: Shape): Shape {
+    if (!this.#results.has(shape)) {
+      const kept = shape.filter((name) => !this.#except.includes(name));
+      this.#results.set(shape, asKeys([...this.#before, ...kept, ...this.#after]));
+    }
+    return this.#results.get(shape)!;
+  }
+
+  /** `own` has a column for each field before the spread, and then for each after it. */
+  columnOf({ at: recordAt }: ValueColumn, own: readonly Column[]): Column {
+    const some = recordAt.some!;
+    const before: Fields = { names: this.#before, columns: own };
+    const after: Fields = { names: this.#after, columns: own.slice(before.names.length) };
+    const names = this.#resultOf(some.names);
+    const columns = names.map((name) => {
+      const isSpread = !before.names.includes(name) || this.#isReplaced(name, some);
+      return columnNamed(after, name) ?? columnNamed(isSpread ? some : before, name)!;
+    });
+    const shapes = (): RecordShapes | undefined => {
+      const given = some.shapes();
+      return given && { all: given.all.map((it) => this.#resultOf(it)), codes: given.codes };
+    };
+    const at = (row: number) =>
+      this.#make(
+        recordAt(row),
+        own.map((column) => valueAt(column, row)),
+      );
+    noteFastPath("spread columns", 1);
+    const fields = { names, columns, areAll: some.areAll, shapes };
+    return { kind: "values", at: Object.assign(at, { some: fields }) };
+  }
+}

@@ -1,0 +1,127 @@
+/** Records that lack fields stay columns, and give the bytes of the plain path. */
+
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import fc from "fast-check";
+import { type Dataset, from, ndjson, run } from "sheaf";
+import { afterAll, expect, test, vi } from "vitest";
+import type { FastPath } from "../../src/base/fast-paths.ts";
+import { onFastPath } from "../support/fast-paths.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+const drawn = fc.record(
+  {
+    kind: fc.constantFrom("a", "é", 'a,"b"'),
+    closed: fc.constantFrom("2025-01-02", "2025-03-04"),
+    score: fc.nat(5),
+    agent: fc.option(fc.constantFrom("x", "y")),
+    at: fc.record({ x: fc.nat(9), y: fc.boolean() }, { requiredKeys: ["x"] }),
+    isOpen: fc.boolean(),
+  },
+  { requiredKeys: ["kind", "at"] },
+);
+const some = fc.sample(fc.noBias(drawn), 997);
+const lines = Array.from({ length: 24_000 }, (_, id) => JSON.stringify({ id, ...some[id % 997] }));
+// Another order, a name twice, a new name, and a first field that is lacking.
+lines[9000] = '{"id":9000,"score":1,"kind":"a","at":{"y":true,"x":1}}';
+lines[12_000] = '{"id":0,"kind":"a","at":{"x":1},"id":12000}';
+lines[15_000] = '{"id":15000,"kind":"a","at":{"x":1},"late":1}';
+lines[23_000] = '{"kind":"a","at":{"x":1},"id":23000}';
+const folder = new RunFolder({ "a.ndjson": `${lines.join("\n")}\n` });
+afterAll(() => folder[Symbol.dispose]());
+
+type Ticket = (typeof some)[number] & { id: number };
+type Query = (tickets: Dataset<Ticket>) => { write(options: object): unknown };
+const agents = () => from([{ name: "x", team: 1, score: -1 }]);
+const late = ({ kind, ...rest }: Ticket) => ({ ...rest, late: rest.score, kind: `${kind}!` });
+
+function filesIn(path: string): string[] {
+  return readdirSync(path, { recursive: true, encoding: "utf8" })
+    .filter((name) => name.includes("part-"))
+    .sort()
+    .map((name) => `${name} ${readFileSync(join(path, name), "latin1")}`);
+}
+
+test.each<[FastPath, string, Query, object]>([
+  ["stored shapes", "Parquet", (it) => it, { format: "parquet" }],
+  ["lines of several shapes", "CSV", (it) => it, { format: "csv" }],
+  ["decoded shapes", "folders", (it) => it, { format: "parquet", partitionBy: ["kind"] }],
+  ["written shapes", "a spread", (it) => it.map(late), { format: "ndjson" }],
+  ["written shapes", "a sort", (it) => it.map(late).sortBy("kind"), { format: "ndjson" }],
+  [
+    "spread columns",
+    "a join, whose spread replaces a field of some",
+    (it) =>
+      it
+        .join(agents(), "agent", "name")
+        .map(([ticket, { team }]) => ({ team, id: -1, ...ticket }))
+        .map((ticket) => ({ score: -1, ...ticket })),
+    { format: "ndjson" },
+  ],
+  [
+    "stored shapes",
+    "a join with themselves",
+    (it) =>
+      it
+        .leftJoin(
+          it.filter(({ id }) => id % 3 === 0),
+          ({ id }) => id + 1,
+          "id",
+        )
+        .sortBy(([{ id }]) => id),
+    { format: "ndjson" },
+  ],
+  [
+    "spread columns",
+    "an aggregate",
+    (it) =>
+      it
+        .map(late)
+        .groupBy("kind", "closed")
+        .aggregate((of) => ({ sum: of.sum("late") })),
+    { format: "csv" },
+  ],
+  [
+    "compiled loop",
+    "a spread over a default",
+    (it) => it.map((ticket) => ({ score: { score: -1, ...ticket }.score })),
+    { format: "csv" },
+  ],
+  [
+    "batch",
+    "the same in an unpivot",
+    (it) => it.flatMap((ticket) => [{ n: { score: -1, ...ticket }.score }, { n: 0 }]),
+    { format: "csv" },
+  ],
+])("%s: %s", async (path, _, query, options) => {
+  let taken = 0;
+  onFastPath(path, (rows) => {
+    taken += rows;
+  });
+  const written = async (tickets: Dataset<Ticket>) => {
+    const output = folder.freshOutput();
+    const job = query(tickets).write(options) as Dataset<object>;
+    await run(job, { output, inline: true, mapTasks: 1, partitions: 1 });
+    return filesIn(output);
+  };
+  const input = folder.at("a.ndjson");
+  const fast = await written(from(ndjson<Ticket>(), { path: input }));
+  expect(taken).toBeGreaterThan(0);
+  expect(fast.length).toBeGreaterThan(0);
+  vi.stubEnv("SHEAF_KERNELS", "off");
+  let batches = 0;
+  onFastPath("batch", () => batches++);
+  const plain = await written(from(ndjson<Ticket>(), { path: input }));
+  vi.unstubAllEnvs();
+  expect(batches).toBe(0);
+  expect(fast.map((it, at) => it === plain[at])).toEqual(plain.map(() => true));
+});
+
+test("a function that runs as written finds a lacking field absent", async () => {
+  const score = (it: Ticket) => new URL(`a:${{ score: -1, ...it }.score}`).href;
+  const output = folder.at("scores.txt");
+  const tickets = from(ndjson<Ticket>(), { path: folder.at("a.ndjson") });
+  await run(tickets.map(score), { output, inline: true });
+  const expected = lines.map((it) => `${score(JSON.parse(it))}\n`).join("");
+  expect(folder.read("scores.txt") === expected).toBe(true);
+});

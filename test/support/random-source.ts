@@ -26,15 +26,15 @@ const LEAVES: Record<string, string> = {
   N: "r.n § r.m § it.n § v § v § x § r.o?.n § r.pair[0] § 0 § -0 § 1 § 2.5 § NaN § LIMIT § net(r) § r.o.n",
   S: 'r.s § r.c § r.s § it.c § it?.c § r.o?.c § r.pair[1] § "a" § "" § "é" § "ab" § "\\ud83d" § "2"',
   D: 'r.d § r.e § it.d § r.d § r.o?.d § DAY § new Date("2020-03-01")',
-  B: "r.o § r.s § r.n § r.e § r.v § true § false",
-  A: "r.v § r.paid § r.big § r.none § r.o § y § null § void 0 § 2n § r.s § r.m § r.e § r.c § it § r.ts",
+  B: "r.o § r.s § r.n § r.e § r.v § r.is § r.is § true § false",
+  A: "r.v § r.is § r.paid § r.big § r.none § r.o § y § null § void 0 § 2n § r.s § r.m § r.e § r.c § it § r.ts",
   L: "r.os",
   P: "ADD({ n: <N>, s: <S> }); § ADD(<A>);",
   T: 'x++; § x += r.n; § y = r.s; § count("a"); § ;',
 };
 const BRANCHES: Record<string, string> = {
   N: `<N> + <N> § <N> - <N> § <N> * <N> § <N> / <N> § <N> % <N> § - <N> § + <S> § <N> | 0 § <N> ** 2 § <D> - <D> §
-    <N> ?? <N> § <N> || <N> § <B> ? <N> : <N> § Math.max(<N>, <N>) § Math.round(<N>) § Number(<S>) § parseFloat(<S>) §
+    <N> ?? <N> § <N> || <N> § <B> ? <N> : <N> § Math.max(<N>, <N>) § Math.round(<N>) § Number(<S>) § parseFloat(<S>) § Date.parse(<S>) §
     <S>.length § <S>?.length § <S>.indexOf(<S>) § <D>.getTime() § <D>.getUTCFullYear() § <D>?.getUTCMonth() § <D>.getDay() §
     + <D> § Number(<N>.toFixed(1)) § + <A>.toFixed() § Number(r.paid) § r.paid.toNumber() § r.paid?.times(<N>).compare("1.5") § r.paid * <N> §
     <D>.getHours() § <D>.getMinutes() § <D>.getSeconds() § <D>.getDate() - r.d.getUTCDate() §
@@ -53,7 +53,7 @@ const BRANCHES: Record<string, string> = {
     <S>.split("a")[1] § <S>.split("é😀")[0] § (([a, , b]) => b ?? a)(<S>.split(".")) §
     <S>[0] § <S>.match(/(a)|(b)/)?.[2] § ({ a: "x" })[<S>] § TIERS.find((t) => r.n >= t.from)?.name §
     r.ts?.[0] § r.ts.at(-2) § <L>.map((it) => <S>).join() § r.ts.find((t) => t > <S>) § r.os.at(1)?.c`,
-  D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D> § <B> ? <D> : void 0 § <D> || <D> § new Date(r.e.getFullYear(), r.e.getMonth()) § new Date(r.c) § new Date(<A>) § new Date(<D>) § new Date(<D> - <N> * 4e7) § monday(<D>) § r.os[1]?.d § <L>.find((it) => <B>).d",
+  D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D> § <B> ? <D> : void 0 § <D> || <D> § new Date(r.e.getFullYear(), r.e.getMonth()) § new Date(r.c) § new Date(r.s) § new Date(<A>) § new Date(<D>) § new Date(<D> - <N> * 4e7) § monday(<D>) § r.os[1]?.d § <L>.find((it) => <B>).d",
   L: `<L>.filter((it) => <B>) § <L>.filter((it, v) => <B>) § <L>.map((it, v) => ({ ...it, n: <N> })) § r.os ?? [] § r.os ?? [] § (r.ts || []).map((c) => ({ c, n: v })) § <B> ? <L> : [] §
     r.ns.map((v) => ({ n: v, c: <S>, d: <D> })) § r.ts?.map((c) => ({ c, n: <N> })) ?? [] § <L>.flatMap((it) => <B> ? [it, it] : [])`,
   P: `if (<B>) <P> § if (<B>) { <T> <P> } else <P> § { <P> <P> } § for (const it of <L>) <P> § for (const it of r.os) <P> §

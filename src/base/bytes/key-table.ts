@@ -46,6 +46,13 @@ export class KeyTable {
     return this.#starts[number]!;
   }
 
+  /** Brings so many keys into the processor's caches. `numbers` may also hold what is none. */
+  readAhead(numbers: Int32Array, first: number, count: number, step: number): void {
+    const last = Math.min(count, (numbers.length - first) / step);
+    for (let i = 0; i < last; i++) likely[i] = Math.min(numbers[first + i * step]! + 1, this.count);
+    findStarts(this.#starts, this.keys.bytes, last);
+  }
+
   /** The number of the key bytes[start, end), or -1. */
   find(bytes: Uint8Array, start: number, end: number): number {
     const view = this.#givenViews.of(bytes);

@@ -1,6 +1,6 @@
 /** The cells of a column (`json-cells.ts`). `words` is the whole memory. */
 
-import { CELL_BYTES, OBJECT } from "./json-cells.ts";
+import { CELL_BYTES, FALSE, OBJECT } from "./json-cells.ts";
 
 export interface CellRange {
   /** The address of the first one, and the distance between two. */
@@ -20,4 +20,12 @@ export function objectsIn(words: Int32Array, { first, stride, rows }: CellRange)
   for (let row = 0; row < rows; row++)
     found[row] = words[(first + row * stride) >> 2] === OBJECT ? 0 : -1;
   return found;
+}
+
+/** For each row, the index in `FLAGS`. The cells are booleans, or missing. */
+export function flagsIn(words: Int32Array, { first, stride, rows }: CellRange): Int32Array {
+  const flags = new Int32Array(rows);
+  for (let row = 0; row < rows; row++)
+    flags[row] = Math.min((words[(first + row * stride) >> 2]! - FALSE) >>> 0, 2);
+  return flags;
 }

@@ -25,7 +25,7 @@ import { textColumn } from "../rows/column-texts.ts";
 import { exactColumn, plainKindOf } from "../rows/exact-columns.ts";
 import { type MakeRow, rowMaker } from "../rows/make-row.ts";
 import { plainNumber } from "../rows/plain-cells.ts";
-import { type CellRange, cellsAt, objectsIn } from "./cell-range.ts";
+import { type CellRange, cellsAt, flagsIn, objectsIn } from "./cell-range.ts";
 import { CellShapes } from "./cell-shapes.ts";
 import {
   ABSENT,
@@ -194,7 +194,9 @@ export class LineColumns {
       others === 1 << OTHER && lookedAt === ITEMS ? this.#itemsOf(range, name) : undefined;
     const items = found && { ...found, mayLack: kinds !== others, mayBeNull: present !== others };
     const isPrimitive = (kinds & ((1 << OBJECT) | (1 << OTHER))) === 0;
-    return { kind: "values", at: values, isPrimitive, items };
+    const areFlags = (present & ~((1 << FALSE) | (1 << TRUE))) === 0;
+    const flags = areFlags ? flagsIn(this.#cells.all, range) : undefined;
+    return { kind: "values", at: values, isPrimitive, items, flags };
   }
 
   /** Undefined unless the items are plain values, or objects. */

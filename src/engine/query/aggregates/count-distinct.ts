@@ -37,6 +37,8 @@ const PLAIN_BYTES_MAX = 250;
 const [KEY_MARK, HASH_MARK] = [0xff, 0xfe];
 /** A group with so few values is not searched for repeats. */
 const FEW_VALUES = 16;
+/** So many texts are fetched at once, also for the next groups. */
+const AHEAD = 64;
 
 const double = new Float64Array(1);
 const [halves, int64] = [new Int32Array(double.buffer), new BigInt64Array(double.buffer)];
@@ -217,6 +219,7 @@ class CountDistinct implements Accumulator {
   #writeKeys(values: GroupedValues, count: number, to: ByteWriter): void {
     const keys = this.#keys;
     for (const end = values.at + count; values.at < end; values.at++) {
+      if ((values.at & (AHEAD - 1)) === 0) keys.readAhead(values.words, 2 * values.at, AHEAD, 2);
       const number = values.words[2 * values.at]!;
       to.writeByte(keys.startOf(number + 1) - keys.startOf(number));
       to.writeBytes(keys.keys.bytes, keys.startOf(number), keys.startOf(number + 1));

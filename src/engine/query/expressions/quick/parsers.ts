@@ -85,7 +85,7 @@ function pairAt(text: string, at: number, most: number): number {
 }
 
 /** NaN for a day that a month may lack, on which engines differ. */
-function dayNumber(year: number, month: number, day: number): number {
+export function dayNumber(year: number, month: number, day: number): number {
   if (!(year >= 1 && month >= 1 && day >= 1)) return Number.NaN;
   if (day > (month === 2 ? 28 : 30 + ((month + (month >> 3)) & 1))) return Number.NaN;
   return epochDay(year, month, day);

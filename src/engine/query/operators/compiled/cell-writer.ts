@@ -15,7 +15,7 @@ import type { Inference } from "../../expressions/typing.ts";
 import { ANY, isPrimitive, type ValueType } from "../../expressions/value-type.ts";
 import { knownFieldsOf } from "../batches/columns.ts";
 import { indexAt, isOfRow, ownerOf, type Slot, slotOf } from "./layout.ts";
-import { isDateOfValue, timeOfValue, WallClock } from "./time-functions.ts";
+import { isDateOfValue, timeAt, timeOfValue, WallClock } from "./time-functions.ts";
 
 /** An expression that is simplified and typed for a layout. */
 export interface Bound {
@@ -104,6 +104,7 @@ export class CellWriter extends CodeWriter {
         `${this.cell(e, "present", (it) => knownFieldsOf(it)!.present)}[${this.row(e)}] < 0`,
       );
     if (kind === "text" || item) return this.shared(`${this.length(e)} < 0`);
+    if (kind === "flag") return this.shared(`${this.flag(e)} === 2`);
     if (isLong) return this.unlessOrphan(e, "true", this.#ofWords(e, lacksLong));
     if (kind !== "number" && kind !== "date") return this.shared(`${this.value(e)} == null`);
     const number = this.number(e);
@@ -122,6 +123,12 @@ export class CellWriter extends CodeWriter {
       "NaN",
       `${this.cell<NumberColumn>(e, "values", (it) => it.values)}[${this.row(e)}]`,
     );
+  }
+
+  /** The index in `FLAGS`. */
+  protected flag(e: Expression): string {
+    const flags = this.cell<ValueColumn>(e, "flags", (it) => it.flags);
+    return this.unlessOrphan(e, "2", `${flags}[${this.row(e)}]`);
   }
 
   protected code(e: Expression): string {
@@ -158,6 +165,8 @@ export class CellWriter extends CodeWriter {
   }
 
   protected load(e: Expression, { index, kind, type, isLong }: Slot): string {
+    if (kind === "flag")
+      return this.shared(`${this.isMissing(e)} ? undefined : ${this.flag(e)} === 1`);
     const isObject = kind !== "primitives" && !isPrimitive(type);
     if (isObject && !isOfRow(this.bound.input, e)) return this.#partOfList(e);
     // A loop may ask again, and must get the same object.
@@ -195,9 +204,16 @@ export class CellWriter extends CodeWriter {
   protected time(e: Expression): string {
     if (!isDateOfValue(e)) return this.shared(`Math.floor(${this.number(e)})`);
     const [given] = e.args as [Expression];
-    return this.hasTime(given)
-      ? this.time(given)
-      : this.shared(`${this.constant(timeOfValue)}(${this.value(given)})`);
+    if (this.hasTime(given)) return this.time(given);
+    if (this.slot(given)?.kind === "text") return this.timeOfText(given);
+    return this.shared(`${this.constant(timeOfValue)}(${this.value(given)})`);
+  }
+
+  /** `Date.parse` of a column's text. */
+  protected timeOfText(e: Expression): string {
+    const time = this.shared(`${this.constant(timeAt)}(${this.bytes(e)})`);
+    const other = `${this.isMissing(e)} ? NaN : Date.parse(${this.at(e)})`;
+    return this.shared(`${time} === ${time} ? ${time} : ${other}`);
   }
 
   protected wallTime(e: Expression, zone: string | undefined): string {

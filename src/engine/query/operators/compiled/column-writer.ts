@@ -89,6 +89,7 @@ export class ColumnWriter extends ItemWriter {
     const kind = this.slot(e)?.kind;
     if (kind === "text") return this.shared(`${this.length(e)} > 0`);
     if (kind === "number") return this.number(e);
+    if (kind === "flag") return this.shared(`${this.flag(e)} === 1`);
     return kind === "record" || kind === "date" || this.slot(e)?.item
       ? this.shared(`!${this.isMissing(e)}`)
       : this.value(e);
@@ -272,6 +273,7 @@ export class ColumnWriter extends ItemWriter {
   }
 
   #ofText(name: string, e: Expression, values: readonly unknown[]): string | undefined {
+    if (name === "Date.parse") return this.timeOfText(e);
     if (name === "Number" || name === "parseFloat") {
       const number = this.shared(`${this.constant(decimalAt)}(${this.bytes(e)})`);
       const text = `${this.isMissing(e)} ? undefined : ${this.at(e)}`;

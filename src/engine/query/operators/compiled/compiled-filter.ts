@@ -58,7 +58,9 @@ function conjunctsOf(e: Expression): readonly Expression[] {
 function costOf(e: Expression, input: Slot): number {
   const slot = slotOf(input, e);
   if (slot && isOfRow(input, e))
-    return /^(number|date|record)$/.test(slot.kind) || slot.dictionary === "small" ? 1 : Infinity;
+    return /^(number|date|flag|record)$/.test(slot.kind) || slot.dictionary === "small"
+      ? 1
+      : Infinity;
   const isSimple =
     e.kind === "constant" ||
     e.kind === "operator" ||

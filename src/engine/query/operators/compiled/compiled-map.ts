@@ -304,13 +304,10 @@ class MapPlan {
     if (encoding === "times") return writer.storeTime(e, out);
     if (encoding === "texts") return writer.storeText(e, result, out);
     if (encoding === "labels") return writer.storeLabels(e, result, out);
+    if (encoding === "dictionary") return writer.storeCode(e, result, out);
     const value = writer.value(e);
     if (encoding === "flags") writer.line(`${out}[row] = ${value} & 1;`);
-    else if (encoding === "dictionary") {
-      const key = writer.keyOf(e);
-      const code = key ? `codeBy(${key}, ${value})` : `codeOf(${value})`;
-      writer.line(`${out}[row] = ${result}.${code};`);
-    } else {
+    else {
       writer.line(
         `if (typeof ${value} === "number" && ${value} === ${value}) ${out}[row] = ${value};`,
       );

@@ -10,6 +10,7 @@ import {
   ANY,
   arrayOf,
   BIGINT,
+  BOOLEAN,
   DATA,
   nullable,
   orNull,
@@ -22,7 +23,15 @@ import { asColumn, isData, knownFieldsOf, origins } from "../batches/columns.ts"
 export interface Slot {
   /** Its place among the flattened columns. */
   readonly index: number;
-  readonly kind: "number" | "date" | "bigint" | "text" | "record" | "primitives" | "objects";
+  readonly kind:
+    | "number"
+    | "date"
+    | "bigint"
+    | "text"
+    | "flag"
+    | "record"
+    | "primitives"
+    | "objects";
   readonly type: ValueType;
   readonly fields: ReadonlyMap<string, Slot>;
   /** Set for lists whose items are a column. */
@@ -85,6 +94,7 @@ export class Layout {
     if (column.kind === "values")
       signature.push(
         column.isPrimitive,
+        column.flags !== undefined,
         isData(column),
         column.decimals?.scale,
         column.longs?.kind,
@@ -131,6 +141,7 @@ export class Layout {
       const { kind } = column.longs;
       return { index, fields, kind, isLong: true, type: { kind, isNullable: true } };
     }
+    if (column.flags) return { index, fields, kind: "flag", type: nullable(BOOLEAN) };
     if (column.items) {
       const item = this.#slot(cursor);
       const type = nullable(arrayOf(item.type), column.items.mayLack);

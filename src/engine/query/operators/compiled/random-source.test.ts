@@ -19,7 +19,7 @@ import { infer } from "../../expressions/typing.ts";
 import type { FieldUse } from "../../expressions/uses.ts";
 import { formOf, mayBeNull, type ValueType } from "../../expressions/value-type.ts";
 import { field, has } from "../../expressions/walk.ts";
-import { asBatch, asColumn, columnOf, innerOf, listOf } from "../batches/columns.ts";
+import { asBatch, asColumn, columnOf, columnOfFlags, innerOf, listOf } from "../batches/columns.ts";
 import { compiledFilter } from "./compiled-filter.ts";
 import { compiledFlatMap } from "./compiled-flat-map.ts";
 import { compiledMap } from "./compiled-map.ts";
@@ -31,7 +31,7 @@ const PURE = { isLast: false, arePure: true };
 const ROWS = rowRange(0, 10);
 const TEXTS = [undefined, "", "a", "a", "ab", "é", "aé😀", "😀b", "-0", "2", "1.50", "constructor"];
 // It sorts after an emoji in JavaScript, and before one in UTF-8.
-TEXTS.push("\uff21", " Az@[`{\t", "\u00a0ßİ ");
+TEXTS.push("2020-03-01T10:00:00.5+01:00", "2020-03-01 10:00", "\uff21", " Az@[`{\t", "\u00a0ßİ ");
 const TIMES = [0, -1, 1583020800000, 1583020800000.5, 1583060400123, 4096 * 86_400_000];
 // Around a change of this zone's clocks, and from before its offset was whole minutes.
 vi.stubEnv("TZ", "America/St_Johns");
@@ -104,6 +104,7 @@ function randomRecords(next: () => number): Column {
       2,
     ),
     big: { kind: "bigint", values: BigInt64Array.from(some([0n, 2n, 2n ** 62n])) },
+    is: columnOfFlags(Int32Array.from(some([0, 1, 2]))),
     v: { kind: "values", at: (row) => others[row], isPrimitive: true },
     o: mayBePartial(
       record(

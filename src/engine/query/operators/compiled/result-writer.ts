@@ -58,6 +58,18 @@ export class ResultWriter extends ColumnWriter {
     });
   }
 
+  /** Stores the code of a text in `dictionary`. Each outcome has places of its own there. */
+  storeCode(whole: Expression, dictionary: string, out: string): void {
+    let outcomes = 0;
+    this.#choose(whole, (e) => {
+      const value = this.value(e);
+      const isCoded = this.slot(e)?.dictionary === "small";
+      const key = e.kind === "constant" ? "-1" : isCoded ? this.code(e) : this.keyOf(e);
+      const code = key ? `codeBy(${key} + ${1021 * outcomes++}, ${value})` : `codeOf(${value})`;
+      this.line(`${out}[row] = ${dictionary}.${code};`);
+    });
+  }
+
   /** Whether `storeText` spares a string for each row. */
   isBuilt(whole: Expression): boolean {
     return this.#outcomes(whole).some((e) => {

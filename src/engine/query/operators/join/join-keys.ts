@@ -3,7 +3,13 @@
  * equal by value (`encoding/keys.ts`) have the same form, and the same two words or bytes.
  */
 
-import { BATCH_ROWS_MAX, type Column, type TextColumn, valueAt } from "../../../../api/batch.ts";
+import {
+  BATCH_ROWS_MAX,
+  type Column,
+  rowRange,
+  type TextColumn,
+  valueAt,
+} from "../../../../api/batch.ts";
 import { writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import { ByteViews } from "../../../../base/bytes/byte-views.ts";
@@ -11,9 +17,10 @@ import { ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
 import { hashView, hashWords } from "../../../../base/bytes/hash.ts";
 import { restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { lacksLong, wordsOf } from "../../../../base/longs.ts";
-import { LIST } from "../../../../kernels/row-lists.ts";
+import { LIST, SLICE_ROWS } from "../../../../kernels/row-lists.ts";
 import { Decimal, exactNumber, powerOfTen } from "../../../../types/decimal.ts";
 import { fieldsOf, presentRows, scalarKindOf } from "../batches/columns.ts";
+import { copyTexts, SPARE_BYTES } from "../batches/gather.ts";
 import { RowBytes } from "../batches/row-bytes.ts";
 import { orderedKeyParts } from "../batches/row-parts.ts";
 import { writeOrderedKey } from "../encoding/keys.ts";
@@ -35,6 +42,7 @@ export const TEXT = 7;
 const ENCODED = 8;
 const NINE = 0x39;
 
+const slicePlaces = new Int32Array(2 * SLICE_ROWS);
 const views = new ByteViews();
 const double = new Float64Array(1);
 const long = new BigInt64Array(double.buffer);
@@ -228,19 +236,38 @@ class JoinKeys {
     kernel.enter(present);
     const plan = kernel.plan(orderedKeyParts(column, present));
     if (plan === undefined) return false;
-    const [types, { bytes, words }] = [typesOfKey(valueAt(column, present[0]!)), kernel];
-    for (let i = 0; i < rows.length; i++) this.#set(rows[i]!, MISSING, 0, 0, 0);
+    const [types, { words }] = [typesOfKey(valueAt(column, present[0]!)), kernel];
+    const areAlike = present.length === rows.length && !mayBePair;
+    if (areAlike) this.#setAll(rows, ENCODED, types);
+    else for (let i = 0; i < rows.length; i++) this.#set(rows[i]!, MISSING, 0, 0, 0);
     kernel.slices(plan.rowsMax, (first, count) => {
       plan.write(first, count);
-      for (let i = 0; i < count; i++) {
-        const row = words[(first >> 2) + i]!;
-        if (mayBePair && this.#setPair(row, valueAt(a!, row), valueAt(b!, row))) continue;
-        const start = this.#writer.position;
-        this.#writer.writeBytes(bytes, words[LIST.starts / 4 + i]!, words[LIST.ends / 4 + i]!);
-        this.#setWritten(row, ENCODED, types, start);
-      }
+      const own = words.subarray(first >> 2, (first >> 2) + count);
+      this.#copyKeys(kernel, own);
+      if (areAlike) return;
+      for (const row of own)
+        if (!mayBePair || !this.#setPair(row, valueAt(a!, row), valueAt(b!, row)))
+          this.#set(row, ENCODED, types, this.lows[row]!, this.highs[row]!);
     });
     return true;
+  }
+
+  /** Takes the bytes that the kernel has written for these rows. */
+  #copyKeys({ bytes, words }: RowBytes, rows: Int32Array): void {
+    const [to, { lows, highs }] = [this.#writer, this];
+    const start = to.position;
+    let end = start;
+    for (let i = 0; i < rows.length; i++) {
+      slicePlaces[2 * i] = words[LIST.starts / 4 + i]!;
+      slicePlaces[2 * i + 1] = words[LIST.ends / 4 + i]! - slicePlaces[2 * i]!;
+      lows[rows[i]!] = end;
+      end += slicePlaces[2 * i + 1]!;
+      highs[rows[i]!] = end;
+    }
+    to.reserve(end - start + SPARE_BYTES);
+    copyTexts({ bytes, places: slicePlaces }, rowRange(0, rows.length), to.bytes, start);
+    to.position = end;
+    this.bytes = to.bytes;
   }
 
   #setPair(row: number, first: unknown, second: unknown): boolean {

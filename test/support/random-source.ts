@@ -114,3 +114,11 @@ export function randomSource(next: () => number): string {
   const results = "<A> § <B> § [<N>, <S>] § [<D>, <S>] § <B> ? [<A>] : [] § { x, y } § <L> § <N>";
   return fill(`${start} return ${pick(results.split("§"))}; }`, depth);
 }
+
+export function seededNumbers(seed: number): () => number {
+  let state = seed;
+  return () => {
+    state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
+    return state / 2 ** 32;
+  };
+}

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { afterAll, expect, test, vi } from "vitest";
 import { onFastPath } from "../../../../../test/support/fast-paths.ts";
 import { lifted } from "../../../../../test/support/lifted.ts";
-import { MODULE, randomSource } from "../../../../../test/support/random-source.ts";
+import { MODULE, randomSource, seededNumbers } from "../../../../../test/support/random-source.ts";
 import { type Column, columnOfDecimals, rowRange, valueAt } from "../../../../api/batch.ts";
 import type { UserFunction } from "../../../../api/dataset/nodes.ts";
 import { Decimal } from "../../../../types/decimal.ts";
@@ -295,11 +295,7 @@ function checkUnpivot(f: UserFunction, e: Expression, records: Column, good: Int
 }
 
 test("expressions, types, used fields and compiled loops agree with the function", async () => {
-  for (let state of fc.sample(fc.noBias(fc.integer()), ROUNDS)) {
-    const next = () => {
-      state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
-      return state / 2 ** 32;
-    };
+  for (const next of fc.sample(fc.noBias(fc.integer()), ROUNDS).map(seededNumbers)) {
     const sources = Array.from({ length: FUNCTIONS }, () => randomSource(next));
     const { functions, expressions } = await lifted(MODULE, ...sources, "bump");
     functions.pop()!();

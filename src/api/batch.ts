@@ -94,6 +94,8 @@ export interface ValueColumn {
   readonly items?: Items | undefined;
   /** Set if the values are booleans: the index of each in `FLAGS`. */
   readonly flags?: Int32Array | undefined;
+  /** Set if some values are null: the same values with `undefined` for these. */
+  readonly nonNull?: Column | undefined;
   /** Set if the values are such decimals. */
   readonly decimals?: Decimals | undefined;
   /** Set if the values are such bigints or dates. */
@@ -116,6 +118,16 @@ export function itemsOf(column: Column): Items | undefined {
 }
 
 export const FLAGS: readonly (boolean | undefined)[] = [false, true, undefined];
+
+/** Booleans, each as its index in `FLAGS`. */
+export function columnOfFlags(flags: Int32Array): Column {
+  return { kind: "values", at: (row) => FLAGS[flags[row]!], isPrimitive: true, flags };
+}
+
+/** For what takes null as it takes `undefined`. */
+export function withoutNull(column: Column): Column {
+  return (column.kind === "values" && column.nonNull) || column;
+}
 
 /** Instances of `Decimal` with one scale, of at most 22, and at most 15 digits. */
 export interface Decimals {

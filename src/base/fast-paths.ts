@@ -8,6 +8,7 @@ import { type Channel, channel } from "node:diagnostics_channel";
 export type FastPath =
   | "batch"
   | "beaten rows"
+  | "best texts"
   | "candidates"
   | "collected probes"
   | "compiled loop"

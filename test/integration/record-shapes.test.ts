@@ -82,6 +82,45 @@ test.each<[FastPath, string, Query, object]>([
     { format: "csv" },
   ],
   [
+    "best texts",
+    "the least and the greatest of texts that may be null",
+    (it) =>
+      it
+        .groupBy(({ id, agent }) => ({ group: id % 3001, agent }))
+        .aggregate((of) => ({
+          least: of.min("agent"),
+          most: of.max(
+            ({ kind, closed, id }) => closed && `${kind.repeat(id % 90)}\uff21😀`.slice(id % 3),
+          ),
+          mixed: of.max(({ id, kind }) => (id % 5000 === 0 ? id : kind)),
+          first: of.minBy("id", "kind"),
+          at: of.maxBy("at", "closed"),
+          score: of.maxBy("score", "agent"),
+        })),
+    { format: "ndjson" },
+  ],
+  [
+    "lines of several shapes",
+    "a test for a field",
+    (it) => it.filter((ticket) => "agent" in ticket && !Object.hasOwn(ticket.at, "y")).select("id"),
+    { format: "csv" },
+  ],
+  [
+    "stored shapes",
+    "keys and values that are null",
+    (it) =>
+      it
+        .select("id", "agent")
+        .join(
+          it.filter(({ id }) => id < 9),
+          "agent",
+          "agent",
+        )
+        .map(([a, b]) => ({ ...b, ...a }))
+        .sortBy({ descending: "agent" }, "id", "kind"),
+    { format: "parquet" },
+  ],
+  [
     "compiled loop",
     "a spread over a default",
     (it) => it.map((ticket) => ({ score: { score: -1, ...ticket }.score })),
@@ -101,7 +140,7 @@ test.each<[FastPath, string, Query, object]>([
   const written = async (tickets: Dataset<Ticket>) => {
     const output = folder.freshOutput();
     const job = query(tickets).write(options) as Dataset<object>;
-    await run(job, { output, inline: true, mapTasks: 1, partitions: 1 });
+    await run(job, { output, inline: true, mapTasks: 2, partitions: 1 });
     return filesIn(output);
   };
   const input = folder.at("a.ndjson");

@@ -16,6 +16,7 @@ import {
   type LookedAt,
   type RecordShapes,
   type SomeFields,
+  type TextColumn,
   valueAt,
 } from "../../api/batch.ts";
 import { code } from "../../kernels/generated/json-columns.ts";
@@ -172,19 +173,19 @@ export class LineColumns {
     const { bytes } = this.#cells;
     const kinds = this.#kindsOf(range);
     const present = kinds & ~((1 << ABSENT) | (keepsNull ? 0 : 1 << NULL));
-    const at = this.#end;
-    const hasRoom = at + 8 * rows < LIMIT;
+    const start = this.#end;
+    const hasRoom = start + 8 * rows < LIMIT;
     if (hasRoom && (present & ~(1 << NUMBER)) === 0) {
-      this.#functions.toNumbers(first, stride, rows, at);
+      this.#functions.toNumbers(first, stride, rows, start);
       this.#end += 8 * rows;
-      const values = new Float64Array(bytes.buffer, at, rows);
+      const values = new Float64Array(bytes.buffer, start, rows);
       return { kind: "number", values, mayLack: kinds !== present };
     }
     const areTexts = hasRoom && (present & ~((1 << TEXT) | (1 << ESCAPED))) === 0;
-    const end = areTexts ? this.#functions.toPlaces(first, stride, rows, at, LIMIT) : 0;
+    const end = areTexts ? this.#functions.toPlaces(first, stride, rows, start, LIMIT) : 0;
     if (end !== 0) {
       this.#end = (end + 7) & -8;
-      return textColumn(bytes, new Int32Array(bytes.buffer, at, 2 * rows));
+      return textColumn(bytes, new Int32Array(bytes.buffer, start, 2 * rows));
     }
     const [values, others] = [this.valuesOf(range, keepsNull), kinds & ~MISSING];
     const hasFields = others === 1 << OBJECT && typeof lookedAt === "object";
@@ -196,7 +197,10 @@ export class LineColumns {
     const isPrimitive = (kinds & ((1 << OBJECT) | (1 << OTHER))) === 0;
     const areFlags = (present & ~((1 << FALSE) | (1 << TRUE))) === 0;
     const flags = areFlags ? flagsIn(this.#cells.all, range) : undefined;
-    return { kind: "values", at: values, isPrimitive, items, flags };
+    const hasNull = isPrimitive && present !== others;
+    const nonNull = hasNull ? this.columnOf(range, name, undefined, false) : undefined;
+    const at = nonNull?.kind === "text" ? textsOr(nonNull, values) : values;
+    return { kind: "values", at, isPrimitive, items, flags, nonNull };
   }
 
   /** Undefined unless the items are plain values, or objects. */
@@ -293,4 +297,9 @@ export class LineColumns {
     }
     return this.#inner.get(lookedAt)!;
   }
+}
+
+/** A text column makes its strings faster. */
+function textsOr(texts: TextColumn, values: JsonValues): JsonValues {
+  return Object.assign((row: number) => texts.at(row) ?? values(row), { json: values.json! });
 }

@@ -3,7 +3,7 @@
  * string is made. The bytes are those that the records would give.
  */
 
-import { BATCH_ROWS_MAX, type Column, valueAt } from "../../api/batch.ts";
+import { BATCH_ROWS_MAX, type Column, valueAt, withoutNull } from "../../api/batch.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { code } from "../../kernels/generated/lines.ts";
 import { WRITTEN_LINES_SCRATCH as SCRATCH } from "../../kernels/scratch.ts";
@@ -144,9 +144,10 @@ export class BatchLines {
   }
 
   /** The kind of a cell of the plan, and its addresses. */
-  #cellOf(placed: PlacedColumns, column: LineCell, rows: Int32Array): (number | undefined)[] {
-    if (column.kind === "skip")
-      return [KINDS.skip, placed.placeColumn(column.codes), placed.place(column.lacks)];
+  #cellOf(placed: PlacedColumns, cell: LineCell, rows: Int32Array): (number | undefined)[] {
+    if (cell.kind === "skip")
+      return [KINDS.skip, placed.placeColumn(cell.codes), placed.place(cell.lacks)];
+    const column = withoutNull(cell);
     if (column.kind === "text") return [KINDS.text, ...placed.placeTexts(column)];
     if (column.kind !== "values") return [KINDS[column.kind], placed.placeRows(column.values)];
     const { decimals, longs } = column;

@@ -5,7 +5,7 @@
  * them. So a field with mixed types is refused only when all summaries are together.
  */
 
-import { type Batch, valueAt } from "../../api/batch.ts";
+import { type Batch, valueAt, withoutNull } from "../../api/batch.ts";
 import { jobInvalid } from "../../base/error.ts";
 import { nanosOf } from "../../base/fine-date.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
@@ -166,7 +166,7 @@ export class Shapes {
         const isSettled = isTyped(this.#format) && this.#settled.has(name);
         if (shape === undefined || (isSettled && !planned)) continue;
         const own = shapes ? rowsWith(shapes, name, rows) : rows;
-        for (const row of tellingRows(column, own, planned?.type)) {
+        for (const row of tellingRows(withoutNull(column), own, planned?.type)) {
           const value = valueAt(column, row);
           this.#note(name, value, shape);
           if (planned) this.#test(planned, value, this.#root);

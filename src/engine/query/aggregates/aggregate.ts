@@ -5,7 +5,7 @@
  * What always holds: a result does not depend on how the values were divided among states.
  */
 
-import type { Column } from "../../../api/batch.ts";
+import type { Column, TextColumn } from "../../../api/batch.ts";
 import type { MeasureNode, Site } from "../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../api/defined-in.ts";
 import type { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
@@ -63,7 +63,12 @@ export interface Accumulator {
   /** As `add`, for each of these rows and its group. False if it needs them one by one. */
   addColumn?(groups: Int32Array, column: Column, rows: Int32Array): boolean;
   /** As `add`, for values that kernels have written as `context.writeValue` would. */
-  addEncoded?(groups: Int32Array, bytes: Buffer, starts: Int32Array, ends: Int32Array): void;
+  addEncoded?(groups: Int32Array, values: EncodedValues): void;
+  /**
+   * The same, where these texts are the values, or their keys. It gets no other values until group
+   * 0 starts again.
+   */
+  addByTexts?(groups: Int32Array, values: EncodedValues, texts: TextColumn, rows: Int32Array): void;
   /** For a moving window: takes a value out of group 0 again. False if that would not be exact. */
   remove?(value: unknown): boolean;
   /** It may be called again for a group. */
@@ -84,6 +89,13 @@ export interface Accumulator {
   snapshot?(): unknown;
   /** Removes its file. */
   close?(): void;
+}
+
+/** Value `i` is bytes[starts[i], ends[i]). They ascend. */
+export interface EncodedValues {
+  readonly bytes: Buffer;
+  readonly starts: Int32Array;
+  readonly ends: Int32Array;
 }
 
 export interface StateWriter {

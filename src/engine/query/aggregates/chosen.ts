@@ -1,8 +1,17 @@
 /** The state of the aggregates that keep one of their values. */
 
+import type { TextColumn } from "../../../api/batch.ts";
 import type { MeasureNode, Site } from "../../../api/dataset/nodes.ts";
 import { grown } from "../../../base/bytes/key-table.ts";
-import type { Accumulator, AggregateContext, StateReader, StateWriter } from "./aggregate.ts";
+import { noteFastPath } from "../../../base/fast-paths.ts";
+import type {
+  Accumulator,
+  AggregateContext,
+  EncodedValues,
+  StateReader,
+  StateWriter,
+} from "./aggregate.ts";
+import { BestTexts } from "./values/best-texts.ts";
 /** Stands for no value, where `undefined` can be one. */
 export const NONE: unique symbol = Symbol("none");
 
@@ -42,11 +51,11 @@ export class Chosen implements Accumulator {
     // A copy, because a string may be a slice that keeps a whole block of the input in memory.
     const isSmall = typeof value === "number" || typeof value === "boolean";
     if (isSmall) this.values[group] = value;
-    else this.keep(group, this.#copier.copy(value, this.#site), this.#copier.sizeBytes);
+    else this.#keep(group, this.#copier.copy(value, this.#site), this.#copier.sizeBytes);
   }
 
   /** For a value that nothing else refers to, and that takes about so many bytes when encoded. */
-  protected keep(group: number, value: unknown, sizeBytes: number): void {
+  #keep(group: number, value: unknown, sizeBytes: number): void {
     this.values[group] = value;
     this.extraBytes += 2 * (sizeBytes - this.#sizes[group]!);
     this.#sizes[group] = sizeBytes;
@@ -70,5 +79,32 @@ export class Chosen implements Accumulator {
 
   finish(): unknown {
     return this.values[0] === NONE ? undefined : this.values[0];
+  }
+}
+
+/** Keeps the value with the least (-1) or the greatest (1) key. */
+export class ChosenByKey extends Chosen {
+  protected readonly sign: number;
+  readonly #texts: BestTexts;
+
+  constructor(measure: MeasureNode, context: AggregateContext, sign: number, replaces: Replaces) {
+    super(measure, context, replaces);
+    this.sign = sign;
+    this.#texts = new BestTexts(sign);
+  }
+
+  override start(group: number): void {
+    super.start(group);
+    if (group === 0 && this.#texts.sizeBytes > 0) this.#texts.clear();
+  }
+
+  addByTexts(groups: Int32Array, values: EncodedValues, texts: TextColumn, rows: Int32Array): void {
+    this.#texts.addAll(groups, this.values.length, values, texts, rows);
+    this.extraBytes = this.#texts.sizeBytes;
+    noteFastPath("best texts", rows.length);
+  }
+
+  override write(group: number, to: StateWriter): void {
+    if (!this.#texts.write(group, to.bytes)) super.write(group, to);
   }
 }

@@ -10,6 +10,7 @@ import type {
   Accumulator,
   AggregateContext,
   AggregateFunction,
+  EncodedValues,
   StateReader,
   StateWriter,
 } from "./aggregate.ts";
@@ -61,7 +62,7 @@ class List implements Accumulator {
     this.#places.add(group, start, this.#encoded.position);
   }
 
-  addEncoded(groups: Int32Array, bytes: Buffer, starts: Int32Array, ends: Int32Array): void {
+  addEncoded(groups: Int32Array, { bytes, starts, ends }: EncodedValues): void {
     const encoded = this.#encoded;
     for (let i = 0; i < starts.length; i++) {
       const start = encoded.position;

@@ -1,12 +1,11 @@
 /** `min` and `max`, in the order of `sortBy`. */
 
 import { type Column, type Longs, longsOf } from "../../../api/batch.ts";
-import { compareAscii } from "../../../api/codec/wtf8.ts";
 import type { MeasureNode } from "../../../api/dataset/nodes.ts";
 import { grown } from "../../../base/bytes/key-table.ts";
 import { dateOfNanos, lacksLong, wordsOf } from "../../../base/longs.ts";
 import type { AggregateContext, AggregateFunction, StateWriter } from "./aggregate.ts";
-import { Chosen, NONE } from "./chosen.ts";
+import { ChosenByKey, NONE } from "./chosen.ts";
 export const min: AggregateFunction = extreme("least");
 export const max: AggregateFunction = extreme("most");
 
@@ -20,14 +19,13 @@ function extreme(kernel: "least" | "most"): AggregateFunction {
   };
 }
 
-class Extreme extends Chosen {
-  readonly #sign: number;
+class Extreme extends ChosenByKey {
   /** By group: the two halves of its best 64-bit integer, and then 1 if it has one. */
   #longs = new Int32Array(0);
   #kind: Longs["kind"] | undefined;
 
   constructor(measure: MeasureNode, context: AggregateContext, sign: number) {
-    super(measure, context, (old, value) => {
+    super(measure, context, sign, (old, value) => {
       if (value === undefined || value === null) return false;
       const other = old === NONE ? value : old;
       // Kernels fold numbers apart from other values, so a tie must not depend on the order.
@@ -36,7 +34,6 @@ class Extreme extends Chosen {
         Number(typeof other === "number") - Number(typeof value === "number");
       return old === NONE || (sign < 0 ? order < 0 : order >= 0);
     });
-    this.#sign = sign;
   }
 
   override start(group: number): void {
@@ -55,32 +52,17 @@ class Extreme extends Chosen {
     super.write(group, to);
   }
 
-  /** Only a text that may replace its group's becomes a string. */
   addColumn(groups: Int32Array, column: Column, rows: Int32Array): boolean {
     const longs = longsOf(column);
     this.#kind ??= longs?.kind;
-    if (longs !== undefined && longs.kind === this.#kind) {
-      this.#addLongs(groups, wordsOf(longs.values), rows, column.kind !== "bigint");
-      return true;
-    }
-    if (column.kind !== "text") return false;
-    const { bytes, places, codes } = column;
-    for (let i = 0; i < rows.length; i++) {
-      const at = 2 * (codes ? codes[rows[i]!]! : rows[i]!);
-      const old = this.values[groups[i]!];
-      if (
-        typeof old === "string" &&
-        this.#sign * compareAscii(bytes, places[at]!, places[at + 1]!, old) <= 0
-      )
-        continue;
-      this.add(groups[i]!, column.at(rows[i]!));
-    }
+    if (longs === undefined || longs.kind !== this.#kind) return false;
+    this.#addLongs(groups, wordsOf(longs.values), rows, column.kind !== "bigint");
     return true;
   }
 
   #addLongs(groups: Int32Array, words: Int32Array, rows: Int32Array, mayLack: boolean): void {
     this.#longs = grown(this.#longs, 3 * this.values.length);
-    const [best, sign] = [this.#longs, this.#sign];
+    const [best, sign] = [this.#longs, this.sign];
     for (let i = 0; i < rows.length; i++) {
       if (mayLack && lacksLong(words, rows[i]!)) continue;
       const low = words[2 * rows[i]!]!;

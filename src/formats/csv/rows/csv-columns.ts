@@ -26,6 +26,7 @@ import type { CsvLayout } from "../layout/csv-layout.ts";
 import type { FoundColumn, TextColumn } from "../layout/find-columns.ts";
 import { type ColumnFunctions, ROWS_NUMBERS } from "./csv-kernel.ts";
 import { BROKEN, FIELD_ENDS, FIELDS, NEXT } from "./find-rows.ts";
+import { flagCells } from "./flag-cells.ts";
 import type { RowDecoder } from "./row-decoder.ts";
 import type { RowFinder } from "./row-finder.ts";
 
@@ -319,11 +320,14 @@ export class CsvColumns {
       const bigints = new BigInt64Array(this.#whole.buffer, address, this.#found.count);
       return columnOfBigints(bigints, lacks.value === 1);
     }
+    const decode = (row: number): unknown => {
+      const value = this.#cell(column, row);
+      if (value === BAD) this.#leave(row);
+      return value;
+    };
+    if (column.kind === "boolean") return flagCells(this.#block, this.#found, column.field, decode);
     const values: unknown[] = [];
-    for (let row = 0; row < this.#found.count; row++) {
-      values.push(this.#cell(column, row));
-      if (values[row] === BAD) this.#leave(row);
-    }
+    for (let row = 0; row < this.#found.count; row++) values.push(decode(row));
     const isPrimitive = values.every((value) => typeof value !== "object");
     return { kind: "values", at: (row) => values[row], isPrimitive };
   }

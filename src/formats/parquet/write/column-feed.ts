@@ -10,6 +10,7 @@ import {
   type NumberColumn,
   type TextColumn,
   valueAt,
+  withoutNull,
 } from "../../../api/batch.ts";
 import { copyBytes } from "../../../base/bytes/copy-bytes.ts";
 import { wordsOf } from "../../../base/longs.ts";
@@ -84,15 +85,14 @@ export class ColumnFeed {
       return cells instanceof NestedCells
         ? undefined
         : { add: (rows) => cells.addNulls(rows.length) };
+    const plain = withoutNull(source);
     if (cells instanceof NumberCells)
       return (
-        this.#longs(cells, source) ??
-        this.#numbers(cells, source, all) ??
-        this.#oneByOne(source, all)
+        this.#longs(cells, plain) ?? this.#numbers(cells, plain, all) ?? this.#oneByOne(source, all)
       );
     const isText =
-      cells instanceof TextCells && source.kind === "text" && this.#type.kind === "string";
-    return isText ? this.#texts(cells, source, all) : this.#oneByOne(source, all);
+      cells instanceof TextCells && plain.kind === "text" && this.#type.kind === "string";
+    return isText ? this.#texts(cells, plain, all) : this.#oneByOne(source, all);
   }
 
   #longs(cells: NumberCells, source: Column): Feeding | undefined {

@@ -65,6 +65,8 @@ export function inputsOf<T>(
   );
 }
 
+export type Measure = Aggregate["measures"][number];
+
 export function inputGettersOf(operator: Aggregate): Getter[] {
   return inputsOf(operator, operator.picked.values, (a, b) => (row) => [a(row), b(row)]);
 }

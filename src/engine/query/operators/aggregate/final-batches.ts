@@ -30,7 +30,10 @@ export function finalInBatches(
 ): NonNullable<ChannelReducer["reduceBatch"]> {
   const keys = new ColumnDecoder();
   const results = accumulators.map(() => new ResultColumn(true));
-  const choices = measures.map((it) => AGGREGATES[it.kind].chooses && new MergedChoices(it));
+  const choices = measures.map((it) => {
+    const { chooses, kernel, takes } = AGGREGATES[it.kind];
+    return chooses || (kernel && takes === "keys") ? new MergedChoices(it) : undefined;
+  });
   const value = new ByteReader();
   let known: { keyNames: readonly string[]; names: readonly string[] } | undefined;
   const mayContinue = accumulators.some((it) => it.writeMore);
@@ -56,9 +59,9 @@ export function finalInBatches(
     const states = new EncodedStates(value, () => decoder.read(value));
     const measured = accumulators.map((accumulator, index) => {
       const [result, own] = [results[index]!, starts.subarray(0, count + 1)];
-      const column = choices[index]
-        ? choices[index].merge(bytes, keys.cursors, own, decoder)
-        : mergedByKernel(measures[index]!, accumulator, keys.cursors, own, result.numbers);
+      const column =
+        mergedByKernel(measures[index]!, accumulator, keys.cursors, own, result.numbers) ??
+        choices[index]?.merge(bytes, keys.cursors, own, decoder);
       if (column !== undefined) return column;
       mergeAll(accumulator, states, keys.cursors, own, result);
       return result.take(rows);

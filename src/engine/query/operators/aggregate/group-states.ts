@@ -6,7 +6,7 @@
  */
 
 import { ExactSum } from "../../../../api/aggregates/exact-sum.ts";
-import { type Column, valueAt } from "../../../../api/batch.ts";
+import { type Column, type TextColumn, valueAt } from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { KeyTable } from "../../../../base/bytes/key-table.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
@@ -48,7 +48,7 @@ const TYPE_CHANGES_MAX = 8;
 const RESTS_MAX = 20_000;
 
 /** What a measure's states hold, if not plain numbers: digits with this scale, or encoded values. */
-export type StateForm = number | "encoded" | undefined;
+export type StateForm = number | "encoded" | "by texts" | undefined;
 
 export class GroupStates {
   readonly table: GroupTable;
@@ -189,17 +189,20 @@ export class GroupStates {
     }
   }
 
-  takesEncoded(measure: number): boolean {
-    return this.#accumulators[measure]?.addEncoded !== undefined;
+  /** With `texts`, these are the measure's values or their keys. */
+  takesEncoded(measure: number, texts: TextColumn | undefined): boolean {
+    const accumulator = this.#accumulators[measure];
+    return (accumulator?.addEncoded ?? (texts && accumulator?.addByTexts)) !== undefined;
   }
 
   /** Adds the values that the lists have for the rows that were just looked up. */
-  addEncoded(measure: number, count: number): void {
+  addEncoded(measure: number, first: number, count: number, texts: TextColumn | undefined): void {
     const { bytes, words } = this.#rows;
-    const [starts, ends] = [LIST.starts, LIST.ends].map((it) =>
-      words.subarray(it / 4, it / 4 + count),
-    );
-    this.#accumulators[measure]!.addEncoded!(this.#groupsOf(count), bytes, starts!, ends!);
+    const listAt = (address: number) => words.subarray(address / 4, address / 4 + count);
+    const values = { bytes, starts: listAt(LIST.starts), ends: listAt(LIST.ends) };
+    const [accumulator, groups] = [this.#accumulators[measure]!, this.#groupsOf(count)];
+    if (accumulator.addEncoded) accumulator.addEncoded(groups, values);
+    else accumulator.addByTexts!(groups, values, texts!, listAt(first));
     this.#fed.add(measure);
   }
 

@@ -7,7 +7,9 @@ import {
   FLAGS,
   longsOf,
   NO_COLUMN,
+  type TextColumn,
   valueAt,
+  withoutNull,
 } from "../../../../api/batch.ts";
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { copyDate, FineDate } from "../../../../base/fine-date.ts";
@@ -15,10 +17,11 @@ import { lacksLong, nearestLong, wordsOf } from "../../../../base/longs.ts";
 import { Decimal, EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import { shortened } from "../batches/cast-column.ts";
-import { innerOf, withNested } from "../batches/columns.ts";
+import { columnOf, innerOf, listOf, withNested } from "../batches/columns.ts";
 import { ROW_BYTES_MAX } from "../batches/row-bytes.ts";
 import type { RecordCopier } from "../encoding/record-decoder.ts";
 import { isOfDate } from "../frozen-values.ts";
+import type { Measure } from "./accumulators.ts";
 import { accumulates, BIGINTS } from "./state-layout.ts";
 
 /** Whether a measure's accumulator takes this column, and cannot refuse a value of it. */
@@ -32,12 +35,24 @@ export function accumulatorTakes({ kind, key }: MeasureNode, column: Column): bo
   return isPlain(by) && withNested(value).every((it) => isPlain(it) || innerOf(it));
 }
 
+/** For a measure that compares texts: these, and its input, whose values each end in one. */
+export function textKeysOf(
+  { kind, key, order }: Measure,
+  column: Column,
+): readonly [texts: TextColumn, input: Column] | undefined {
+  const [value, given = column] = key === undefined ? [] : innerOf(column)!.columns;
+  const texts = withoutNull(given);
+  if (texts.kind !== "text" || order || (!value && !AGGREGATES[kind].kernel)) return undefined;
+  return [texts, value ? columnOf(listOf([value, texts])) : texts];
+}
+
 /**
  * For a measure that skips missing values: numbers among which some are null, as a column in the
  * array that `to` gives. So is a dictionary of only the missing value, which a lookup gives until
  * it finds its first number. Any other column itself.
  */
-export function withoutNulls(column: Column, rows: Int32Array, to: () => Float64Array): Column {
+export function withoutNulls(given: Column, rows: Int32Array, to: () => Float64Array): Column {
+  const column = withoutNull(given);
   const hasOneEntry = column.kind === "text" && column.codes && column.places.length === 2;
   if (column.kind !== "values" && !hasOneEntry) return column;
   if (column.kind === "values" && (column.inner || column.flags || column.decimals || column.longs))
@@ -53,10 +68,16 @@ export function withoutNulls(column: Column, rows: Int32Array, to: () => Float64
   return { kind: "number", values, mayLack: true };
 }
 
+interface Held {
+  /** About the size of what has been copied. */
+  chars: number;
+  readonly copier: RecordCopier;
+}
+
 export const UNHELD: unique symbol = Symbol("unheld");
 
 /** The value, or a copy that no function can change; `UNHELD` if an accumulator may refuse it. */
-export function heldValue(value: unknown, held: { chars: number }): unknown {
+export function heldValue(value: unknown, held: Held): unknown {
   if (typeof value === "string") held.chars += value.length;
   if (typeof value === "function" || typeof value === "symbol") return UNHELD;
   if (typeof value !== "object" || value === null) return value;
@@ -65,16 +86,17 @@ export function heldValue(value: unknown, held: { chars: number }): unknown {
 }
 
 /** As `heldValue`, for a measure that takes any record. */
-export function heldRecord(value: unknown, held: { chars: number; copier: RecordCopier }): unknown {
+export function heldRecord(value: unknown, held: Held): unknown {
   if (typeof value === "string" && value.length > ROW_BYTES_MAX) return UNHELD;
-  if (typeof value !== "object" || value === null) return heldValue(value, held);
+  const plain = heldValue(value, held);
+  if (plain !== UNHELD || typeof value !== "object") return plain;
   const copy = held.copier.copyIfFit(value);
   held.chars += held.copier.sizeBytes;
   return copy === value || held.copier.sizeBytes > ROW_BYTES_MAX ? UNHELD : copy;
 }
 
-export function heldPair(pair: readonly unknown[], held: { chars: number }): unknown {
-  const copy = [heldValue(pair[0], held), heldValue(pair[1], held)];
+export function heldPair(pair: readonly unknown[], held: Held): unknown {
+  const copy = [heldRecord(pair[0], held), heldValue(pair[1], held)];
   return copy.includes(UNHELD) ? UNHELD : copy;
 }
 

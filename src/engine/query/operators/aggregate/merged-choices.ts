@@ -1,37 +1,45 @@
 /**
- * Merges the states of `first`, `last`, `minBy` and `maxBy` for many groups. It compares only their
- * keys, and the chosen values stay in their bytes. `aggregates/chosen.ts` defines the result.
+ * Merges the states of `first`, `last`, `minBy` and `maxBy`, and of `min` and `max` of texts, for
+ * many groups. It compares only their keys, and the chosen values stay in their bytes.
+ * `aggregates/chosen.ts` defines the result.
  *
  *     state   [0], or [1][the value], which with a key is the list of both
  */
 
 import { type Column, rowRange } from "../../../../api/batch.ts";
-import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
-import { ByteReader } from "../../../../base/bytes/bytes.ts";
+import { ByteReader, compareBytes } from "../../../../base/bytes/bytes.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import { ColumnDecoder } from "../batches/column-decoder.ts";
 import { type RecordDecoder, readNumber } from "../encoding/record-decoder.ts";
 import { isNumberTag, TAG } from "../encoding/record-format.ts";
+import type { Measure } from "./accumulators.ts";
 
 /** The tag and the length of a pair. */
 const PAIR_HEAD_BYTES = 2;
 
 export class MergedChoices {
   readonly #sign: number;
+  /** Whether it compares values, and whether each has a key of its own. */
+  readonly #compares: boolean;
   readonly #hasKey: boolean;
+  /** False if texts stand for numbers. */
+  readonly #ordersTexts: boolean;
   readonly #columns = new ColumnDecoder();
   readonly #ends = new Int32Array(this.#columns.cursors.length);
   readonly #reader = new ByteReader();
 
-  constructor({ kind, key }: MeasureNode) {
-    this.#sign = AGGREGATES[kind].chooses!;
+  constructor({ kind, key, order }: Measure) {
+    const { chooses, kernel } = AGGREGATES[kind];
+    this.#sign = chooses ?? (kernel === "least" ? -1 : 1);
+    this.#ordersTexts = !order;
     this.#hasKey = key !== undefined;
+    this.#compares = this.#hasKey || chooses === undefined;
   }
 
   /**
    * Group `i` has the records [starts[i], starts[i + 1]), whose cursors move past their states.
-   * Undefined unless the keys of each group are numbers or dates; the cursors then stay.
+   * Undefined unless the keys of each group are numbers, dates or short texts; the cursors then stay.
    */
   merge(
     bytes: Buffer,
@@ -59,35 +67,45 @@ export class MergedChoices {
     const { bytes } = reader;
     let chosen = -1;
     let best = 0;
-    let wasDate = false;
+    let bestTag = 0;
     for (let record = first; record < end; record++) {
       const at = cursors[record]!;
-      reader.position = at + 1;
-      if (bytes[at] !== 0 && !this.#hasKey) {
-        if (chosen < 0 || sign > 0) chosen = at + 1;
-        decoder.skip(reader);
-      } else if (bytes[at] !== 0) {
-        reader.position += PAIR_HEAD_BYTES;
-        decoder.skip(reader);
-        let key = 0;
-        // The only state of a group needs no comparison.
-        if (end - first === 1) decoder.skip(reader);
-        else {
-          const isDate = bytes[reader.position] === TAG.date;
-          if (isDate) reader.position++;
-          if (!isNumberTag(bytes[reader.position]!) || (chosen >= 0 && isDate !== wasDate))
-            return -1;
-          key = sign * readNumber(reader);
-          if (Number.isNaN(key)) return -1;
-          wasDate = isDate;
-        }
-        if (chosen < 0 || key > best) {
-          chosen = at + 1 + PAIR_HEAD_BYTES;
+      const value = at + 1 + (this.#hasKey ? PAIR_HEAD_BYTES : 0);
+      reader.position = bytes[at] === 0 ? at + 1 : value;
+      if (bytes[at] !== 0) {
+        if (this.#hasKey) decoder.skip(reader);
+        const key = reader.position;
+        const tag = isNumberTag(bytes[key]!) ? TAG.double : bytes[key]!;
+        if (!this.#hasKey && this.#compares && tag !== TAG.shortText) return -1;
+        if (chosen >= 0 && this.#compares && tag !== bestTag) return -1;
+        const order = chosen < 0 ? sign : this.#compares ? this.#compare(tag, key, best) : 1;
+        if (Number.isNaN(order)) return -1;
+        if (sign * order > 0) {
+          chosen = value;
           best = key;
+          bestTag = tag;
         }
+        reader.position = key;
+        decoder.skip(reader);
       }
       this.#ends[record] = reader.position;
     }
     return chosen < 0 ? cursors[first]! : chosen;
+  }
+
+  /** Of the keys at these places, which have this tag. NaN if it cannot tell. */
+  #compare(tag: number, one: number, other: number): number {
+    const reader = this.#reader;
+    const { bytes } = reader;
+    if (tag === TAG.shortText && this.#ordersTexts) {
+      const [a, b] = [one + 2, other + 2];
+      return compareBytes(bytes, a, a + bytes[one + 1]!, bytes, b, b + bytes[other + 1]!);
+    }
+    if (tag !== TAG.double && tag !== TAG.date) return Number.NaN;
+    reader.position = one + Number(tag === TAG.date);
+    const a = readNumber(reader);
+    reader.position = other + Number(tag === TAG.date);
+    const b = readNumber(reader);
+    return a === b ? 0 : a - b;
   }
 }

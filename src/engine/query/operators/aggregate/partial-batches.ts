@@ -34,6 +34,7 @@ import {
   heldPair,
   heldRecord,
   heldValue,
+  textKeysOf,
   truthsOf,
   UNHELD,
   withoutNulls,
@@ -119,7 +120,12 @@ class BatchedAggregate implements Sink {
     const cells = measures.map(({ kind, key }, index) => {
       const [cell, value] = [`c${index}[held.count]`, values[keyLength + index]];
       const [other, refuse] = [`o${index}[held.count]`, "return refuse(row);"];
-      const copy = key !== undefined ? "heldPair" : kind === "list" ? "heldRecord" : "heldValue";
+      const copy =
+        key !== undefined
+          ? "heldPair"
+          : AGGREGATES[kind].takes === "values"
+            ? "heldRecord"
+            : "heldValue";
       const hold = `if ((${other} = ${copy}(${value}, held)) === UNHELD) ${refuse}`;
       if (this.#numbers[index] === undefined) return this.#others[index] ? hold : "";
       const taken =
@@ -231,19 +237,21 @@ class BatchedAggregate implements Sink {
       const isCondition = takes === "conditions" && by !== undefined;
       const numbers = isCondition ? truthsOf(column, batch.rows) : (exact?.unscaled ?? column);
       const choice = this.#choices[index]!.of(column, keyTypes, batch.rows);
+      const [texts, ended] = textKeysOf(measures[index]!, column) ?? [];
       if (choice) {
         forms[index] = "encoded";
         adders.push((first, count) => {
           choice.values.write(first, count);
           states.choose(index, first, count, choice);
         });
-      } else if (states.takesEncoded(index)) {
-        const encoded = rows.plan(valueParts(column, batch.rows, writer.encoder));
+      } else if (states.takesEncoded(index, texts)) {
+        const encoded = rows.plan(valueParts(ended ?? column, batch.rows, writer.encoder));
         if (encoded === undefined) return false;
+        if (texts) forms[index] = "by texts";
         rowsMax = Math.min(rowsMax, encoded.rowsMax);
         adders.push((first, count) => {
           encoded.write(first, count);
-          states.addEncoded(index, count);
+          states.addEncoded(index, first, count, texts);
         });
       } else if (numbers !== undefined && this.#kernelTakes(index, numbers)) {
         forms[index] = exact?.scale;

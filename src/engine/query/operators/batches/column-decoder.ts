@@ -9,6 +9,7 @@ import {
   type Column,
   columnOfBigints,
   columnOfDecimals,
+  columnOfFlags,
   columnOfLongs,
   FLAGS,
 } from "../../../../api/batch.ts";
@@ -20,14 +21,7 @@ import { areDense, commonOrder, lacking } from "../../../../formats/rows/record-
 import { EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { type RecordDecoder, readNumber } from "../encoding/record-decoder.ts";
 import { isNumberTag, SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
-import {
-  columnOf,
-  columnOfFlags,
-  columnOfShapes,
-  listOf,
-  sortedFields,
-  textAt,
-} from "./columns.ts";
+import { columnOf, columnOfShapes, listOf, sortedFields, textAt } from "./columns.ts";
 import { readNumbers, readShapes, readTexts, skipValues } from "./decoding-loops.ts";
 
 /** Further values are decoded one by one. */

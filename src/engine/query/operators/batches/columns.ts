@@ -78,9 +78,17 @@ export function sortedFields(given: InnerColumns): InnerColumns {
   return { names, columns: names.map((it) => columnNamed(given, it)!), present: given.present };
 }
 
-/** Booleans, each as its index in `FLAGS`. */
-export function columnOfFlags(flags: Int32Array): Column {
-  return { kind: "values", at: (row) => FLAGS[flags[row]!], isPrimitive: true, flags };
+/** For each of these rows, 1 if its value is null. The column has none, or has `nonNull`. */
+export function nullsIn(column: Column, rows: Int32Array): Int32Array {
+  const nulls = new Int32Array((rows.at(-1) ?? 0) + 1);
+  if (column.kind !== "values" || column.nonNull === undefined) return nulls;
+  const present = presentRows(column.nonNull, rows);
+  for (let i = 0, next = 0; i < rows.length; i++) {
+    const row = rows[i]!;
+    if (next < present.length && present[next] === row) next++;
+    else nulls[row] = Number(column.at(row) === null);
+  }
+  return nulls;
 }
 
 /** The text that has this place; see `TextColumn`. */
@@ -234,6 +242,9 @@ export function hasObjects(column: Column): boolean {
 export function presentRows(column: Column, rows: Int32Array): Int32Array {
   if (column.kind === "bigint") return rows;
   if (column.kind === "values") {
+    const { flags, nonNull } = column;
+    if (nonNull) return presentRows(nonNull, rows);
+    if (flags) return rowsWhere(rows, (row) => FLAGS[flags[row]!] !== undefined);
     const words = column.longs && wordsOf(column.longs.values);
     if (words) return rowsWhere(rows, (row) => !lacksLong(words, row));
     const columns = fieldsOf(column)?.columns;

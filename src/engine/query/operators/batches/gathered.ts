@@ -3,6 +3,7 @@
 import {
   type Column,
   columnOfDecimals,
+  columnOfFlags,
   columnOfLongs,
   type InnerColumns,
   longsOf,
@@ -13,7 +14,7 @@ import {
   type SomeFields,
 } from "../../../../api/batch.ts";
 import { wordsOf } from "../../../../base/longs.ts";
-import { columnOf, columnOfFlags, isData, someOf } from "./columns.ts";
+import { columnOf, isData, someOf } from "./columns.ts";
 import { gatherDoubles, gatherInts, gatherPlaces } from "./gather.ts";
 
 /** Gives at least so many bytes, which may hold anything. */
@@ -51,7 +52,8 @@ export function gathered(column: Column, from: Int32Array, buffers: Buffers = NE
       some: some && gatheredSome(some, from, buffers),
     });
     const lists = items && { ...items, places: pairsAt(items.places, from, buffers) };
-    return { kind: "values", at, isPrimitive, isData: isData(column), items: lists };
+    const nonNull = column.nonNull && gathered(column.nonNull, from, buffers);
+    return { kind: "values", at, isPrimitive, isData: isData(column), items: lists, nonNull };
   }
   if (column.kind === "text") {
     const { bytes, places, codes } = column;

@@ -14,6 +14,7 @@ import {
   type SomeFields,
   type TextColumn,
   type ValueColumn,
+  withoutNull,
 } from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { wordsOf } from "../../../../base/longs.ts";
@@ -21,7 +22,15 @@ import { codesIn, commonOrder, wholeShapes } from "../../../../formats/rows/reco
 import { LIST_KEY, objectKeyOf, writeKey, writeSortKey } from "../encoding/keys.ts";
 import type { RecordEncoder } from "../encoding/record-encoder.ts";
 import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
-import { columnNamed, fieldsOf, nearestOf, presentRows, scalarKindOf, someOf } from "./columns.ts";
+import {
+  columnNamed,
+  fieldsOf,
+  nearestOf,
+  nullsIn,
+  presentRows,
+  scalarKindOf,
+  someOf,
+} from "./columns.ts";
 import { FORM, type Form, type RowPart } from "./row-bytes.ts";
 
 /** No error with this place is shown. */
@@ -32,6 +41,8 @@ export function valueParts(column: Column, rows: Int32Array, encoder: RecordEnco
   if (column === NO_COLUMN) return [Uint8Array.of(TAG.undefined)];
   if (column.kind === "values" && column.decimals?.unscaled.mayLack === false)
     return decimalParts(column.decimals, rows);
+  if (column !== withoutNull(column))
+    return [...valueParts(withoutNull(column), rows, encoder), ...nullParts(nullsIn(column, rows))];
   const [fields, some] = [fieldsOf(column), someOf(column)];
   const shaped = some && shapedParts(some, rows, encoder);
   if (shaped) return shaped;
@@ -75,6 +86,14 @@ function shapedParts(
     return mayLack ? [...parts, byShape(FORM.undo, (it) => Number(!it.includes(name)))] : parts;
   });
   return fields && [byShape(FORM.raw, () => 2), ...fields];
+}
+
+const [NULL_BYTES, NULL_PLACES] = [Uint8Array.of(TAG.null), Int32Array.of(0, 0, 0, 1)];
+
+/** They replace the `undefined` before them by null, where `codes` has 1. */
+function nullParts(codes: Int32Array): RowPart[] {
+  const column = { kind: "text", bytes: NULL_BYTES, places: NULL_PLACES, codes, at: NOT_READ };
+  return [FORM.undo, FORM.raw].map((form) => ({ column: column as TextColumn, form }));
 }
 
 function decimalParts({ unscaled, scale }: Decimals, rows: Int32Array): RowPart[] {
@@ -122,6 +141,8 @@ function partOf(
   write: (to: ByteWriter, value: unknown) => void,
 ): RowPart {
   if (column.kind !== "values" || column.longs) return { column, form };
+  // Null has the key of `undefined`.
+  if (column.nonNull && form !== FORM.value) return partOf(column.nonNull, rows, form, write);
   // Such a decimal has the key of its nearest number.
   if (column.decimals && form !== FORM.value)
     return { column: nearestOf(column.decimals, rows), form };

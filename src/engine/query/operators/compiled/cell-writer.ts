@@ -9,11 +9,12 @@ import {
 } from "../../../../api/batch.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
 import { lacksLong, timeOfNanos, wordsOf } from "../../../../base/longs.ts";
+import { lacking } from "../../../../formats/rows/record-shapes.ts";
 import { CodeWriter } from "../../expressions/code-writer.ts";
 import type { Expression } from "../../expressions/expression.ts";
 import type { Inference } from "../../expressions/typing.ts";
 import { ANY, isPrimitive, type ValueType } from "../../expressions/value-type.ts";
-import { knownFieldsOf } from "../batches/columns.ts";
+import { knownFieldsOf, someOf } from "../batches/columns.ts";
 import { indexAt, isOfRow, ownerOf, type Slot, slotOf } from "./layout.ts";
 import { isDateOfValue, timeAt, timeOfValue, WallClock } from "./time-functions.ts";
 
@@ -185,6 +186,22 @@ export class CellWriter extends CodeWriter {
     const isField = e.kind === "field" && this.#indexOf(e) === undefined;
     const key = isField ? JSON.stringify(e.name) : `${this.row(e)} - ${this.start(owner)}`;
     return this.unlessOrphan(e, "undefined", `${this.value(owner)}[${key}]`);
+  }
+
+  /** Whether a record has a field of a constant name. Undefined for anything else. */
+  protected hasField(e: Expression, key: Expression): string | undefined {
+    const [slot, name] = [this.slot(e), key.kind === "constant" ? key.value : undefined];
+    if (slot?.type.kind !== "object" || typeof name !== "string" || name in {}) return undefined;
+    this.require(e);
+    if (!slot.type.isOpen) return String(slot.fields.has(name));
+    const lacks = this.cell(e, `${this.constant(Symbol(name))}lacks`, (it) => {
+      const some = someOf(it)!;
+      const shapes = some.areAll || some.names.includes(name) ? some.shapes() : undefined;
+      return shapes && lacking(shapes.all, name);
+    });
+    const codes = this.cell(e, "shapes", (it) => someOf(it)!.shapes()?.codes);
+    const asked = `${JSON.stringify(name)} in ${this.at(e)}`;
+    return this.shared(`${lacks} ? ${lacks}[${codes}[${this.row(e)}]] === 0 : ${asked}`);
   }
 
   /** The value of a column's decimal as a number. Undefined for anything else. */

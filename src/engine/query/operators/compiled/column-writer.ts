@@ -173,6 +173,7 @@ export class ColumnWriter extends ItemWriter {
   #operator({ name, args }: ExpressionOf<"operator">): string | undefined {
     if (name === "+" && args.length === 2 && args.every((it) => this.type(it).kind === "number"))
       return this.shared(args.map((it) => this.numeric(it)).join(" + "));
+    if (name === "in") return this.hasField(args[1]!, args[0]!);
     const first = this.slot(args[0]!);
     if (name === "&&" && first?.kind === "record" && !mayBeNull(first.type))
       return this.value(operator("?:", args[0]!, args[1]!, constant(undefined)));
@@ -228,6 +229,7 @@ export class ColumnWriter extends ItemWriter {
 
   #call({ name, args }: ExpressionOf<"call">): string | undefined {
     const [e, ...rest] = args;
+    if (name === "Object.hasOwn" && e && rest.length === 1) return this.hasField(e, rest[0]!);
     if (e?.kind === "constant" && rest.length === 1) {
       const isTest = name === "test" && e.value instanceof RegExp && !e.value.sticky;
       return isTest ? this.#test(e.value, rest[0]!) : this.#search(name, e.value, rest[0]!);

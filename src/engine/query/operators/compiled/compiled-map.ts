@@ -3,7 +3,13 @@
  * that it is. One loop computes all other values, and what they have in common only once.
  */
 
-import { BATCH_ROWS_MAX, type Column, NO_COLUMN, type ValueColumn } from "../../../../api/batch.ts";
+import {
+  BATCH_ROWS_MAX,
+  type Column,
+  columnOfFlags,
+  NO_COLUMN,
+  type ValueColumn,
+} from "../../../../api/batch.ts";
 import {
   type Expression,
   type ExpressionOf,
@@ -23,7 +29,7 @@ import {
 } from "../../expressions/walk.ts";
 import { type ChangeBatch, mappedOf } from "../batches/batch-ways.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
-import { addNested, asBatch, columnOf, columnOfFlags, listOf, someOf } from "../batches/columns.ts";
+import { addNested, asBatch, columnOf, listOf, someOf } from "../batches/columns.ts";
 import { type HeldResults, ResultColumn } from "../batches/result-column.ts";
 import type { Bound } from "./cell-writer.ts";
 import { isAbsent, isOfRow, Layout, type Plans, slotOf } from "./layout.ts";

@@ -6,7 +6,13 @@ import { afterAll, expect, test, vi } from "vitest";
 import { onFastPath } from "../../../../../test/support/fast-paths.ts";
 import { lifted } from "../../../../../test/support/lifted.ts";
 import { MODULE, randomSource, seededNumbers } from "../../../../../test/support/random-source.ts";
-import { type Column, columnOfDecimals, rowRange, valueAt } from "../../../../api/batch.ts";
+import {
+  type Column,
+  columnOfDecimals,
+  columnOfFlags,
+  rowRange,
+  valueAt,
+} from "../../../../api/batch.ts";
 import type { UserFunction } from "../../../../api/dataset/nodes.ts";
 import { Decimal } from "../../../../types/decimal.ts";
 import { ProgressCells } from "../../../task/progress.ts";
@@ -19,7 +25,7 @@ import { infer } from "../../expressions/typing.ts";
 import type { FieldUse } from "../../expressions/uses.ts";
 import { formOf, mayBeNull, type ValueType } from "../../expressions/value-type.ts";
 import { field, has } from "../../expressions/walk.ts";
-import { asBatch, asColumn, columnOf, columnOfFlags, innerOf, listOf } from "../batches/columns.ts";
+import { asBatch, asColumn, columnOf, innerOf, listOf } from "../batches/columns.ts";
 import { compiledFilter } from "./compiled-filter.ts";
 import { compiledFlatMap } from "./compiled-flat-map.ts";
 import { compiledMap } from "./compiled-map.ts";

@@ -9,6 +9,7 @@ import {
   rowRange,
   type TextColumn,
   valueAt,
+  withoutNull,
 } from "../../../../api/batch.ts";
 import { writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
@@ -18,13 +19,12 @@ import { hashView, hashWords } from "../../../../base/bytes/hash.ts";
 import { restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { lacksLong, wordsOf } from "../../../../base/longs.ts";
 import { LIST, SLICE_ROWS } from "../../../../kernels/row-lists.ts";
-import { Decimal, exactNumber, powerOfTen } from "../../../../types/decimal.ts";
 import { fieldsOf, presentRows, scalarKindOf } from "../batches/columns.ts";
 import { copyTexts, SPARE_BYTES } from "../batches/gather.ts";
 import { RowBytes } from "../batches/row-bytes.ts";
 import { orderedKeyParts } from "../batches/row-parts.ts";
 import { writeOrderedKey } from "../encoding/keys.ts";
-import { areDigits, KEY_TYPE, typesOfKey } from "./key-types.ts";
+import { areDigits, integerOf, KEY_TYPE, numberOf, typesOfKey } from "./key-types.ts";
 
 /** The key or a part of it is missing, so it has no match. */
 export const MISSING = 0;
@@ -67,9 +67,9 @@ class JoinKeys {
     return this;
   }
 
-  ofColumn(column: Column, rows: Int32Array): this {
+  ofColumn(given: Column, rows: Int32Array): this {
     this.#begin();
-    const fields = fieldsOf(column);
+    const [column, fields] = [withoutNull(given), fieldsOf(given)];
     if (column.kind === "number") this.#setNumbers(column.values, rows);
     else if (column.kind === "date")
       for (const row of rows) this.#setTime(row, column.values[row]!);
@@ -327,21 +327,4 @@ function toIntegers(values: Float64Array, rows: Int32Array, to: Int32Array): boo
     to[row] = integer;
   }
   return true;
-}
-
-/** The number that equals a key; NaN if there is none. */
-function numberOf(key: unknown): number {
-  if (typeof key === "number") return key;
-  const integer = integerOf(key);
-  if (integer === undefined) return key instanceof Decimal ? (exactNumber(key) ?? NaN) : NaN;
-  const near = Number(integer);
-  const isExact = Number.isSafeInteger(near) || (Number.isFinite(near) && BigInt(near) === integer);
-  return isExact ? near : Number.NaN;
-}
-
-/** The value of a bigint, or of a decimal without a fraction. */
-function integerOf(key: unknown): bigint | undefined {
-  if (!(key instanceof Decimal)) return typeof key === "bigint" ? key : undefined;
-  const one = powerOfTen(key.scale);
-  return key.unscaled % one === 0n ? key.unscaled / one : undefined;
 }

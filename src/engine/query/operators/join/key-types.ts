@@ -2,7 +2,7 @@
 
 import { errorAt } from "../../../../api/defined-in.ts";
 import { jobInvalid } from "../../../../base/error.ts";
-import { Decimal } from "../../../../types/decimal.ts";
+import { Decimal, exactNumber, powerOfTen } from "../../../../types/decimal.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { keyNames } from "../../physical/schema/casts.ts";
 import type { FlowTask } from "../flow-task.ts";
@@ -71,4 +71,21 @@ export class KeyTypes {
     if (losesRows) throw errorAt(site, jobInvalid(message));
     task.warn(site, message);
   }
+}
+
+/** The number that equals a key; NaN if there is none. */
+export function numberOf(key: unknown): number {
+  if (typeof key === "number") return key;
+  const integer = integerOf(key);
+  if (integer === undefined) return key instanceof Decimal ? (exactNumber(key) ?? NaN) : NaN;
+  const near = Number(integer);
+  const isExact = Number.isSafeInteger(near) || (Number.isFinite(near) && BigInt(near) === integer);
+  return isExact ? near : Number.NaN;
+}
+
+/** The value of a bigint, or of a decimal without a fraction. */
+export function integerOf(key: unknown): bigint | undefined {
+  if (!(key instanceof Decimal)) return typeof key === "bigint" ? key : undefined;
+  const one = powerOfTen(key.scale);
+  return key.unscaled % one === 0n ? key.unscaled / one : undefined;
 }

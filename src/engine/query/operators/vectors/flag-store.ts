@@ -1,10 +1,15 @@
 /** The store of booleans. A chunk has a byte for each: its index in `FLAGS`. */
 
-import { BATCH_ROWS_MAX, type Column, FLAGS, rowRange } from "../../../../api/batch.ts";
+import {
+  BATCH_ROWS_MAX,
+  type Column,
+  columnOfFlags,
+  FLAGS,
+  rowRange,
+} from "../../../../api/batch.ts";
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
-import { columnOfFlags } from "../batches/columns.ts";
 import { gatherInts } from "../batches/gather.ts";
 import type { Store } from "./store.ts";
 import { scatterInts } from "./store.ts";

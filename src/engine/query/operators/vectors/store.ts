@@ -17,6 +17,7 @@ export type Layout =
   | "text"
   | { readonly scale: number }
   | { readonly shapes: readonly (readonly string[])[] }
+  | { readonly orNull: Layout }
   | StructLayout;
 
 export interface StructLayout {
@@ -49,6 +50,14 @@ export interface Store {
   encode(start: number, end: number, to: ByteWriter): void;
   /** Replaces its values. They are valid for as long as the reader's bytes are. */
   decode(from: ByteReader, count: number): void;
+}
+
+/** What a store needs of a `Vector` within it. */
+export interface FieldVector extends Omit<Store, "add" | "append" | "gather" | "share"> {
+  add(value: unknown): void;
+  append(column: Column, rows: Int32Array): void;
+  gather(indices: Int32Array, rows: Int32Array): Column;
+  share(): unknown;
 }
 
 /** A table with more values does not stay in the processor's caches. */

@@ -27,6 +27,7 @@ import {
 import { gatherInts } from "../batches/gather.ts";
 import { fieldsOfArray } from "../encoding/record-format.ts";
 import {
+  type FieldVector,
   type Layout,
   readArray,
   type Store,
@@ -34,14 +35,6 @@ import {
   scatterInts,
   writeArray,
 } from "./store.ts";
-
-/** What a struct needs of a `Vector`. */
-export interface FieldVector extends Omit<Store, "add" | "append" | "gather" | "share"> {
-  add(value: unknown): void;
-  append(column: Column, rows: Int32Array): void;
-  gather(indices: Int32Array, rows: Int32Array): Column;
-  share(): unknown;
-}
 
 interface SharedStruct {
   readonly present: Int32Array | undefined;

@@ -25,6 +25,8 @@ import {
 } from "./store.ts";
 
 const ENTRIES_MAX = 2048;
+/** A small chunk would never fill a dictionary, so it is judged when it has so many. */
+const TRIAL_ENTRIES = 512;
 const DICTIONARY_BYTES_MAX = 64 * 1024;
 /** The entries of a larger dictionary of a batch are looked up for each row. */
 const TRANSLATED_ENTRIES_MAX = 65_536;
@@ -77,7 +79,7 @@ export class TextStore extends ByteStore implements Store {
 
   /** As `add`, for a text of a column, which has `size` bytes, or -1 if it is missing. */
   addBytes(bytes: Uint8Array, start: number, size: number, length: number): true {
-    const code = this.#codes ? this.#codeOf(bytes, start, size) : -1;
+    const code = this.#codes ? this.#codeOf(bytes, start, size, length) : -1;
     if (code < 0) {
       const { position } = this.#expand(length).data;
       if (size > 0) this.data.writeBytes(bytes, start, start + size);
@@ -112,7 +114,7 @@ export class TextStore extends ByteStore implements Store {
       if (known) i = translate(codes!, known, rows, i, to);
       if (i === rows.length) break;
       const at = codes ? codes[rows[i]!]! : rows[i]!;
-      const code = this.#codeOf(bytes, places[2 * at]!, places[2 * at + 1]!);
+      const code = this.#codeOf(bytes, places[2 * at]!, places[2 * at + 1]!, length + i);
       if (code < 0) break;
       to[i] = code;
       if (known) known[at] = code + 1;
@@ -121,14 +123,15 @@ export class TextStore extends ByteStore implements Store {
     return i;
   }
 
-  /** -1 if the dictionary has no room for this string. */
-  #codeOf(bytes: Uint8Array, start: number, length: number): number {
+  /** -1 if the dictionary has no room for this string, which will have this index. */
+  #codeOf(bytes: Uint8Array, start: number, length: number, index: number): number {
     if (length < 0) return 0;
     if (length > DICTIONARY_BYTES_MAX) return -1;
     const code = 1 + this.#table.add(bytes, start + length, start);
     if (code < this.#entryCount) return code;
     const { data } = this;
     if (code === ENTRIES_MAX || data.position + length > DICTIONARY_BYTES_MAX) return -1;
+    if (code === TRIAL_ENTRIES && hasFewRepeats(this.#codes!.subarray(0, index))) return -1;
     this.places = grown(this.places, 2 * code + 2);
     this.places[2 * code] = data.position;
     this.places[2 * code + 1] = length;
@@ -283,4 +286,8 @@ function renumber(places: Int32Array, codes: Int32Array): number {
     shortCodes[i] = chunkCodes[code]! - 1;
   }
   return count;
+}
+
+function hasFewRepeats(codes: Int32Array): boolean {
+  return codes.reduce((count, code) => count + Math.sign(code), 0) < 1.07 * TRIAL_ENTRIES;
 }

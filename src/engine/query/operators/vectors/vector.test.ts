@@ -27,7 +27,7 @@ const mostly = (usual: fc.Arbitrary<unknown>) =>
   fc.oneof({ arbitrary: usual, weight: 100 }, { arbitrary: odd, weight: 1 });
 const fields = {
   a: mostly(fc.integer()),
-  b: mostly(fc.constantFrom("", "a", "é😀")),
+  b: mostly(fc.constantFrom("", "a", "é😀", null)),
   c: mostly(fc.date({ noInvalidDate: true })),
   g: mostly(fc.nat(999).map((nanos) => new FineDate(17e11, nanos % 3 ? nanos * 1000 : nanos))),
   d: mostly(fc.bigInt(-5n, 5n)),

@@ -7,12 +7,14 @@
  * as rows or in batches.
  */
 
-import { type Column, NO_COLUMN, valueAt } from "../../../../api/batch.ts";
+import { type Column, NO_COLUMN, valueAt, withoutNull } from "../../../../api/batch.ts";
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { Decimal, EXACT_POWERS } from "../../../../types/decimal.ts";
+import { nullsIn } from "../batches/columns.ts";
 import { EncodedStore } from "./byte-stores.ts";
 import { FlagStore } from "./flag-store.ts";
 import { LongStore } from "./long-stores.ts";
+import { NullStore } from "./null-store.ts";
 import { DecimalStore, NumberStore } from "./number-stores.ts";
 import { Budget, type Layout, type Store } from "./store.ts";
 import { isRecord, StructStore } from "./struct-store.ts";
@@ -64,6 +66,8 @@ export class Vector {
     const vector = new Vector();
     if (typeof layout === "string") vector.#store = scalarStore(layout, vector.budget);
     else if ("scale" in layout) vector.#store = new DecimalStore(layout.scale, vector.budget);
+    else if ("orNull" in layout)
+      vector.#store = new NullStore(Vector.of(layout.orNull, mayBeTuple));
     else if ("shapes" in layout)
       vector.#store = new EncodedStore(vector.budget, mayBeTuple, layout.shapes);
     else
@@ -78,6 +82,7 @@ export class Vector {
   /** After an error, the earlier values can still be read, but no more can be added. */
   add(value: unknown): void {
     this.budget.spend(VALUE_BYTES);
+    if (value === null && !(this.#store instanceof NullStore)) this.#allowNull();
     if (!this.#store.add(value, this.length)) {
       let typed = this.#store === MISSING ? this.#storeFor(value) : this.#wider(this.#store);
       while (typed !== undefined && !this.#moveTo(typed, value)) typed = this.#wider(typed);
@@ -100,7 +105,9 @@ export class Vector {
     this.budget.spend(VALUE_BYTES);
   }
 
-  append(column: Column, rows: Int32Array): void {
+  append(given: Column, rows: Int32Array): void {
+    const isPlain = given === withoutNull(given) || this.#store instanceof NullStore;
+    const column = isPlain || nullsIn(given, rows).includes(1) ? given : withoutNull(given);
     let refusing: Store | undefined;
     for (let i = 0; i < rows.length; i++) {
       const store = this.#store;
@@ -111,6 +118,12 @@ export class Vector {
       refusing = store;
       this.add(valueAt(column, rows[i]!));
     }
+  }
+
+  #allowNull(): void {
+    const values = new Vector(this.budget, this.#mayBeTuple, this.#nestedMax, this.#path);
+    [values.#store, values.length] = [this.#store, this.length];
+    this.#store = new NullStore(values, this.length);
   }
 
   #moveTo(store: Store, next: unknown): boolean {

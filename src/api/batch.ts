@@ -185,6 +185,8 @@ export interface Fields {
 export interface InnerColumns extends Fields {
   /** Set if the value is `undefined` in some rows: those with a negative number. */
   readonly present?: Int32Array | undefined;
+  /** Set if the columns are `undefined` in those rows. Otherwise they may hold anything there. */
+  readonly areBlank?: boolean | undefined;
 }
 
 export type Column = NumberColumn | BigintColumn | TextColumn | ValueColumn;

@@ -263,7 +263,11 @@ export class LineColumns {
       return { kind: "values", at, inner: { names, columns } };
     }
     const present = mayLack ? objectsIn(this.#cells.all, range) : undefined;
-    const some = { ...this.someFields(all, lookedAt, columns, hasOthers), present };
+    const some = {
+      ...this.someFields(all, lookedAt, columns, hasOthers),
+      present,
+      areBlank: mayLack,
+    };
     return { kind: "values", at: Object.assign(values, { some }) };
   }
 

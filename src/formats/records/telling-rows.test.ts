@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Column, columnOfDecimals, FLAGS, rowRange, valueAt } from "../../api/batch.ts";
-import { structOf, tentative } from "../../types/data-type.ts";
+import { structOf, tentative, UNKNOWN } from "../../types/data-type.ts";
 import { parseColumnType, typeNamed } from "../../types/type-names.ts";
 import type { Destination } from "./destination.ts";
 import { Shapes } from "./shapes.ts";
@@ -34,6 +34,22 @@ const columns = fc.oneof<fc.Arbitrary<Column>[]>(
     at: (row) => [undefined, "", "a"][it[row]!],
   })),
 );
+/** Records of these shapes, or missing ones. */
+const SHAPES = [["a"], ["b", "a"], ["a", "b"], []];
+const records = fc.tuple(columns, columns, some(-1, 0, 1, 2, 3)).map(([a, b, drawn]): Column => {
+  const [codes, fields] = [Int32Array.from(drawn), { a, b } as Record<string, Column>];
+  // A column is `undefined` where a record lacks its field, so both are there unless they are.
+  const lacks = (name: string, row: number) => valueAt(fields[name]!, row) === undefined;
+  for (const [row, code] of codes.entries())
+    if (code >= 0 && ["a", "b"].some((it) => !SHAPES[code]!.includes(it) && !lacks(it, row)))
+      codes[row] = 1;
+  const at = (row: number) =>
+    SHAPES[codes[row]!] &&
+    Object.fromEntries(SHAPES[codes[row]!]!.map((it) => [it, valueAt(fields[it]!, row)]));
+  const shapes = () => ({ all: SHAPES, codes });
+  const some = { names: ["a", "b"], columns: [a, b], present: codes, areAll: true, shapes };
+  return { kind: "values", at: Object.assign(at, { some }) };
+});
 const TYPES = [
   ..."int16 uint32 int64 float32 number boolean string uuid day".split(" "),
   ..."timestamp(ms) timestamp(us) timestamp(ns) decimal(5,2) decimal(9,1)".split(" "),
@@ -53,4 +69,23 @@ test("a few rows of a column tell as much as all of them", () => {
   fc.assert(fc.property(columns, fc.constantFrom(...TYPES), fc.boolean(), check), {
     numRuns: 3000,
   });
+});
+
+test("so do a few of its records", () => {
+  const destination = {
+    format: "parquet",
+    partitionBy: [],
+    schema: UNKNOWN,
+  } as unknown as Destination;
+  const check = (column: Column) => {
+    const [byColumn, byRow, rows] = [
+      new Shapes(destination),
+      new Shapes(destination),
+      rowRange(1, ROWS),
+    ];
+    expect(byColumn.addBatch({ names: ["v"], columns: [column], rows })).toBe(true);
+    for (const row of rows) byRow.add({ v: valueAt(column, row) });
+    expect(byColumn.summary()).toEqual(byRow.summary());
+  };
+  fc.assert(fc.property(records, check), { numRuns: 1000 });
 });

@@ -3,7 +3,7 @@
  * tests whether a planned type holds them.
  */
 
-import type { Column } from "../../api/batch.ts";
+import { type Column, type InnerColumns, type RecordShapes, withoutNull } from "../../api/batch.ts";
 import type { DataType } from "../../types/data-type.ts";
 import { DAY_MS } from "../../types/times.ts";
 
@@ -14,6 +14,8 @@ export function tellingRows(column: Column, rows: Int32Array, type?: DataType): 
   if (column.kind === "text") return ofTexts(column.places, column.codes, rows);
   if (column.kind !== "values")
     return ofNumbers(column.values, rows, type?.kind === "day" ? DAY_MS : 1);
+  const fields = column.inner ?? (column.at.some?.areAll ? column.at.some : undefined);
+  if (fields) return ofRecords(fields, column.at.some?.shapes(), rows);
   if (column.flags) return ofFlags(column.flags, rows);
   return column.decimals ? ofNumbers(column.decimals.unscaled.values, rows, 1) : rows;
 }
@@ -30,10 +32,34 @@ function isDecidedByBounds(column: Column, type: DataType): boolean {
     case "text":
       return type.kind === "string" && type.storedAs === undefined;
     default:
+      if (column.inner || column.at.some) return false;
       return column.decimals
         ? type.kind === "decimal" && type.scale >= column.decimals.scale
         : type.kind === "boolean";
   }
+}
+
+/** With the first record of each shape, since a struct has its fields as they first came. */
+function ofRecords(
+  { columns, present }: InnerColumns,
+  shapes: RecordShapes | undefined,
+  given: Int32Array,
+): Iterable<number> {
+  const [rows, firsts] = [new Int32Array(given.length), new Int32Array(shapes?.all.length ?? 1)];
+  let count = 0;
+  for (let i = 0; i < given.length; i++) {
+    const row = given[i]!;
+    if (present && present[row]! < 0) continue;
+    rows[count++] = row;
+    firsts[shapes ? shapes.codes[row]! : 0] ||= row + 1;
+  }
+  const found = new Set(firsts.map((it) => it - 1));
+  for (const column of columns) {
+    const own = tellingRows(withoutNull(column), rows.subarray(0, count));
+    if (!Array.isArray(own) && column.kind === "values") return given;
+    for (const row of own) found.add(row);
+  }
+  return inOrder([...found]);
 }
 
 function inOrder(found: readonly number[]): number[] {

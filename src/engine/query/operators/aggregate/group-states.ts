@@ -47,7 +47,7 @@ const TYPE_CHANGES_MAX = 8;
 /** Sums that doubles cannot hold take about 200 bytes each. */
 const RESTS_MAX = 20_000;
 
-/** What a measure's states hold, if not plain numbers: digits with this scale, or encoded values. */
+/** What a measure's states hold, if not numbers: digits with this scale, or encoded values. */
 export type StateForm = number | "encoded" | "by texts" | undefined;
 
 export class GroupStates {

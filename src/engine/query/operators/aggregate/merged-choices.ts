@@ -39,7 +39,7 @@ export class MergedChoices {
 
   /**
    * Group `i` has the records [starts[i], starts[i + 1]), whose cursors move past their states.
-   * Undefined unless the keys of each group are numbers, dates or short texts; the cursors then stay.
+   * Undefined unless the keys of each group are numbers, dates or short texts; the cursors stay.
    */
   merge(
     bytes: Buffer,

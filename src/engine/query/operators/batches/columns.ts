@@ -53,7 +53,7 @@ export function columnOf(inner: InnerColumns): Column {
 
 /** A column of records that have no other fields. `missingAt` gives those that are not `present`. */
 export function columnOfShapes(
-  { names, columns, present }: InnerColumns,
+  { names, columns, present, areBlank }: InnerColumns,
   shapes: RecordShapes,
   missingAt?: (row: number) => unknown,
 ): Column {
@@ -68,14 +68,14 @@ export function columnOfShapes(
     makers[code] ??= makerOf(shapes.all[code]!);
     return makers[code](row);
   };
-  const some = { names, columns, present, areAll: true, shapes: () => shapes };
+  const some = { names, columns, present, areBlank, areAll: true, shapes: () => shapes };
   return { kind: "values", at: Object.assign(at, { some }) };
 }
 
 /** Batches then have one layout, whichever shape has come first. */
 export function sortedFields(given: InnerColumns): InnerColumns {
   const names = given.names.toSorted();
-  return { names, columns: names.map((it) => columnNamed(given, it)!), present: given.present };
+  return { ...given, names, columns: names.map((it) => columnNamed(given, it)!) };
 }
 
 /** For each of these rows, 1 if its value is null. The column has none, or has `nonNull`. */

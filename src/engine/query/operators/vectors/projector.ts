@@ -78,7 +78,7 @@ export class Projector {
   #fieldsOf(given: InnerColumns): InnerColumns {
     const names = this.#keptOf(given.names);
     const columns = names.map((name) => this.#fields!.get(name)!.column(columnNamed(given, name)!));
-    return { names, columns, present: given.present };
+    return { names, columns, present: given.present, areBlank: given.areBlank };
   }
 
   #keptOf(shape: Shape): Shape {

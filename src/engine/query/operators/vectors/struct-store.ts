@@ -155,9 +155,11 @@ export class StructStore<Field extends FieldVector = FieldVector> implements Sto
     const columns = isUsual
       ? given.columns
       : this.#names.map((name) => columnNamed(given, name) ?? NO_COLUMN);
+    const gaps = given.areBlank ? undefined : present;
+    if (present && !gaps) this.#noteMissing(present, rows, length);
     for (let start = 0; start < rows.length; ) {
-      let end = present ? start : rows.length;
-      while (end < rows.length && present![rows[end]!]! >= 0) end++;
+      let end = gaps ? start : rows.length;
+      while (end < rows.length && gaps![rows[end]!]! >= 0) end++;
       if (end === start) this.add(undefined, length + end++);
       else {
         const run = rows.subarray(start, end);
@@ -167,6 +169,14 @@ export class StructStore<Field extends FieldVector = FieldVector> implements Sto
     }
     this.#reserve(length + rows.length);
     return true;
+  }
+
+  #noteMissing(present: Int32Array, rows: Int32Array, length: number): void {
+    for (let i = 0; i < rows.length; i++) {
+      if (present[rows[i]!]! >= 0) continue;
+      this.#present ??= new Int32Array(length + rows.length);
+      this.#present[length + i] = -1;
+    }
   }
 
   /** Notes the shapes of these rows. False if it has noted none. */
@@ -214,7 +224,13 @@ export class StructStore<Field extends FieldVector = FieldVector> implements Sto
 
   #columnOf(columns: readonly Column[], part: (all: Int32Array, at: number) => Int32Array): Column {
     const present = this.#present && part(this.#present, 0);
-    const fields = { names: this.#names, columns, isList: this.#isList, present };
+    const fields = {
+      names: this.#names,
+      columns,
+      isList: this.#isList,
+      present,
+      areBlank: !!present,
+    };
     if (this.#table === undefined) return columnOf(fields);
     const shapes = { all: this.#table.all, codes: part(this.#codes!, 1) };
     return columnOfShapes(sortedFields(fields), shapes);

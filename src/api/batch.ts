@@ -98,6 +98,8 @@ export interface ValueColumn {
   readonly nonNull?: Column | undefined;
   /** Set if the values are such decimals. */
   readonly decimals?: Decimals | undefined;
+  /** Set if the values are these integers with so many more zeros, which no double holds. */
+  readonly padded?: { readonly unscaled: NumberColumn; readonly zeros: number } | undefined;
   /** Set if the values are such bigints or dates. */
   readonly longs?: Longs | undefined;
 }

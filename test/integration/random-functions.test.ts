@@ -13,18 +13,27 @@ import { onFastPath } from "../support/fast-paths.ts";
 import { MODULE, randomSource, seededNumbers } from "../support/random-source.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
-const PROGRAMS = Number(process.env.SHEAF_TEST_TABLES ?? 1) * 12;
+const PROGRAMS = Number(process.env.SHEAF_TEST_TABLES ?? 1) * 14;
 const ROWS = 2500;
 
 const number = fc.constantFrom(0, 1, 2, 2.5, -3);
 const text = fc.constantFrom("", "a", "ab", "aé😀", "2", "1.50", "2020-03-01T10:00:00Z");
 const date = fc.constantFrom(0, 1583020800000, 1583060400123).map((it) => new Date(it));
 const inner = fc.record({ n: number, c: text, d: date }, { requiredKeys: ["n", "d"] });
+const orNull = <T>(values: fc.Arbitrary<T>) => fc.option(values, { freq: 9 });
 const listOf = <T>(item: fc.Arbitrary<T>) => fc.array(item, { maxLength: 3 });
 const record = fc.record(
   {
-    ...{ n: number, m: number, s: text, c: text, d: date, e: date, is: fc.boolean() },
-    ...{ o: inner, ns: listOf(number), ts: listOf(text), os: listOf(inner) },
+    ...{
+      n: number,
+      m: orNull(number),
+      s: text,
+      c: orNull(text),
+      d: date,
+      e: date,
+      is: fc.boolean(),
+    },
+    ...{ o: orNull(inner), ns: listOf(number), ts: listOf(text), os: listOf(inner) },
   },
   { requiredKeys: ["n", "s", "d", "ns", "os"] },
 );
@@ -46,6 +55,9 @@ const QUERIES = [
   'rows.join(rows.filter(G), (r) => r.id + 1, "id").map(([r, o]) => ({ ...r, o })).map(F)',
   "rows.flatMap((r) => r.os.map((it) => ({ ...r, ...it }))).map(F)",
   'rows.map((r, scope) => ({ k: String(F(r, scope)), n: r.m })).groupBy("k").aggregate((of) => ({ n: of.sum("n") }))',
+  'rows.filter(G).groupBy((r) => ({ k: r.id % 40, c: r.c })).aggregate((of) => ({ a: of.min("c"), b: of.maxBy("o", "c"), c: of.minBy("m", "s"), d: of.last("os"), e: of.countDistinct("c") }))',
+  'rows.groupBy("c").sortBy("m", "id").window((of) => ({ v: of.lag("o") })).map(F)',
+  'rows.select("c", "m", "o").concat(rows.filter(G).map(({ id, os, ns, ts, ...r }) => r)).distinct().groupBy("n").count()',
 ];
 
 test.each([
@@ -89,7 +101,7 @@ test.each([
       ${program} export default result;`,
     );
     const output = folder.at(`${done++}.txt`);
-    await run(folder.at("job.ts"), { output, inline: true, mapTasks: 1 });
+    await run(folder.at("job.ts"), { output, inline: true, mapTasks: 1 + (done % 3) });
     const found = folder
       .read(`${done - 1}.txt`)
       .split("\n")

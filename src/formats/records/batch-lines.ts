@@ -3,10 +3,17 @@
  * string is made. The bytes are those that the records would give.
  */
 
-import { BATCH_ROWS_MAX, type Column, valueAt, withoutNull } from "../../api/batch.ts";
+import {
+  BATCH_ROWS_MAX,
+  type Column,
+  type ValueColumn,
+  valueAt,
+  withoutNull,
+} from "../../api/batch.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { code } from "../../kernels/generated/lines.ts";
 import { WRITTEN_LINES_SCRATCH as SCRATCH } from "../../kernels/scratch.ts";
+import { encodedColumn } from "../rows/encoded-column.ts";
 import type { BatchRoom, PlacedColumns } from "./record-encoder.ts";
 
 export interface LineStyle {
@@ -49,6 +56,7 @@ const KINDS = {
   nanos: 9,
   values: 10,
   skip: 11,
+  raw: 12,
 } as const;
 const CELL_NUMBERS = 6;
 /** Lines are moved to the part when they have this size, so they stay in the processor's caches. */
@@ -74,13 +82,12 @@ export class BatchLines {
   }
 
   /**
-   * `cells` has one for each field of the style. False, and nothing written, if a column has values
-   * that might be refused.
+   * `cells` has one for each field of the style. False, and nothing written, if a value might be
+   * refused.
    */
   append(part: ByteWriter, cells: readonly LineCell[], rows: Int32Array, room: BatchRoom): boolean {
     const [{ fields, separator, write }, { placed, blocks }] = [this.#style, room];
-    if (placed === undefined || !cells.every((it) => it.kind === "skip" || isData(it, rows)))
-      return false;
+    if (placed === undefined) return false;
     placed.enter(rows);
     const plan = this.#place(placed, cells, rows);
     if (plan === undefined) return false;
@@ -134,8 +141,13 @@ export class BatchLines {
     if (before === undefined) return undefined;
     for (const [index, bytes] of this.#beforeBytes.entries()) {
       const cell = cells[index];
-      const [kind = 0, ...addresses] = cell ? this.#cellOf(placed, cell, rows) : [];
-      if (kind === KINDS.skip && addresses.includes(undefined)) return undefined;
+      const isKnown = !cell || cell.kind === "skip" || isData(cell, rows);
+      // A whole record gains nothing from being written ahead.
+      if (!isKnown && (cell.kind !== "values" || cells.length === 1)) return undefined;
+      const [kind = 0, ...addresses] = isKnown
+        ? this.#cellOf(placed, cell, rows)
+        : this.#writtenAhead(placed, cell as ValueColumn, rows, index);
+      if (kind >= KINDS.skip && addresses.includes(undefined)) return undefined;
       const known = addresses.includes(undefined) ? KINDS.values : kind;
       this.#plan.set([known, before, bytes, ...(addresses as number[])], CELL_NUMBERS * index);
       before += bytes;
@@ -143,8 +155,19 @@ export class BatchLines {
     return placed.place(this.#plan);
   }
 
+  #writtenAhead(placed: PlacedColumns, column: ValueColumn, rows: Int32Array, index: number) {
+    const { fields, write } = this.#style;
+    const texts = encodedColumn(column, rows, (to, value) => write(to, value, fields[index]![0]));
+    return [KINDS.raw, ...(texts ? placed.placeTexts(texts) : [undefined])];
+  }
+
   /** The kind of a cell of the plan, and its addresses. */
-  #cellOf(placed: PlacedColumns, cell: LineCell, rows: Int32Array): (number | undefined)[] {
+  #cellOf(
+    placed: PlacedColumns,
+    cell: LineCell | undefined,
+    rows: Int32Array,
+  ): (number | undefined)[] {
+    if (cell === undefined) return [];
     if (cell.kind === "skip")
       return [KINDS.skip, placed.placeColumn(cell.codes), placed.place(cell.lacks)];
     const column = withoutNull(cell);

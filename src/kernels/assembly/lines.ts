@@ -6,6 +6,7 @@
  *     cell    [kind][address of the bytes before it][their length][values][places][codes]    u32
  */
 
+import { copyBytes } from "./parts/copy-bytes";
 import { writeDecimal, writeInteger, writeNanos, writeTime } from "./parts/digits";
 import { copyJson, ROOM_BYTES } from "./parts/json-copy";
 
@@ -35,6 +36,8 @@ const OPTIONAL_BIGINT = 8;
 const NANOS = 9;
 /** It skips the next cell if the byte at `places` for the row's code at `values` is 1. */
 const SKIP = 11;
+/** Texts that are written as they are. */
+const RAW = 12;
 const TRUE: u64 = 0x65757274;
 const FALSE: u64 = 0x65736c6166;
 
@@ -166,6 +169,11 @@ export function write(
       store<u32>(at, missing);
       end =
         from === 0 ? at + missingBytes : copyJson(from, at, limit - ROOM_BYTES, limit - ROOM_BYTES);
+    } else if (kind === RAW) {
+      const place = load<u32>(cell, PLACES) + (row << 3);
+      const length = load<u32>(place, 4);
+      if ((length as u64) + at + SPARE_BYTES <= (limit as u64))
+        end = copyBytes(values + load<u32>(place), length, at);
     } else if (kind === SKIP) {
       end = at;
       cell += CELL_BYTES * load<u8>(load<u32>(cell, PLACES) + load<u32>(values + (row << 2)));

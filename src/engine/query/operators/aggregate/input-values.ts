@@ -16,7 +16,6 @@ import { copyDate, FineDate } from "../../../../base/fine-date.ts";
 import { lacksLong, nearestLong, wordsOf } from "../../../../base/longs.ts";
 import { Decimal, EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
-import { shortened } from "../batches/cast-column.ts";
 import { columnOf, innerOf, listOf, withNested } from "../batches/columns.ts";
 import { ROW_BYTES_MAX } from "../batches/row-bytes.ts";
 import type { RecordCopier } from "../encoding/record-decoder.ts";
@@ -57,7 +56,7 @@ export function withoutNulls(given: Column, rows: Int32Array, to: () => Float64A
   if (column.kind !== "values" && !hasOneEntry) return column;
   if (column.kind === "values" && (column.inner || column.flags || column.decimals || column.longs))
     return column;
-  if (shortened.has(column)) return column;
+  if (column.kind === "values" && column.padded) return column;
   const values = to();
   for (let i = 0; i < rows.length; i++) {
     const value = column.at(rows[i]!);
@@ -131,8 +130,8 @@ export function decimalsOf(column: Column, rows: Int32Array): Decimals | undefin
   }
   if (column.kind !== "values" || column.isPrimitive) return undefined;
   if (column.decimals !== undefined) return column.decimals;
-  const short = shortened.get(column);
-  if (short !== undefined) return { unscaled: short.unscaled, scale: BIGINTS - short.zeros };
+  const { padded } = column;
+  if (padded !== undefined) return { unscaled: padded.unscaled, scale: BIGINTS - padded.zeros };
   let scale: number | undefined;
   for (let i = 0; i < rows.length; i++) {
     const value = column.at(rows[i]!);

@@ -1,6 +1,6 @@
 /** The batch form of the casts in `physical/schema/casts.ts`. */
 
-import { BATCH_ROWS_MAX, type Column, type Decimals, valueAt } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, type Column, type ValueColumn, valueAt } from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import type { Cast } from "../../physical/operators.ts";
@@ -9,9 +9,6 @@ import { converterOf } from "../../physical/schema/casts.ts";
 /** The result of each cast, which is valid until its next batch. */
 const results = new WeakMap<Cast, Float64Array>();
 
-/** By a column of unscaled values that no double holds: those without their last zeros. */
-export const shortened: WeakMap<Column, Omit<Decimals, "scale"> & { readonly zeros: number }> =
-  new WeakMap();
 /** The zeros of each cast. They stay for as long as they fit, since a change empties a table. */
 const zerosOfCasts = new WeakMap<Cast, number>();
 
@@ -22,7 +19,7 @@ export function castColumn(
 ): Column {
   if (!cast || isUnchanged(column, cast)) return column;
   const convert = converterOf(cast);
-  const byRow: Column = { kind: "values", at: (row) => convert(valueAt(column, row)) };
+  const byRow: ValueColumn = { kind: "values", at: (row) => convert(valueAt(column, row)) };
   if (cast.to !== "unscaled" || column.kind !== "number" || cast.scale >= EXACT_POWERS.length)
     return byRow;
   if (!results.has(cast)) results.set(cast, new Float64Array(BATCH_ROWS_MAX));
@@ -37,8 +34,7 @@ export function castColumn(
   }
   if (zeros === 0) return unscaled;
   noteFastPath("padded decimals", rows.length);
-  shortened.set(byRow, { unscaled, zeros });
-  return byRow;
+  return { ...byRow, padded: { unscaled, zeros } };
 }
 
 /** So many zeros must go from the unscaled form of the greatest value. */

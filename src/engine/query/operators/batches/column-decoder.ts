@@ -19,10 +19,17 @@ import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { clearLong, lacksLong, setNanos, setTime } from "../../../../base/longs.ts";
 import { areDense, commonOrder, lacking } from "../../../../formats/rows/record-shapes.ts";
 import { EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
-import { type RecordDecoder, readNumber } from "../encoding/record-decoder.ts";
+import { readNumber } from "../encoding/record-decoder.ts";
 import { isNumberTag, SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
 import { columnOf, columnOfShapes, listOf, sortedFields, textAt } from "./columns.ts";
-import { readNumbers, readShapes, readTexts, skipValues } from "./decoding-loops.ts";
+import {
+  type Decoders,
+  decoderAt,
+  readNumbers,
+  readShapes,
+  readTexts,
+  skipValues,
+} from "./decoding-loops.ts";
 
 /** Further values are decoded one by one. */
 const COLUMNS_MAX = 256;
@@ -59,7 +66,7 @@ export class ColumnDecoder {
   }
 
   /** The column of the next value of each record. It is valid for as long as the bytes are. */
-  read(decoder: RecordDecoder, mayBeList = true): Column {
+  read(decoder: Decoders, mayBeList = true): Column {
     const { bytes } = this.#reader;
     const { cursors } = this;
     let first = 0;
@@ -68,8 +75,8 @@ export class ColumnDecoder {
     let column: Column | undefined;
     if (this.#taken >= COLUMNS_MAX || this.#rows.length === 0) column = undefined;
     else if (tag >= SHAPES) {
-      const names = decoder.shapes[((tag - SHAPES) << 8) | second]!;
-      if (names.length <= COLUMNS_MAX && this.#skipSame(tag, second))
+      const names = "shapes" in decoder && decoder.shapes[((tag - SHAPES) << 8) | second];
+      if (names && names.length <= COLUMNS_MAX && this.#skipSame(tag, second))
         return columnOf({ names, columns: names.map(() => this.read(decoder, false)) });
       const records = this.#records(decoder);
       if (records) return records;
@@ -100,9 +107,9 @@ export class ColumnDecoder {
   }
 
   /** Of several shapes. While a field is read, the records that lack it point to `undefined`. */
-  #records(decoder: RecordDecoder): Column | undefined {
+  #records(decoder: Decoders): Column | undefined {
     const [{ bytes }, rows] = [this.#reader, this.#rows];
-    const shapes = readShapes(bytes, this.cursors, rows, decoder.shapes);
+    const shapes = readShapes(bytes, this.cursors, rows, decoder);
     const [names, nothing] = [shapes && commonOrder(shapes.all), bytes.indexOf(TAG.undefined)];
     if (!shapes || !names || nothing < 0 || names.length > COLUMNS_MAX) return undefined;
     if (!areDense(names.length, Math.max(...shapes.all.map((it) => it.length)))) return undefined;
@@ -117,6 +124,7 @@ export class ColumnDecoder {
       for (let i = 0; i < rows.length; i++) if (lacks[codes[rows[i]!]!]) this.cursors[i] = kept[i]!;
       return column;
     });
+    if (shapes.all.length === 1) return columnOf({ names: shapes.all[0]!, columns });
     noteFastPath("decoded shapes", rows.length);
     return columnOfShapes(sortedFields({ names, columns }), shapes);
   }
@@ -217,14 +225,14 @@ export class ColumnDecoder {
   }
 
   /** A value is decoded when it is asked for. Most then die young, and some are never made. */
-  #values(decoder: RecordDecoder): Column {
+  #values(decoder: Decoders): Column {
     const { bytes } = this.#reader;
     const starts = new Int32Array((this.#rows.at(-1) ?? 0) + 1);
     const isPrimitive = skipValues(decoder, this.#reader, this.cursors, this.#rows, starts);
     const reader = new ByteReader(bytes);
     const at = (row: number): unknown => {
       reader.position = starts[row]!;
-      return decoder.read(reader);
+      return decoderAt(decoder, row).read(reader);
     };
     return { kind: "values", at, isPrimitive, isData: true };
   }

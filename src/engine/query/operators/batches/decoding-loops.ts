@@ -2,13 +2,20 @@
 
 import type { RecordShapes, Shape } from "../../../../api/batch.ts";
 import type { ByteReader } from "../../../../base/bytes/bytes.ts";
-import { SHAPES_MAX } from "../../../../formats/rows/record-shapes.ts";
+import { SHAPES_MAX, ShapeTable } from "../../../../formats/rows/record-shapes.ts";
 import type { RecordDecoder } from "../encoding/record-decoder.ts";
 import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
 
+/** That of all records, or by row, if the tasks that wrote them have other numbers for shapes. */
+export type Decoders = RecordDecoder | readonly RecordDecoder[];
+
+export function decoderAt(decoders: Decoders, row: number): RecordDecoder {
+  return "shapes" in decoders ? decoders : decoders[row]!;
+}
+
 /** Notes where each value begins. Returns whether none is an object. */
 export function skipValues(
-  decoder: RecordDecoder,
+  decoders: Decoders,
   reader: ByteReader,
   cursors: Int32Array,
   rows: Int32Array,
@@ -17,7 +24,7 @@ export function skipValues(
   let isPrimitive = true;
   for (let i = 0; i < rows.length; i++) {
     reader.position = starts[rows[i]!] = cursors[i]!;
-    if (decoder.skip(reader)) isPrimitive = false;
+    if (decoderAt(decoders, rows[i]!).skip(reader)) isPrimitive = false;
     cursors[i] = reader.position;
   }
   return isPrimitive;
@@ -94,16 +101,16 @@ export function readShapes(
   bytes: Buffer,
   cursors: Int32Array,
   rows: Int32Array,
-  known: readonly Shape[],
+  decoders: Decoders,
 ): RecordShapes | undefined {
-  const [codes, byNumber] = [new Int32Array(rows.at(-1)! + 1), new Int32Array(known.length)];
-  const all: Shape[] = [];
+  const [codes, table] = [new Int32Array(rows.at(-1)! + 1), new ShapeTable()];
+  const known = new Map<Shape, number>();
   for (let i = 0; i < rows.length; i++) {
     const at = cursors[i]!;
-    if (bytes[at]! < SHAPES || all.length > SHAPES_MAX) return undefined;
-    const number = ((bytes[at]! - SHAPES) << 8) | bytes[at + 1]!;
-    byNumber[number] ||= all.push(known[number]!);
-    codes[rows[i]!] = byNumber[number]! - 1;
+    if (bytes[at]! < SHAPES || table.all.length > SHAPES_MAX) return undefined;
+    const { shapes } = decoderAt(decoders, rows[i]!);
+    const shape = shapes[((bytes[at]! - SHAPES) << 8) | bytes[at + 1]!]!;
+    codes[rows[i]!] = known.get(shape) ?? known.set(shape, table.add(shape)).get(shape)!;
   }
-  return { all, codes };
+  return { all: table.all, codes };
 }

@@ -13,11 +13,11 @@ import {
   type Shape,
   type SomeFields,
   type TextColumn,
-  type ValueColumn,
   withoutNull,
 } from "../../../../api/batch.ts";
-import { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { wordsOf } from "../../../../base/longs.ts";
+import { encodedColumn, NOT_READ } from "../../../../formats/rows/encoded-column.ts";
 import { codesIn, commonOrder, wholeShapes } from "../../../../formats/rows/record-shapes.ts";
 import { LIST_KEY, objectKeyOf, writeKey, writeSortKey } from "../encoding/keys.ts";
 import type { RecordEncoder } from "../encoding/record-encoder.ts";
@@ -147,41 +147,20 @@ function partOf(
   if (column.decimals && form !== FORM.value)
     return { column: nearestOf(column.decimals, rows), form };
   if (column.flags !== undefined) {
-    flagBytes[form] ??= encoded({ kind: "values", at: (at) => FLAGS[at] }, rowRange(0, 3), write)!;
+    flagBytes[form] ??= encodedColumn(
+      { kind: "values", at: (at) => FLAGS[at] },
+      rowRange(0, 3),
+      write,
+    )!;
     const { bytes, places } = flagBytes[form];
     return {
       column: { kind: "text", bytes, places, codes: column.flags, at: NOT_READ },
       form: FORM.raw,
     };
   }
-  const texts = encoded(column, rows, write);
+  const texts = encodedColumn(column, rows, write);
   return texts ? { column: texts, form: FORM.raw } : { column, form };
 }
 
 /** For each form, a dictionary of the bytes of booleans. */
 const flagBytes: TextColumn[] = [];
-
-function encoded(
-  column: ValueColumn,
-  rows: Int32Array,
-  write: (to: ByteWriter, value: unknown) => void,
-): TextColumn | undefined {
-  const writer = new ByteWriter(16 * rows.length);
-  const places = new Int32Array(2 * ((rows.at(-1) ?? 0) + 1));
-  try {
-    for (let i = 0; i < rows.length && writer.position <= ENCODED_BYTES_MAX; i++) {
-      const [row, start] = [rows[i]!, writer.position];
-      write(writer, column.at(row));
-      places[2 * row] = start;
-      places[2 * row + 1] = writer.position - start;
-    }
-  } catch {
-    return undefined;
-  }
-  if (writer.position > ENCODED_BYTES_MAX) return undefined;
-  return { kind: "text", bytes: writer.written(), places, at: NOT_READ };
-}
-
-/** More would not fit the room that `RowBytes` has for columns. */
-const ENCODED_BYTES_MAX = 4 * 1024 * 1024;
-const NOT_READ = (): undefined => undefined;

@@ -88,4 +88,10 @@ export class WholeGroups {
       if (decoders[tasks[records[i]!]!] !== decoder) return undefined;
     return decoder;
   };
+
+  readonly decodersOf = (records: Int32Array): RecordDecoder[] => {
+    const all: RecordDecoder[] = [];
+    for (let i = 0; i < records.length; i++) all.push(this.#decoders[this.#tasks[records[i]!]!]!);
+    return all;
+  };
 }

@@ -68,14 +68,14 @@ export function firstRecords(count: number): ChannelReducer {
 
 export function firstRecordsInBatches(count: number): NonNullable<ChannelReducer["reduceBatch"]> {
   const columns = new ColumnDecoder();
-  return ({ count: groups, starts, values, bytes, decoderOf }) => {
+  return ({ count: groups, starts, values, bytes, decoderOf, decodersOf }) => {
     let rows = 0;
     for (let group = 0; group < groups; group++) {
       const end = Math.min(starts[group + 1]!, starts[group]! + count);
       for (let record = starts[group]!; record < end; record++) chosen[rows++] = record;
     }
-    const decoder = decoderOf(chosen.subarray(0, rows));
-    if (decoder === undefined) return undefined;
+    const records = chosen.subarray(0, rows);
+    const decoder = decoderOf(records) ?? decodersOf(records);
     columns.begin(bytes, rowRange(0, rows));
     for (let row = 0; row < rows; row++) columns.cursors[row] = values[chosen[row]!]!;
     return [asBatch(columns.read(decoder), rowRange(0, rows)), groups];

@@ -111,17 +111,13 @@ export class RowBlock {
   }
 
   #columnOf(decoders: readonly RecordDecoder[]): Column {
-    const [{ bytes }, { cursors }, tasks] = [this.encoded, this.#decoder, this.#tasks];
-    const reader = new ByteReader(bytes);
-    if (this.#findRows(reader, decoders)) {
-      this.#decoder.begin(bytes, rowRange(0, this.count));
-      return this.#decoder.read(decoders[tasks[0]!]!);
-    }
-    const at = (row: number): unknown => {
-      reader.position = cursors[row]!;
-      return decoders[tasks[row]!]!.read(reader);
-    };
-    return { kind: "values", at, isData: true };
+    const { bytes } = this.encoded;
+    const isOne = this.#findRows(new ByteReader(bytes), decoders);
+    const tasks = this.#tasks.subarray(0, this.count);
+    this.#decoder.begin(bytes, rowRange(0, this.count));
+    return this.#decoder.read(
+      isOne ? decoders[tasks[0]!]! : Array.from(tasks, (it) => decoders[it]!),
+    );
   }
 
   /** Returns whether all have one decoder. */

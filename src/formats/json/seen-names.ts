@@ -56,6 +56,7 @@ export class NameFinder {
   readonly #seen = new SeenNames();
   #hasNews = false;
   #records = 0;
+  #wasMissed = false;
   /** How many pieces were made whole although they had no new name. */
   #misses = 0;
 
@@ -74,7 +75,11 @@ export class NameFinder {
     const [before, records] = [this.names, this.#records];
     const isMissed = before ? 2 * records > lines : LINES_PER_RECORD * records > lines;
     this.#records = 0;
-    if (!isMissed || lines === 0) return false;
+    if (lines === 0) return false;
+    // The first piece may be made whole only to check its names.
+    const wasMissed = this.#wasMissed || before !== undefined;
+    this.#wasMissed = isMissed;
+    if (!isMissed || !wasMissed) return false;
     const seen = this.#seen.all;
     if (this.#hasNews) this.names = seen && together(seen, this.#lookedAt);
     else if (++this.#misses === TRIES_MAX) this.names = undefined;

@@ -15,7 +15,7 @@ import {
   asBatch,
   asColumn,
   columnOf,
-  fieldsOf,
+  knownFieldsOf,
   listOf,
   pickedColumns,
   scalarKindOf,
@@ -79,8 +79,8 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
     ...sendingSink(writer, picked, write, () => false),
     takeBatch(batch) {
       const [{ rows }, columns] = [batch, pickedColumns(batch, picked)];
-      const record = columns && fieldsOf(columns.record);
-      if (sends === undefined || !record || record.isList || !areValid(columns.values))
+      const record = columns && knownFieldsOf(columns.record);
+      if (!sends || !record || record.isList || record.present || !areValid(columns.values))
         return false;
       const keys = grouping ? keyColumns(grouping, columns.values) : [];
       if (keys === undefined) return false;

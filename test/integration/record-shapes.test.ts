@@ -54,7 +54,7 @@ test.each<[FastPath, string, Query, object]>([
     (it) =>
       it
         .join(agents(), "agent", "name")
-        .map(([ticket, { team }]) => ({ team, id: -1, ...ticket }))
+        .map(([ticket, { team }]) => ({ team, ...{ id: -1 }, ...ticket }))
         .map((ticket) => ({ score: -1, ...ticket })),
     { format: "ndjson" },
   ],
@@ -163,4 +163,16 @@ test("a function that runs as written finds a lacking field absent", async () =>
   await run(tickets.map(score), { output, inline: true });
   const expected = lines.map((it) => `${score(JSON.parse(it))}\n`).join("");
   expect(folder.read("scores.txt") === expected).toBe(true);
+});
+
+test("a record that lacks the field `constructor` still inherits it after a sort", async () => {
+  const output = folder.at("types.txt");
+  const types = from(ndjson<Ticket>(), { path: folder.at("a.ndjson") })
+    .map(({ id }) => (id % 2 ? { id } : { id, constructor: 1 }))
+    .sortBy("id")
+    .map((it) => ({ type: typeof it.constructor }));
+  await run(types, { output, inline: true });
+  expect(new Set(folder.read("types.txt").split("\n"))).toEqual(
+    new Set(["number", "function", ""]),
+  );
 });

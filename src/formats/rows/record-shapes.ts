@@ -7,9 +7,30 @@ import type { Batch, RecordShapes, Shape, SomeFields } from "../../api/batch.ts"
 
 /** A code takes one byte in a chunk. */
 export const SHAPES_MAX = 256;
+
 /** Each column costs each record some bytes, so records that share few fields get none. */
 export function areDense(names: number, largestShape: number): boolean {
   return names <= 3 * largestShape + 8;
+}
+
+/** Each chunk lists all shapes. */
+const LISTED_NAMES_MAX = 8192;
+
+/**
+ * If so, the first of them may too, so it does not matter how many come at once. A record that
+ * lacks a field such as `constructor` still has a value for it, which no column shows.
+ */
+export function mayShareColumns(shapes: readonly Shape[]): boolean {
+  const names = new Set<string>();
+  let [listed, largest] = [0, 0];
+  for (const shape of shapes) {
+    for (const name of shape) names.add(name);
+    listed += shape.length;
+    largest = Math.max(largest, shape.length);
+    if (!areDense(names.size, largest)) return false;
+  }
+  if (shapes.length > SHAPES_MAX || listed > LISTED_NAMES_MAX) return false;
+  return ![...names].some((name) => name in {});
 }
 
 /** In the order of an object's keys, which has integers first, and each name once. */
@@ -95,7 +116,7 @@ export function wholeShapes(some: SomeFields | undefined): RecordShapes | undefi
   return some?.areAll && !some.present ? some.shapes() : undefined;
 }
 
-/** For a format that cannot tell a lacking field from `undefined`: the batch as just its columns. */
+/** For a format that cannot tell a lacking field from `undefined`: just the columns. */
 export function withoutShapes(batch: Batch): Batch {
   const { names, columns, rows } = batch;
   return batch.recordAt?.some?.areAll ? { names, columns, rows } : batch;

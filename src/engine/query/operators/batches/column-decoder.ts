@@ -17,7 +17,7 @@ import { viewOf } from "../../../../base/bytes/byte-views.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { clearLong, lacksLong, setNanos, setTime } from "../../../../base/longs.ts";
-import { areDense, commonOrder, lacking } from "../../../../formats/rows/record-shapes.ts";
+import { commonOrder, lacking, mayShareColumns } from "../../../../formats/rows/record-shapes.ts";
 import { EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { readNumber } from "../encoding/record-decoder.ts";
 import { isNumberTag, SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
@@ -112,7 +112,7 @@ export class ColumnDecoder {
     const shapes = readShapes(bytes, this.cursors, rows, decoder);
     const [names, nothing] = [shapes && commonOrder(shapes.all), bytes.indexOf(TAG.undefined)];
     if (!shapes || !names || nothing < 0 || names.length > COLUMNS_MAX) return undefined;
-    if (!areDense(names.length, Math.max(...shapes.all.map((it) => it.length)))) return undefined;
+    if (!mayShareColumns(shapes.all)) return undefined;
     for (let i = 0; i < rows.length; i++) this.cursors[i]! += 2;
     const [{ codes }, kept] = [shapes, new Int32Array(rows.length)];
     const columns = names.map((name) => {

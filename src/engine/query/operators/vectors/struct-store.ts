@@ -10,10 +10,9 @@ import { grown } from "../../../../base/bytes/key-table.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { type MakeRow, rowMaker } from "../../../../formats/rows/make-row.ts";
 import {
-  areDense,
   asKeys,
   codesIn,
-  SHAPES_MAX,
+  mayShareColumns,
   ShapeTable,
 } from "../../../../formats/rows/record-shapes.ts";
 import {
@@ -117,18 +116,12 @@ export class StructStore<Field extends FieldVector = FieldVector> implements Sto
   #admit(shapes: readonly Shape[], length: number, end: number): number[] | undefined {
     const table = this.#table ?? new ShapeTable();
     if (table.all.length === 0) table.add(this.#names);
-    const names = new Set(this.#names);
-    const added = shapes.filter((shape) => table.find(shape) < 0);
-    if (added.length === 0) return shapes.map((shape) => table.find(shape));
-    let largest = Math.max(...table.all.map((shape) => shape.length));
-    for (const shape of added) {
-      for (const name of shape) names.add(name);
-      largest = Math.max(largest, shape.length);
-      if (names.size > this.#fieldsMax || !areDense(names.size, largest)) return undefined;
-    }
-    const count = table.all.length + new Set(added.map((it) => JSON.stringify(it))).size;
-    // A record that lacks such a field would still seem to have a value for it.
-    if (count > SHAPES_MAX || [...names].some((name) => name in {})) return undefined;
+    const added = new ShapeTable();
+    for (const shape of shapes) if (table.find(shape) < 0) added.add(shape);
+    if (added.all.length === 0) return shapes.map((shape) => table.find(shape));
+    const all = [...table.all, ...added.all];
+    const names = new Set(all.flat());
+    if (names.size > this.#fieldsMax || !mayShareColumns(all)) return undefined;
     this.#table = table;
     this.#codes ??= new Int32Array(end);
     this.#names = [...names];

@@ -127,6 +127,16 @@ test.each<[FastPath, string, Query, object]>([
     { format: "csv" },
   ],
   [
+    "compiled loop",
+    "the same in a filter and in a key",
+    (it) =>
+      it
+        .filter((ticket) => ({ score: -1, ...ticket }).score < 3)
+        .groupBy((ticket) => ({ closed: { closed: "never", ...ticket }.closed }))
+        .count(),
+    { format: "csv" },
+  ],
+  [
     "batch",
     "the same in an unpivot",
     (it) => it.flatMap((ticket) => [{ n: { score: -1, ...ticket }.score }, { n: 0 }]),

@@ -101,6 +101,11 @@ export function usedFields(
   needed: ReadonlyMap<Operator, readonly string[]>,
 ): FieldUse[] {
   const { uses, expressions } = graph;
+  // What is read keeps a lacking field absent, so it may be less than a function's `uses`.
+  const readBy = (f: object): FieldUse => {
+    const use = uses.get(f) ?? inputUse(expressions.get(f)!, "kept");
+    return typeof use === "object" ? use : "kept";
+  };
   const used: FieldUse[] = operators.map(() => NO_USES);
   for (const [{ id }, names] of needed) used[id] = new Map(names.map((name) => [name, "kept"]));
   for (const operator of [...operators].reverse()) {
@@ -116,7 +121,7 @@ export function usedFields(
       const passed = makesPairs ? fieldOf(wanted, String(port)) : wanted;
       used[id] = [
         ...fields.map((name) => useAt([name], "kept")),
-        ...(mapped ? [inputUse(mapped, wanted)] : functions.map((f) => uses.get(f) ?? "kept")),
+        ...(mapped ? [inputUse(mapped, wanted)] : functions.map(readBy)),
         others === "none" ? undefined : others === "passed" ? passed : wholeUseOf(graph, operator),
       ].reduce<FieldUse | undefined>(bothUses, used[id])!;
     }

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
-import { type Dataset, from, ndjson, run } from "sheaf";
+import { csv, type Dataset, from, ndjson, run } from "sheaf";
 import { afterAll, expect, test, vi } from "vitest";
 import type { FastPath } from "../../src/base/fast-paths.ts";
 import { onFastPath } from "../support/fast-paths.ts";
@@ -185,4 +185,11 @@ test("a record that lacks the field `constructor` still inherits it after a sort
   expect(new Set(folder.read("types.txt").split("\n"))).toEqual(
     new Set(["number", "function", ""]),
   );
+});
+
+test("a filter that merges its record with defaults reads only the columns that it uses", async () => {
+  folder.write("a.csv", "id,bad\n1,x\n2,y\n");
+  const rows = from(csv({ columns: { id: "int", bad: "number" } }), { path: folder.at("a.csv") });
+  const kept = rows.filter((row) => ({ ...{ id: 0 }, ...row }).id > 1).select("id");
+  expect(await kept.toArray()).toEqual([{ id: 2 }]);
 });

@@ -100,10 +100,10 @@ export function usedFields(
   graph: Graph,
   needed: ReadonlyMap<Operator, readonly string[]>,
 ): FieldUse[] {
-  const { uses, expressions } = graph;
+  const { expressions } = graph;
   // What is read keeps a lacking field absent, so it may be less than a function's `uses`.
   const readBy = (f: object): FieldUse => {
-    const use = uses.get(f) ?? inputUse(expressions.get(f)!, "kept");
+    const use = inputUse(expressions.get(f)!, "kept") ?? NO_USES;
     return typeof use === "object" ? use : "kept";
   };
   const used: FieldUse[] = operators.map(() => NO_USES);

@@ -178,7 +178,7 @@ export interface Reading {
    * as it is, in a row of `Picked`, or in the pair of a join.
    */
   readonly others: "all" | "none" | "passed";
-  /** The user's functions that get the records. They read what `Graph.uses` says, or else all. */
+  /** The user's functions that get the records. They read what their expressions show. */
   readonly functions?: readonly object[];
 }
 

@@ -5,6 +5,7 @@
 
 import { BATCH_ROWS_MAX, type Column, valueAt } from "../../api/batch.ts";
 import { type MakeRow, rowMaker } from "../rows/make-row.ts";
+import { asKeys } from "../rows/record-shapes.ts";
 import { CodedNumbers, type GroupColumn, type Piece } from "./column-piece.ts";
 import type { FlatColumn } from "./flat-column.ts";
 import { levelsDisagree } from "./leaf-cursor.ts";
@@ -23,7 +24,7 @@ export function isPlainStruct(node: SchemaNode): boolean {
 /** An object has each name once, and integers first. */
 export function hasPlainNames({ children }: SchemaNode): boolean {
   const names = children.map(({ element }) => element.name);
-  const keys = Object.keys(Object.fromEntries(names.map((name) => [name, 0])));
+  const keys = asKeys(names);
   return names.length > 0 && names.every((name, index) => name === keys[index]);
 }
 

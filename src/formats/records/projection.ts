@@ -48,7 +48,7 @@ function before<Encoded>(encoder: RecordEncoder<Encoded>, change: Change): Recor
       const inner = encoder.open();
       return {
         ...inner,
-        takesRecords: false,
+        takesRecordAt: false,
         appendBatch(part, batch, room) {
           const changed = change.batch(batch);
           return changed !== undefined && inner.appendBatch?.(part, changed, room) === true;

@@ -22,7 +22,7 @@ export interface PartEncoder<Encoded> {
    */
   appendBatch?(part: ByteWriter, batch: Batch, room: BatchRoom): boolean;
   /** Set if `appendBatch` may also get batches that have `recordAt`. */
-  readonly takesRecords?: boolean;
+  readonly takesRecordAt?: boolean;
   finish?(part: ByteWriter): void;
 }
 

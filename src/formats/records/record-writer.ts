@@ -8,7 +8,7 @@ import { assert } from "../../base/assert.ts";
 import { frameBytes } from "../../files/commit/part/file-frame.ts";
 import { PartWriter } from "../../files/commit/part/part-writer.ts";
 import { fieldNames } from "../../types/data-type.ts";
-import { wholeShapes, withoutShapes } from "../rows/record-shapes.ts";
+import { wholeShapes } from "../rows/record-shapes.ts";
 import { isTwin } from "../rows/twins.ts";
 import { AllShapes, nothingLeft } from "./all-shapes.ts";
 import {
@@ -161,11 +161,11 @@ class PartsWriter implements RecordWriter {
 
   writeBatch(given: Batch, placed?: PlacedColumns): boolean {
     if (given.rows.length === 0) return true;
-    const own = this.#takesAsTable(given) ? withoutShapes(given) : given;
+    const own = this.#takesAsTable(given) ? { ...given, recordAt: undefined } : given;
     const [folder, batch] = this.#folders ? (this.#folders.ofBatch(own) ?? []) : ["", own];
     if (batch === undefined) return false;
     const part = this.#part?.folder === folder ? this.#part! : this.#open(folder!, this.#encoder);
-    if (batch.recordAt && !part.encoder.takesRecords) return false;
+    if (batch.recordAt && !part.encoder.takesRecordAt) return false;
     const room = { placed, blocks: part.writer };
     if (part.encoder.appendBatch?.(part.writer.writer, batch, room) !== true) return false;
     part.writer.flushIfLarge();

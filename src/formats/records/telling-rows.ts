@@ -6,6 +6,7 @@
 import { type Column, type InnerColumns, type RecordShapes, withoutNull } from "../../api/batch.ts";
 import type { DataType } from "../../types/data-type.ts";
 import { DAY_MS } from "../../types/times.ts";
+import { allFieldsOf } from "../rows/record-shapes.ts";
 
 /** In ascending order, with the first value of each kind. With `type`, they also decide its test. */
 export function tellingRows(column: Column, rows: Int32Array, type?: DataType): Iterable<number> {
@@ -14,7 +15,7 @@ export function tellingRows(column: Column, rows: Int32Array, type?: DataType): 
   if (column.kind === "text") return ofTexts(column.places, column.codes, rows);
   if (column.kind !== "values")
     return ofNumbers(column.values, rows, type?.kind === "day" ? DAY_MS : 1);
-  const fields = column.inner ?? (column.at.some?.areAll ? column.at.some : undefined);
+  const fields = allFieldsOf(column);
   if (fields) return ofRecords(fields, column.at.some?.shapes(), rows);
   if (column.flags) return ofFlags(column.flags, rows);
   return column.decimals ? ofNumbers(column.decimals.unscaled.values, rows, 1) : rows;

@@ -40,7 +40,7 @@ export function ndjsonEncoder(without: readonly string[]): RecordEncoder<string>
   };
   return {
     encode: (record) => `${json(record)}\n`,
-    open: () => ({ append: writeLongText, appendBatch, takesRecords: true }),
+    open: () => ({ append: writeLongText, appendBatch, takesRecordAt: true }),
   };
 }
 

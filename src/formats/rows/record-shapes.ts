@@ -3,7 +3,7 @@
  * still have columns: one for each name, which is `undefined` where a record lacks it.
  */
 
-import type { Batch, RecordShapes, Shape, SomeFields } from "../../api/batch.ts";
+import type { Column, InnerColumns, RecordShapes, Shape, SomeFields } from "../../api/batch.ts";
 
 /** A code takes one byte in a chunk. */
 export const SHAPES_MAX = 256;
@@ -116,8 +116,8 @@ export function wholeShapes(some: SomeFields | undefined): RecordShapes | undefi
   return some?.areAll && !some.present ? some.shapes() : undefined;
 }
 
-/** For a format that cannot tell a lacking field from `undefined`: just the columns. */
-export function withoutShapes(batch: Batch): Batch {
-  const { names, columns, rows } = batch;
-  return batch.recordAt?.some?.areAll ? { names, columns, rows } : batch;
+/** The columns of all fields of a column's records, whether these have one shape or several. */
+export function allFieldsOf(column: Column): InnerColumns | undefined {
+  if (column.kind !== "values") return undefined;
+  return column.inner ?? (column.at.some?.areAll ? column.at.some : undefined);
 }

@@ -50,13 +50,9 @@ export class Chosen implements Accumulator {
     if (value === this.values[group] && typeof value === "string") return;
     // A copy, because a string may be a slice that keeps a whole block of the input in memory.
     const isSmall = typeof value === "number" || typeof value === "boolean";
-    if (isSmall) this.values[group] = value;
-    else this.#keep(group, this.#copier.copy(value, this.#site), this.#copier.sizeBytes);
-  }
-
-  /** For a value that nothing else refers to, and that takes about so many bytes when encoded. */
-  #keep(group: number, value: unknown, sizeBytes: number): void {
-    this.values[group] = value;
+    this.values[group] = isSmall ? value : this.#copier.copy(value, this.#site);
+    if (isSmall) return;
+    const { sizeBytes } = this.#copier;
     this.extraBytes += 2 * (sizeBytes - this.#sizes[group]!);
     this.#sizes[group] = sizeBytes;
   }

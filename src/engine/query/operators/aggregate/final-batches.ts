@@ -8,6 +8,7 @@ import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { LIST_BYTES_MAX } from "../../../../base/limits.ts";
+import { asKeys } from "../../../../formats/rows/record-shapes.ts";
 import { code } from "../../../../kernels/generated/merged-states.ts";
 import { SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
 import { currentSlotMemory } from "../../../../kernels/slot-memory.ts";
@@ -71,7 +72,7 @@ export function finalInBatches(
       [...key.columns, ...measured],
     ];
     if (known?.keyNames !== key.names) {
-      const names = Object.keys(Object.fromEntries(all.map((name) => [name, 0])));
+      const names = asKeys(all);
       known = { keyNames: key.names, names };
     }
     const { names } = known;

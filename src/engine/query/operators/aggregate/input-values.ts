@@ -50,7 +50,7 @@ export function textKeysOf(
  * array that `to` gives. So is a dictionary of only the missing value, which a lookup gives until
  * it finds its first number. Any other column itself.
  */
-export function withoutNulls(given: Column, rows: Int32Array, to: () => Float64Array): Column {
+export function nullsAsMissing(given: Column, rows: Int32Array, to: () => Float64Array): Column {
   const column = withoutNull(given);
   const hasOneEntry = column.kind === "text" && column.codes && column.places.length === 2;
   if (column.kind !== "values" && !hasOneEntry) return column;

@@ -34,10 +34,10 @@ import {
   heldPair,
   heldRecord,
   heldValue,
+  nullsAsMissing,
   textKeysOf,
   truthsOf,
   UNHELD,
-  withoutNulls,
 } from "./input-values.ts";
 import { AggregateSink } from "./partial-rows.ts";
 import { accumulates } from "./state-layout.ts";
@@ -225,7 +225,7 @@ class BatchedAggregate implements Sink {
       const { takes, keepsDecimals } = AGGREGATES[kind];
       let column = inputs[index]!;
       if (takes === "numbers" || takes === "keys")
-        column = withoutNulls(
+        column = nullsAsMissing(
           column,
           batch.rows,
           () => (this.#nullable[index] ??= new Float64Array(BATCH_ROWS_MAX)),

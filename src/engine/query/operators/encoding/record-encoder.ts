@@ -12,6 +12,7 @@ import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { compiled } from "../../../../base/compiled.ts";
 import { FineDate, restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { RECORD_DEPTH_MAX } from "../../../../base/limits.ts";
+import { asKeys } from "../../../../formats/rows/record-shapes.ts";
 import { Decimal } from "../../../../types/decimal.ts";
 import { isOfDate } from "../frozen-values.ts";
 import {
@@ -211,8 +212,7 @@ export class RecordEncoder {
   /** The number of the shape of an object with these fields; -1 if there is no room for it. */
   numberOfNames(fields: readonly string[]): number {
     let names: Names | undefined = this.#root;
-    for (const name in Object.fromEntries(fields.map((field) => [field, 0])))
-      names &&= this.#childOf(names, name);
+    for (const name of asKeys(fields)) names &&= this.#childOf(names, name);
     return names === undefined ? -1 : names.number >= 0 ? names.number : this.#numberOf(names);
   }
 

@@ -1,6 +1,7 @@
 /** The join without a shuffle: each thread keeps the build side's table for all its tasks. */
 
 import { type Batch, type Column, withRows } from "../../../../api/batch.ts";
+import { allFieldsOf } from "../../../../formats/rows/record-shapes.ts";
 import { isFilter, type OperatorOf } from "../../physical/operators.ts";
 import { joinProjection } from "../../physical/projections.ts";
 import { takeRepeated } from "../batches/batch-ways.ts";
@@ -109,7 +110,7 @@ export class BroadcastJoin {
 function sharesObjects(column: Column): boolean {
   return (
     column.kind === "values" &&
-    ((column.at.some?.areAll ? column.at.some : column.inner)?.columns.some(sharesObjects) ??
+    (allFieldsOf(column)?.columns.some(sharesObjects) ??
       !(column.isPrimitive || column.decimals || column.longs))
   );
 }

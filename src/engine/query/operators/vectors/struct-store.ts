@@ -10,6 +10,7 @@ import { grown } from "../../../../base/bytes/key-table.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { type MakeRow, rowMaker } from "../../../../formats/rows/make-row.ts";
 import {
+  allFieldsOf,
   asKeys,
   codesIn,
   mayShareColumns,
@@ -134,8 +135,7 @@ export class StructStore<Field extends FieldVector = FieldVector> implements Sto
   }
 
   append(column: Column, rows: Int32Array, length: number): boolean {
-    const [inner, some] = [innerOf(column), someOf(column)];
-    const given = inner ?? (some?.areAll ? some : undefined);
+    const [inner, given] = [innerOf(column), allFieldsOf(column)];
     if (given === undefined || !given.isList === this.#isList) return false;
     this.#reserve(length + rows.length);
     const { names, present } = given;

@@ -42,7 +42,7 @@ const BRANCHES: Record<string, string> = {
     x = <N> § x ||= <N> § must(<N>) § ({ a: <A>, b: <N> }).b § [1, 2][<N>] § TIERS.findIndex((t) => t.from < r.m) §
     <L>.length § <L>.reduce((v, it) => v + <N>, <N>) § <L>.findIndex((it, v) => <B>) § <L>.find((it) => <B>)?.n §
     r.os.find((it) => (count("a"), <B>))?.n § r.ns.findIndex((v) => (count("b"), <B>)) §
-    Math.max(...r.ns) § Math.min(...<L>.map((it) => <N>)) § r.ns[1] § r.ns.at(-1) § r.ts?.length § r.os[0].n §
+    Math.max(...r.ns) § Math.min(...<L>.map((it) => <N>)) § r.ns[1] § r.ns[<N>] § r.ns[<S>] § r.os[r.os.length - 1]?.n § r.os[<N>].n § r.ns.at(-1) § r.ts?.length § r.os[0].n §
     r.ns.filter((v) => <B>).map((v) => <N>).reduce((a, v, i) => a + v * i, 0) § r.ns.reduce((a, v) => <A>, <A>)`,
   S: `<S> + <A> § \`\${<A>}-\${<N>}\` § <S>.slice(0, 2) § <S>?.slice(1, 3) § <S>.toUpperCase() § <S> || <S> § <S> ?? <S> §
     <B> ? <S> : <S> § <D>.toISOString().slice(0, 7) § <D>.toISOString().slice(5, 13) § <D>?.toISOString().split("T")[0] §
@@ -52,12 +52,15 @@ const BRANCHES: Record<string, string> = {
     <D>.toLocaleTimeString("en", { hour: "numeric", minute: "numeric" }) § <D>.toJSON() § typeof <A> § String(<A>) § <N>.toFixed(1) § NAMES.get(<A>) § tier(<N>) § <S>.replace(ALL, "b") §
     <S>.split("a")[1] § <S>.split("é😀")[0] § (([a, , b]) => b ?? a)(<S>.split(".")) §
     <S>[0] § <S>.match(/(a)|(b)/)?.[2] § ({ a: "x" })[<S>] § TIERS.find((t) => r.n >= t.from)?.name §
-    r.ts?.[0] § r.ts.at(-2) § <L>.map((it) => <S>).join() § r.ts.find((t) => t > <S>) § r.os.at(1)?.c`,
+    r.ts?.[0] § r.ts[<N>] § r.os[v]?.c § r.ts.at(-2) § <L>.map((it) => <S>).join() § r.ts.find((t) => t > <S>) § r.os.at(1)?.c`,
   D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D> § <B> ? <D> : void 0 § <D> || <D> § new Date(r.e.getFullYear(), r.e.getMonth()) § new Date(r.c) § new Date(r.s) § new Date(<A>) § new Date(<D>) § new Date(<D> - <N> * 4e7) § monday(<D>) § r.os[1]?.d § <L>.find((it) => <B>).d",
   L: `<L>.filter((it) => <B>) § <L>.filter((it, v) => <B>) § <L>.map((it, v) => ({ ...it, n: <N> })) § r.os ?? [] § r.os ?? [] § (r.ts || []).map((c) => ({ c, n: v })) § <B> ? <L> : [] §
     r.ns.map((v) => ({ n: v, c: <S>, d: <D> })) § r.ts?.map((c) => ({ c, n: <N> })) ?? [] § <L>.flatMap((it) => <B> ? [it, it] : [])`,
   P: `if (<B>) <P> § if (<B>) { <T> <P> } else <P> § { <P> <P> } § for (const it of <L>) <P> § for (const it of r.os) <P> §
-    for (const v of r.ns) { if (<B>) continue; <P> }`,
+    for (const v of r.ns) { if (<B>) continue; <P> } § for (const v of r.ns) { if (<B>) break; <P> } §
+    for (let v = 0; v < r.os.length; v++) { const it = r.os[v]; <P> } § for (const [v, it] of <L>.entries()) <P> §
+    for (let v = 1; v < r.ns.length - 1; v++) ADD([v, r.ns[v], r.ns[v - 1], <N>]); §
+    r.os?.forEach((it, v) => { if (<B>) return; out.push(<A>); }); § r.ts.forEach((c) => out.push({ c, n: <N> }));`,
   B: `"m" in r § "c" in r.o § "x" in r § Object.hasOwn(r.os[0], "n") § <N> < <N> § <N> >= <N> § <N> === <N> § <S> === <S> § <S> != <S> § <S> < <S> § <D> <= <D> § <D> === <D> § <A> == <A> §
     [1, 2, 3, 4, 5, "2", "é", "", "\\ud83d", void 0].includes(<S>) § r.s > "\uff21" § "a" <= r.s §
     r.s <= r.c § r.o?.c > r.s § <A> !== undefined § <A> === null § <A> != null § ! <B> § <B> && <B> § <B> && <B> && <B> § <B> || <B> § <S>.includes(<S>) §
@@ -68,7 +71,7 @@ const BRANCHES: Record<string, string> = {
     [<A>, <A>].every(Boolean) § r.v !== undefined && r.v.length § r.s !== undefined && r.s.length > 1 § r.o && r.o.n > 0 §
     typeof r.v === "string" && r.v.trim() § <B> ? false : <B> § <B> ? <B> : true § <B> ? true : <A> § count("b", 2), <B> §
     <L>.some((it) => <B>) § <L>.every((it, v) => <B>) § r.ts.includes("a") § r.ts?.includes(<S>) § r.ns.includes(-0) § r.ts §
-    r.c.split("a").some((w) => w > <S>) § it === r.os[0] § r.os.indexOf(it) > 0 § r.os.find((it) => <B>) === r.os[0] § it.d === r.os[1]?.d`,
+    r.c.split("a").some((w) => w > <S>) § it === r.os[0] § it === r.os[<N>] § r.os.indexOf(it) > 0 § r.os.find((it) => <B>) === r.os[0] § it.d === r.os[1]?.d`,
   A: `<N> § <S> § <D> § <B> § [<A>, [<S>, <N>]] § { n: <N>, s: <S>, 1: <B> } § { ...r, n: <N> } § { n: <A>, ...r.o } §
     ({ m: <A>, s: <A>, ...r }).m § ({ c: <S>, ...r, n: <N> }).c § ({ ...r.o, ...r }).c § ({ c: <N>, ...{ ...r.o } }).c + 1 §
     { x: <A>, ...r, e: <D> } § { m: <N>, ...r } § { ...{ ...r, s: <S> }, 1: r.s } §
@@ -80,7 +83,15 @@ const BRANCHES: Record<string, string> = {
     { const unused = <A>; } § { const [a, b = <S>] = r.pair; y = b; } § { const { n: x } = r.o ?? {}; y = x; } §
     switch (<S>) { case "a": <T> default: <T> break; case <S>: <T> } § for (let i = 0; i < 2; i++) { if (<B>) continue; <T> } §
     for (const w of WORDS) { if (w === r.s) break; x += w.length; } § { const o = [<N>]; y = (<B> ? o : []) === o; } §
-    for (const it of <L>) <T> § for (const v of r.ns) { if (<B>) continue; x += v; y = x; } § for (const [k, v] of NAMES) y = v;`,
+    for (const it of <L>) <T> § for (const v of r.ns) { if (<B>) continue; x += v; y = x; } § for (const [k, v] of NAMES) y = v; §
+    for (const it of <L>) { <T> if (<B>) break; <T> } § for (const it of r.os) if (<B>) return <A>; §
+    for (const v of r.ns) { for (const it of r.os) { if (<B>) return v; if (<B>) break; x++; } <T> } §
+    for (let v = 0; v < <L>.length; v++) { const it = r.os[v]; <T> } § for (let v = 0, n = r.s.length; v < n; v += 2) x = x * 31 + r.s.charCodeAt(v); §
+    for (let v = r.ns.length - 1; v >= 0; v--) { if (r.ns[v] > r.ns[x]) x = v; <T> } § for (let v = 0; v <= 70; v++) x += v; §
+    for (let i = 0; i < r.ns.length; i++) for (let v = i + 1; v < r.ns.length; v++) <T> §
+    { let all = r.ns; for (let v = 0; v < all.length; v++) { if (<B>) all = [1]; x++; } } § for (let v = 0; v < r.ns.length; v++) { if (<B>) v++; x += v; } §
+    <L>.forEach((it, v) => { <T> <T> }); § r.ts?.forEach((t) => y = t); § NAMES.forEach((t, v) => { x = v + 1; }); § WORDS.forEach((t, v) => { <T> }); §
+    for (const [v, it] of <L>.entries()) <T> § for (const [v, t] of NAMES.entries()) x = v + 1; § r.s.forEach(() => x++);`,
 };
 /** What cannot be an expression, or only seems to be a constant. */
 const TRAPS: Record<string, string> = {
@@ -110,7 +121,10 @@ export function randomSource(next: () => number): string {
   if (style < 0.1)
     return fill(`${start} const out = []; <P> return out; }`, depth).replaceAll("ADD", "out.push");
   if (style < 0.2)
-    return fill(`function* ${start.replace("=>", "")} <P> }`, depth).replaceAll("ADD", "yield ");
+    return fill(`function* ${start.replace("=>", "")} const out = []; <P> }`, depth).replaceAll(
+      "ADD",
+      "yield ",
+    );
   const results = "<A> § <B> § [<N>, <S>] § [<D>, <S>] § <B> ? [<A>] : [] § { x, y } § <L> § <N>";
   return fill(`${start} return ${pick(results.split("§"))}; }`, depth);
 }

@@ -5,7 +5,7 @@
 
 import { type Expression, type ExpressionOf, stepsOf } from "./expression.ts";
 import { check } from "./interpret.ts";
-import { type Loop, nextStatesOf, partsOf } from "./loops.ts";
+import { exitOf, type Loop, methodOf, nextStatesOf, partsOf, rangeOf } from "./loops.ts";
 import { quickCall } from "./quick/quick-calls.ts";
 import { givesPrimitive, isMethod, OWN_FUNCTIONS, SELECTS } from "./standard.ts";
 
@@ -154,11 +154,12 @@ export class CodeWriter {
 
   protected loop(e: Loop): string {
     const { list, item, index, body, states } = partsOf(e);
-    const all = this.value(list);
     if (e.name === "for" || e.name === "collect") {
-      const each = this.newName();
-      return this.fold(e, `for (const ${each} of ${all})`, () => this.once(item, () => each));
+      const [each, key] = [this.newName(), this.newName()];
+      const enter = () => [this.once(item, () => each), this.once(index, () => key)];
+      return this.fold(e, this.#head(e, each, key), enter, methodOf(e) === "forEach" ? ");" : "");
     }
+    const all = this.value(list);
     const starts = states.map(({ start }) => this.value(start));
     const parameters = [...states.map(({ variable }) => variable), item, index];
     const [names, result] = [parameters.map(() => this.newName()), this.variable()];
@@ -172,8 +173,20 @@ export class CodeWriter {
     return result;
   }
 
-  /** A loop with states, or a "collect", as the statement `head`. `enter` binds the variables. */
-  protected fold(e: Loop, head: string, enter: () => void): string {
+  #head(e: Loop, item: string, key: string): string {
+    const [{ list }, method] = [partsOf(e), methodOf(e)];
+    const range = rangeOf(list);
+    if (range) {
+      const [first, bound] = [this.value(range.first), this.value(range.bound)];
+      return `for (let ${item} = ${first}; ${item} ${range.test} ${bound}; ${item} += ${range.step})`;
+    }
+    const all = this.value(list);
+    if (method === "forEach") return `${all}.forEach((${item}, ${key}) =>`;
+    return `for (const ${method ? `[${key}, ${item}] of ${all}.entries()` : `${item} of ${all}`})`;
+  }
+
+  /** A loop with states, or a "collect", between `head` and `tail`. `enter` binds the variables. */
+  protected fold(e: Loop, head: string, enter: () => void, tail = ""): string {
     const { body, states } = partsOf(e);
     const names = states.map(({ start }) => this.variable(this.value(start)));
     const all = e.name === "collect" ? this.variable("[]") : undefined;
@@ -184,7 +197,9 @@ export class CodeWriter {
       for (const step of stepsOf(body)) this.step(step);
       const next = nextStatesOf(e).map((it) => this.variable(this.value(it)));
       for (const [at, name] of names.entries()) this.line(`${name} = ${next[at]};`);
+      if (exitOf(e) >= 0) this.line(`if (${names[exitOf(e)]}) break;`);
     });
+    if (tail) this.line(tail);
     return all ?? (e.name === "reduce" ? names[0]! : this.variable(`[${names}]`));
   }
 

@@ -25,7 +25,13 @@ export type Expression =
   | { readonly kind: "object"; readonly parts: readonly Property[] }
   | { readonly kind: "array"; readonly args: readonly Expression[] }
   /** An operator as JavaScript spells it: "&&", "===", "!", "?:", and "[]" for `a[b]`. */
-  | { readonly kind: "operator"; readonly name: string; readonly args: readonly Expression[] }
+  | {
+      readonly kind: "operator";
+      readonly name: string;
+      readonly args: readonly Expression[];
+      /** Set for a "[]" whose key is a number or missing, in the layout that it is bound to. */
+      readonly hasIndex?: boolean;
+    }
   /** A standard function or method. A method's receiver is its first argument. */
   | { readonly kind: "call"; readonly name: string; readonly args: readonly Expression[] }
   /** Evaluates all `args`, and has the value of the last. */
@@ -37,17 +43,13 @@ export type Expression =
       readonly args: readonly Expression[];
     }
   /**
-   * A method of a list with its callback, or a `for...of`; see `loops.ts`. The body of a "for" gives
+   * A method of a list with its callback, or a statement; see `loops.ts`. The body of a "for" gives
    * a list of its next states, and its value is the last such list. A "collect" concatenates the
    * lists that its body gives.
    */
   | { readonly kind: "loop"; readonly name: LoopName; readonly args: readonly Expression[] }
-  /** It is known by its identity. An item has its list as its argument. A "number" is a state. */
-  | {
-      readonly kind: "variable";
-      readonly name: "item" | "index" | "state" | "number";
-      readonly args: readonly Expression[];
-    }
+  /** It is known by its identity. An item has its list as its argument. */
+  | { readonly kind: "variable"; readonly name: VariableName; readonly args: readonly Expression[] }
   /** A call of the scope's `count`. */
   | { readonly kind: "count"; readonly args: readonly Expression[] }
   | { readonly kind: "throw"; readonly args: readonly Expression[] }
@@ -70,6 +72,11 @@ export type Expression =
 
 type ListMethod = "some" | "every" | "find" | "findIndex" | "filter" | "map" | "flatMap" | "reduce";
 type LoopName = ListMethod | "for" | "collect";
+/** A loop whose index is named after a method gets its items and their keys from that method. */
+type IndexName = "index" | "forEach" | "entries";
+/** A "for" ends early when its "exit" is not 0. */
+type StateName = "state" | "number" | "exit";
+type VariableName = "item" | IndexName | StateName;
 
 export type ExpressionOf<Kind extends Expression["kind"]> = Extract<Expression, { kind: Kind }>;
 

@@ -3,7 +3,7 @@
  */
 
 import type { Expression, ExpressionOf } from "./expression.ts";
-import { type Loop, partsOf } from "./loops.ts";
+import { exitOf, type Loop, methodOf, partsOf } from "./loops.ts";
 import { BINARY, globalNamed, isMethod, UNARY } from "./standard.ts";
 
 type Callable = (...args: unknown[]) => unknown;
@@ -95,12 +95,22 @@ function iterate(e: Loop, evaluate: Evaluate, evaluateWith: EvaluateWith): unkno
       body,
       variables.map((it, at) => [it, given[at]]),
     ) as unknown[];
-  if (e.name === "for") {
+  if (e.name === "for" || e.name === "collect") {
+    const [method, exit] = [methodOf(e), exitOf(e)];
     let now = starts;
-    for (const it of all) now = turn(it, 0, ...now);
+    const take = (it: unknown, key: unknown): void => {
+      if (e.name === "for") now = turn(it, key, ...now);
+      else for (const each of turn(it, key)) now.push(each);
+    };
+    if (method === "forEach") all.forEach(take);
+    else
+      for (const it of method ? all.entries() : all) {
+        const [key, value] = method ? (it as unknown[]) : [0, it];
+        take(value, key);
+        if (now[exit]) break;
+      }
     return now;
   }
-  if (e.name === "collect") return [...all].flatMap((it) => turn(it));
   if (e.name === "reduce") return all.reduce((state, it, at) => turn(it, at, state), starts[0]);
   return (all[e.name] as Callable)((it: unknown, at: number) => turn(it, at));
 }

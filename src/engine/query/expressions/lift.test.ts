@@ -250,7 +250,20 @@ test.each([
   ],
   ["(r) => r.all.map((it, _, all) => all[it])", "opaque(all)"],
   ["(r) => { const o = {}; return r.all.map(() => o); }", "opaque(all)"],
-  ["(r) => { for (const it of r.all) if (it) return it; }", "opaque(all)"],
+  [
+    "(r) => { let n; for (const it of r.all) { n = it; break; } return n; }",
+    "all.for((state, it) => [it, 1], undefined, 0)[0]",
+  ],
+  [
+    "(r) => { let n = 0; for (let i = 1; i < r.all.length; i++) n += r.all[i]; return n; }",
+    'range(1, all.length, "<", 1).for((state, it) => [state + all[it]], 0)[0]',
+  ],
+  [
+    "(r) => { const o = []; r.all.forEach((it, i) => o.push(i)); return o; }",
+    "all.collect(it => [index])",
+  ],
+  // The optimizer may evaluate it for a record whose `n` is huge, and that the function never gets.
+  ["(r) => { let n = 0; for (let i = 0; i < r.n; i++) n++; return n; }", "opaque(n)"],
 ])("%s is %s", async (source, text) => {
   expect(print((await lifted("", source)).e)).toBe(text);
 });

@@ -1,7 +1,7 @@
 /** The types of loops and of their variables, for `typing.ts`. */
 
 import type { Expression } from "./expression.ts";
-import { type Loop, partsOf } from "./loops.ts";
+import { type Loop, methodOf, partsOf } from "./loops.ts";
 import {
   ANY,
   arrayOf,
@@ -33,7 +33,9 @@ export function typeOfLoop(
 ): ValueType {
   const { item, index, body, states } = partsOf(e);
   const element = itemTypeOf(list);
-  variables.set(item, element).set(index, NUMBER);
+  const isArray = formOf(list) === "array";
+  const key = isArray || methodOf(e) === undefined ? NUMBER : isPlain(list) ? DATA : ANY;
+  variables.set(item, element).set(index, key);
   let types = states.map(({ start }) => visit(start));
   let result: ValueType;
   for (;;) {
@@ -45,7 +47,6 @@ export function typeOfLoop(
     );
     if (types.every((it, at) => it === before[at])) break;
   }
-  const isArray = formOf(list) === "array";
   switch (e.name) {
     case "some":
     case "every":

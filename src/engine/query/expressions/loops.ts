@@ -30,8 +30,37 @@ export function variable(name: Variable["name"], ...args: Expression[]): Variabl
 }
 
 /** The parts that a body is made with. */
-export function turnOf(list: Expression): Pick<LoopParts, "list" | "item" | "index"> {
-  return { list, item: variable("item", list), index: variable("index") };
+export type Turn = Pick<LoopParts, "list" | "item" | "index">;
+
+export function turnOf(list: Expression, index: Variable["name"] = "index"): Turn {
+  return { list, item: variable("item", list), index: variable(index) };
+}
+
+/** The method that gives the items of a "for" or a "collect"; undefined for the list's iterator. */
+export function methodOf(e: Loop): "forEach" | "entries" | undefined {
+  const { name } = partsOf(e).index as Variable;
+  return name === "forEach" || name === "entries" ? name : undefined;
+}
+
+/** The index of the state that may end a loop early, or -1. */
+export function exitOf(e: Loop): number {
+  return partsOf(e).states.findIndex((it) => (it.variable as Variable).name === "exit");
+}
+
+/** The parts of `for (let i = first; i < bound; i += step)`, if `list` has the values of `i`. */
+export function rangeOf(list: Expression): Range | undefined {
+  if (list.kind !== "call" || list.name !== "range") return undefined;
+  const [first, bound, ...rest] = list.args as [Expression, Expression];
+  const [test, step] = rest.map((it) => (it as ExpressionOf<"constant">).value) as [string, number];
+  return { first, bound, test, step };
+}
+
+export interface Range {
+  readonly first: Expression;
+  readonly bound: Expression;
+  /** An operator such as "<". */
+  readonly test: string;
+  readonly step: number;
 }
 
 export function loop(name: Loop["name"], { list, item, index, body, states }: LoopParts): Loop {

@@ -23,7 +23,10 @@ const PRECEDENCE = [
   "* / %",
   "**",
 ];
-const VARIABLES = { item: "it", index: "index", state: "state", number: "state" } as const;
+const VARIABLES: Readonly<Record<string, string>> = {
+  ...{ item: "it", number: "state" },
+  ...{ forEach: "index", entries: "index" },
+};
 const TIGHT = PRECEDENCE.length;
 
 export function print(e: Expression): string {
@@ -88,7 +91,7 @@ function wholeText(e: Expression, outer: number): string {
       if (!isMethod(e.name)) return `${e.name}(${list(e.args)})`;
       return `${textOf(e.args[0]!, TIGHT + 1)}.${e.name}(${list(e.args.slice(1))})`;
     case "variable":
-      return VARIABLES[e.name];
+      return VARIABLES[e.name] ?? e.name;
     case "loop": {
       const { list: of, body, states } = partsOf(e);
       const f = `${states.length > 0 ? "(state, it)" : "it"} => ${print(body)}`;

@@ -96,9 +96,17 @@ function timeAfter(date: Date, setter: "setTime", ...args: [number]): number {
 }
 define(undefined, "timeAfter", NUMBER);
 
-/** That, and the exports of Sheaf that functions call for each record. */
+/** The values of a `for` loop's counter. */
+function range(first: number, bound: number, test: string, step: number): number[] {
+  const all: number[] = [];
+  for (let i = first; BINARY[test]!(i, bound); i += step) all.push(i);
+  return all;
+}
+define(undefined, "range", arrayOf(NUMBER), printable);
+
+/** Those, and the exports of Sheaf that functions call for each record. */
 export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
-  Object.entries({ timeAfter, dayIn, weekIn, monthIn }),
+  Object.entries({ timeAfter, range, dayIn, weekIn, monthIn }),
 );
 define(undefined, "dayIn weekIn monthIn", STRING, ([, at, more], [zone]) => {
   const isDate = at?.kind === "date" && !at.isNullable && !at.mayBeInvalid;

@@ -227,11 +227,8 @@ export class Inference {
 
   /** For a part of a body that is typed alone. */
   #unbound({ name, args }: ExpressionOf<"variable">): ValueType {
-    return name === "state"
-      ? ANY
-      : name === "item"
-        ? itemTypeOf(this.#visit(args[0]!, []))
-        : NUMBER;
+    if (name === "item") return itemTypeOf(this.#visit(args[0]!, []));
+    return /^(index|number|exit)$/.test(name) ? NUMBER : ANY;
   }
 
   #call(e: ExpressionOf<"call">, args: readonly ValueType[]): ValueType {

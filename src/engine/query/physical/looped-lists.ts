@@ -30,7 +30,8 @@ function loopedPaths(parent: Operator, graph: Graph): Path[] {
 }
 
 function listOf(e: Expression): readonly Expression[] {
-  return e.kind === "loop" || (e.kind === "call" && e.name === "includes")
+  const isIndexed = e.kind === "operator" && e.name === "[]" && has(e.args[1]!, "variable");
+  return e.kind === "loop" || isIndexed || (e.kind === "call" && e.name === "includes")
     ? e.args.slice(0, 1)
     : [];
 }

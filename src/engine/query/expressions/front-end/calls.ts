@@ -2,7 +2,7 @@
 
 import type { Node } from "@babel/types";
 import { call, callOf, constant, type Expression, operator, UNDEFINED } from "../expression.ts";
-import { loop, turnOf, variable } from "../loops.ts";
+import { loop, type Turn, turnOf, variable } from "../loops.ts";
 import {
   DATE_SETTERS,
   DECIMAL_METHODS,
@@ -18,7 +18,7 @@ import { field, has, sourcesOf } from "../walk.ts";
 import { propertyOf } from "./captured.ts";
 import { append } from "./list-drafts.ts";
 import { isOwnList, methodLoop } from "./list-loops.ts";
-import type { Frame, Machine, Value } from "./machine.ts";
+import { type Frame, Inexact, type Machine, type Value } from "./machine.ts";
 import type { Name } from "./parsed.ts";
 
 /** They change nothing, but give an iterator, or have no entry in the allow-list. */
@@ -29,6 +29,17 @@ const PROTOTYPES = [String, Number, BigInt, Date, RegExp, Array, Set, Map].map(
 
 function isReplaced(f: unknown): boolean {
   return typeof f === "function" && !Function.prototype.toString.call(f).includes("[native code]");
+}
+
+function isReplacedMethod(name: string): boolean {
+  return PROTOTYPES.some((it) => isReplaced(Object.getOwnPropertyDescriptor(it, name)?.value));
+}
+
+/** For a loop that gets its items from this method. @throws Inexact unless it is the standard one. */
+export function turnBy(machine: Machine, method: "forEach" | "entries", of: Value): Turn {
+  const isOwn = of.kind === "captured" && typeof propertyOf(of, method)?.value === "function";
+  if (isOwn || isReplacedMethod(method)) throw new Inexact(callOf(method));
+  return turnOf(machine.settle(of), method);
 }
 
 function isNative(name: string): boolean {
@@ -76,7 +87,7 @@ export function callMethod(
   const isOwn = of.kind === "captured" && typeof propertyOf(of, name)?.value === "function";
   if (isOwn || of.kind === "standard" || of.kind === "scope")
     return machine.invoke(machine.member(of, constant(name)), values, maker, of);
-  if (PROTOTYPES.some((it) => isReplaced(Object.getOwnPropertyDescriptor(it, name)?.value)))
+  if (isReplacedMethod(name))
     return build.opaque(
       `calls .${name}(), which the program has replaced`,
       [of, ...values].map((it) => machine.settle(it)),

@@ -236,7 +236,8 @@ class Evaluator implements Machine {
     const { inexact, isLarge } = this.#findings;
     const isLazy = node.async || node.generator;
     const mayBeList = !node.async && !isLarge && !inexact.has(node) && this.#stack.length === 0;
-    const reason = isLazy && !mayBeList ? LAZY : isLarge ? TOO_LARGE : inexact.get(node);
+    const known = "isInline" in node ? CALLBACK : inexact.get(node);
+    const reason = isLazy && !mayBeList ? LAZY : isLarge ? TOO_LARGE : known;
     const outer = closure.frame;
     const hasSelf = identity === outer.f || node.type === "ArrowFunctionExpression";
     const self = hasSelf ? outer.self : undefined;

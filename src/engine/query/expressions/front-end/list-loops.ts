@@ -1,11 +1,19 @@
 /**
- * Evaluates callbacks and `for...of` over lists whose length is not known, as loops (`loops.ts`).
+ * Evaluates callbacks and statements over lists whose length is not known, as loops (`loops.ts`).
  * Each function gives undefined if the code must run as written.
  */
 
 import type { Node } from "@babel/types";
 import { type Expression, UNDEFINED } from "../expression.ts";
-import { type Loop, loop, nodesInBody, turnOf, type Variable, variable } from "../loops.ts";
+import {
+  type Loop,
+  loop,
+  nodesInBody,
+  type Turn,
+  turnOf,
+  type Variable,
+  variable,
+} from "../loops.ts";
 import { typeOf } from "../typing.ts";
 import { ANY } from "../value-type.ts";
 import { field, has, sizeOf } from "../walk.ts";
@@ -57,16 +65,17 @@ export function methodLoop(
 
 /**
  * `run` evaluates the statements of one turn. The locals that it assigns become states, or what it
- * appends to a draft is collected.
+ * appends to a draft is collected. The local `exit` is 0 for as long as the loop goes on.
  */
-export function forOfLoop(
+export function statementLoop(
   machine: Machine,
   frame: Frame,
-  list: Expression,
-  run: (item: Expression) => void,
+  turn: Turn,
+  run: () => void,
+  exit?: number,
 ): Expression | undefined {
-  if (!isOwnList(list)) return undefined;
-  const [before, turn] = [frame.locals, turnOf(list)];
+  if (!isOwnList(turn.list)) return undefined;
+  const before = frame.locals;
   const states = new Map<number, Variable>();
   // Each pass finds more states, or one that does not stay a number.
   for (;;) {
@@ -79,7 +88,7 @@ export function forOfLoop(
     frame.locals = new Map(given);
     let changed: [number, Value][] = [];
     const body = bodyOf(machine, () => {
-      run(turn.item);
+      run();
       changed = [...frame.locals].filter(
         ([id, it]) => before.has(id) && (states.has(id) || it !== given.get(id)),
       );
@@ -97,7 +106,10 @@ export function forOfLoop(
     }
     const starts = changed.map(([id]) => before.get(id)!);
     if (!starts.every(isExpression) || starts.some((it) => has(it, "opaque"))) return undefined;
-    if (revised(states, changed, before)) continue;
+    if (revised(states, changed, before)) {
+      if (states.has(exit!)) states.set(exit!, variable("exit"));
+      continue;
+    }
     const all = changed.map(([id], at) => ({ variable: states.get(id)!, start: starts[at]! }));
     const e = machine.build.step(loop("for", { ...turn, body, states: all }));
     for (const [at, [id]] of changed.entries()) frame.locals.set(id, field(e, String(at)));

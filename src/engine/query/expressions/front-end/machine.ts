@@ -90,6 +90,7 @@ export const UNROLLED_MAX = 64;
 export const UNKNOWN_CALL = "calls a function that is not known";
 /** The reason of an inner function that other code may call at any time. */
 export const CALLBACK = "passes on a function";
+export const LOOP = "has a loop whose length is not a small constant";
 export const LAZY = "is async or a generator";
 
 /** Whether it is a standard function that ignores all arguments but the first. */

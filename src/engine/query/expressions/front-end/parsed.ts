@@ -1,6 +1,12 @@
 /** What `syntax/` hands to the front end. It is JSON, so a thread can get it without the parser. */
 
-import type { Function as FunctionNode, Identifier } from "@babel/types";
+import type {
+  ArrowFunctionExpression,
+  CallExpression,
+  Function as FunctionNode,
+  Identifier,
+  Node,
+} from "@babel/types";
 import type { Path } from "../uses.ts";
 
 export interface ParsedFunction {
@@ -30,7 +36,7 @@ export interface Name extends Identifier {
     readonly id: number;
     readonly isConstant: boolean;
     readonly isAssigned: boolean;
-    /** Set if it is assigned, and an inner function has it. */
+    /** Set if it is assigned, and an inner function has it that is not inline. */
     readonly isShared: boolean;
     /** Set if it holds an object literal that nothing else refers to until it is returned. */
     readonly isDraft: boolean;
@@ -39,4 +45,21 @@ export interface Name extends Identifier {
     /** Set if it holds a new instance that nothing else refers to until its last setter has run. */
     readonly isSetInPlace: boolean;
   };
+}
+
+/**
+ * The callback of a statement `list.forEach(...)`, which counts as a block of the code around it.
+ * It is called as a function only in a survey.
+ */
+export interface Inline extends ArrowFunctionExpression {
+  isInline?: true;
+}
+
+export interface InlineCall extends CallExpression {
+  readonly callee: CallExpression["callee"] & { object: Node; optional?: boolean };
+  readonly arguments: [Inline];
+}
+
+export function isInlineCall(node: Node): node is InlineCall {
+  return "arguments" in node && (node.arguments[0] as Inline | undefined)?.isInline === true;
 }

@@ -9,17 +9,22 @@ import type {
 } from "@babel/types";
 import { childrenOf } from "../../../../base/syntax.ts";
 import { constant, type Expression, operator, UNDEFINED } from "../expression.ts";
+import { type Turn, turnOf } from "../loops.ts";
 import { bind } from "./bindings.ts";
-import { forOfLoop } from "./list-loops.ts";
+import { turnBy } from "./calls.ts";
+import { counterOf } from "./counters.ts";
+import { YIELDED } from "./list-drafts.ts";
+import { statementLoop } from "./list-loops.ts";
 import {
   type Frame,
   Inexact,
+  LOOP,
   type Machine,
   UNROLLED_MAX,
   Unreadable,
   type Value,
 } from "./machine.ts";
-import type { Name } from "./parsed.ts";
+import { type InlineCall, isInlineCall, type Name } from "./parsed.ts";
 
 /** Evaluates the rest of the function, and gives its result. */
 type Rest = () => Value;
@@ -28,10 +33,13 @@ interface Jumps {
   readonly next: Rest;
   readonly break?: Rest;
   readonly continue?: Rest;
+  /** Without it, the value is the function's result. */
+  readonly return?: ((value: Value) => Value) | undefined;
 }
 
 const END: Jumps = { next: () => UNDEFINED };
-const LOOP = "has a loop whose length is not a small constant";
+/** The values of a loop's exit. */
+const [GOES_ON, BROKEN, RETURNED] = [constant(0), constant(1), constant(2)];
 
 function contains(node: Node, types: RegExp): boolean {
   return (
@@ -40,9 +48,19 @@ function contains(node: Node, types: RegExp): boolean {
   );
 }
 
+/** `list` in `list.entries()`. */
+function ownerOfEntries(node: Node): Node | undefined {
+  if (node.type !== "CallExpression" || node.arguments.length > 0) return undefined;
+  const { callee } = node;
+  if (callee.type !== "MemberExpression" || callee.computed) return undefined;
+  return (callee.property as Name).name === "entries" ? callee.object : undefined;
+}
+
 export class Body {
   readonly #machine: Machine;
   readonly #frame: Frame;
+  /** The latest of the places among the locals that loops take for their exits. */
+  #hidden = YIELDED;
 
   constructor(machine: Machine, frame: Frame) {
     this.#machine = machine;
@@ -112,8 +130,10 @@ export class Body {
       case "BlockStatement":
         this.#hoist(node.body);
         return this.#runAll(node.body, jumps);
-      case "ReturnStatement":
-        return node.argument ? this.#value(node.argument) : UNDEFINED;
+      case "ReturnStatement": {
+        const value = node.argument ? this.#value(node.argument) : UNDEFINED;
+        return jumps.return?.(value) ?? value;
+      }
       case "ThrowStatement":
         return { kind: "throw", args: [machine.expression(node.argument, this.#frame)] };
       case "BreakStatement":
@@ -143,7 +163,8 @@ export class Body {
         this.#declare(node);
         return jumps.next();
       case "ExpressionStatement":
-        this.#step(node.expression);
+        if (isInlineCall(node.expression)) this.#forEach(node.expression);
+        else this.#step(node.expression);
         return jumps.next();
       case "EmptyStatement":
       case "FunctionDeclaration":
@@ -190,43 +211,98 @@ export class Body {
     return trying(0);
   }
 
-  #forOf({ left, right, body }: ForOfStatement, { next }: Jumps): Value {
-    const [machine, list] = [this.#machine, this.#value(right)];
-    const items = machine.iterated(list);
+  #forOf({ left, right, body }: ForOfStatement, jumps: Jumps): Value {
+    const [machine, owner] = [this.#machine, ownerOfEntries(right)];
+    const list = this.#value(owner ?? right);
+    const items = owner ? undefined : machine.iterated(list);
     if (items === undefined) {
-      const run = (item: Expression) => {
-        this.#bind(left, item);
-        this.#turn(body, END.next, END.next);
-      };
-      const mayLeave = contains(body, /^(Return|Break)/);
-      if (mayLeave || !forOfLoop(machine, this.#frame, machine.settle(list), run))
-        throw new Inexact(LOOP);
-      return next();
+      const turn = owner ? turnBy(machine, "entries", list) : turnOf(machine.settle(list));
+      return this.#loop(turn, body, jumps, (run) => {
+        const pair: Expression = { kind: "array", args: [turn.index, turn.item] };
+        this.#bind(left, owner ? machine.build.make(pair, right) : turn.item);
+        run();
+      });
     }
     const turn = (at: number): Value => {
-      if (at === items.length) return next();
+      if (at === items.length) return jumps.next();
       this.#bind(left, items[at]!);
-      return this.#turn(body, () => turn(at + 1), next);
+      return this.#turn(body, () => turn(at + 1), jumps);
     };
     return turn(0);
   }
 
-  #for({ init, test, update, body }: ForStatement, { next }: Jumps): Value {
+  #for(node: ForStatement, jumps: Jumps): Value {
+    const { init, test, update, body } = node;
     if (init?.type === "VariableDeclaration") this.#declare(init);
     else this.#step(init);
+    const counter = counterOf(this.#machine, this.#frame, node);
+    if (counter) return this.#loop(counter.turn, body, jumps, counter.around);
     const turn = (at: number): Value => {
       if (at > 0) this.#step(update);
       const goesOn = test ? this.#step(test) : constant(true);
       if (goesOn.kind !== "constant" || at > UNROLLED_MAX) throw new Inexact(LOOP);
-      return goesOn.value ? this.#turn(body, () => turn(at + 1), next) : next();
+      return goesOn.value ? this.#turn(body, () => turn(at + 1), jumps) : jumps.next();
     };
     return turn(0);
   }
 
-  #turn(body: Node, again: Rest, leave: Rest): Value {
+  /** One turn of a loop that is unrolled. `after` are the jumps of the whole loop. */
+  #turn(body: Node, again: Rest, after: Jumps): Value {
     return this.#joining(body, /^(Return|Break)/, { next: again }, ({ next }) =>
-      this.#run(body, { next, continue: next, break: leave }),
+      this.#run(body, { next, continue: next, break: after.next, return: after.return }),
     );
+  }
+
+  /** A loop whose length is not known. `around` binds the variables of a turn, and runs it. */
+  #loop(turn: Turn, body: Node, after: Jumps, around: (run: () => void) => void): Value {
+    const [machine, frame] = [this.#machine, this.#frame];
+    const [exit, result] = [--this.#hidden, --this.#hidden];
+    const leave = (how: Expression, value?: Value) => {
+      // Within a loop, a draft has only the items of one turn.
+      if (value?.kind === "draft") throw new Inexact(LOOP);
+      if (value) frame.locals.set(result, machine.build.step(machine.settle(value)));
+      frame.locals.set(exit, how);
+      return UNDEFINED;
+    };
+    const jumps: Jumps = {
+      ...{ next: END.next, continue: END.next },
+      break: () => leave(BROKEN),
+      return: (value) => leave(RETURNED, value),
+    };
+    frame.locals.set(exit, GOES_ON).set(result, UNDEFINED);
+    const run = () => around(() => this.#runWhole(body, jumps));
+    if (!statementLoop(machine, frame, turn, run, exit)) throw new Inexact(LOOP);
+    const [how, value] = [frame.locals.get(exit) as Expression, frame.locals.get(result)!];
+    for (const id of [exit, result]) frame.locals.delete(id);
+    if (!contains(body, /^Return/)) return after.next();
+    const hasReturned = machine.build.make(operator("===", how, RETURNED));
+    return machine.branch(hasReturned, frame, () => after.return?.(value) ?? value, after.next);
+  }
+
+  /** For a statement none of whose jumps evaluates what follows it. */
+  #runWhole(node: Node, jumps: Jumps): void {
+    this.#machine.build.step(this.#machine.settle(this.#run(node, jumps)));
+  }
+
+  /** The statements of the callback are evaluated as if they stood here. */
+  #forEach({ callee, arguments: [{ params, body }] }: InlineCall): void {
+    const [machine, frame, list] = [this.#machine, this.#frame, this.#value(callee.object)];
+    const run = (...args: Value[]) => {
+      for (const [at, param] of params.entries()) this.#bind(param, args[at]!);
+      if (body.type === "BlockStatement") this.#runWhole(body, END);
+      else this.#step(body);
+    };
+    const visit = () => {
+      const [turn, items] = [turnBy(machine, "forEach", list), machine.itemsOf(list)];
+      if (items) for (const [at, item] of items.entries()) run(item, constant(at));
+      else if (!statementLoop(machine, frame, turn, () => run(turn.item, turn.index)))
+        throw new Inexact(LOOP);
+      return UNDEFINED;
+    };
+    const isMissing = callee.optional
+      ? machine.build.make(operator("==", machine.settle(list), constant(null)))
+      : constant(false);
+    machine.build.step(machine.settle(machine.branch(isMissing, frame, END.next, visit)));
   }
 
   #survey(node: Node, returned: Expression[]): void {

@@ -1,7 +1,7 @@
 /** Parses functions for the front end, and asks their module what may happen to their captures. */
 
 import type { Function as FunctionNode, Identifier, Node } from "@babel/types";
-import type { Name, ParsedFunction } from "../front-end/parsed.ts";
+import type { Inline, Name, ParsedFunction } from "../front-end/parsed.ts";
 import { DATE_SETTERS, STANDARD_GLOBALS } from "../standard.ts";
 import type { Path } from "../uses.ts";
 import { Escapes } from "./escapes.ts";
@@ -32,13 +32,15 @@ export class FunctionParser {
     if (tree === undefined) return null;
     const variables = new Variables(tree);
     const fixed = new Map<string, readonly Path[] | undefined>();
+    for (const node of variables.parents.keys())
+      if (mayBeInline(node, variables)) (node as Inline).isInline = true;
     for (const [node, variable] of variables.named) {
       const id = node as Name;
       if (variable !== undefined) {
-        const owner = variables.ownerOf(variable.scope);
+        const owner = frameOf(variable.scope, variables);
         const isAssigned = variable.writes.length > 0 || variable.keyword === "var";
         const isShared =
-          isAssigned && variable.mentions.some((it) => variables.ownerOf(it) !== owner);
+          isAssigned && variable.mentions.some((it) => frameOf(it, variables) !== owner);
         id.local = {
           id: variable.id.start!,
           isConstant: variable.keyword === "const",
@@ -74,6 +76,34 @@ export class FunctionParser {
   }
 }
 
+function mayBeInline(node: Node, variables: Variables): boolean {
+  if (node.type !== "ArrowFunctionExpression" || node.async || node.params.length > 2) return false;
+  const call = variables.parents.get(node)!;
+  if (!isCall(call) || call.arguments.length !== 1 || call.arguments[0] !== node) return false;
+  const { callee } = call;
+  // A `?.` further to the left would skip the call too.
+  const isPlain =
+    call.type === "CallExpression"
+      ? callee.type === "MemberExpression"
+      : "optional" in callee && callee.optional && !("optional" in call && call.optional);
+  const declaresVar = (it: Variable | undefined) =>
+    it?.keyword === "var" && variables.ownerOf(it.scope) === node;
+  return (
+    isPlain === true &&
+    "object" in callee &&
+    memberName(callee, callee.object) === "forEach" &&
+    variables.parents.get(call)!.type === "ExpressionStatement" &&
+    node.params.every(({ type }) => type !== "RestElement") &&
+    ![...variables.named.values()].some(declaresVar)
+  );
+}
+
+/** The function that evaluates a node, with its inline callbacks. */
+function frameOf(node: Node, variables: Variables): Node {
+  const owner = variables.ownerOf(node);
+  return (owner as Inline).isInline ? frameOf(variables.parents.get(owner)!, variables) : owner;
+}
+
 function isDraft({ id, scope, mentions }: Variable, variables: Variables): boolean {
   const { parents } = variables;
   const staysHere = (mention: Node) => {
@@ -106,7 +136,8 @@ function isListDraft({ id, scope, mentions, keyword }: Variable, variables: Vari
       call.callee === member &&
       memberName(member, mention) === "push" &&
       call.arguments.every(({ type }) => type !== "SpreadElement") &&
-      parents.get(call)!.type === "ExpressionStatement"
+      (parents.get(call)!.type === "ExpressionStatement" ||
+        (parents.get(call) as Inline).isInline === true)
     );
   };
   // Otherwise, what it has got might never be evaluated.
@@ -119,7 +150,7 @@ function isListDraft({ id, scope, mentions, keyword }: Variable, variables: Vari
     statements.at(-1)!.type === "ReturnStatement" &&
     others.length === returns.length &&
     others.every((it) => returns.includes(parents.get(it)!)) &&
-    mentions.every((it) => variables.ownerOf(it) === owner)
+    mentions.every((it) => frameOf(it, variables) === frameOf(owner, variables))
   );
 }
 

@@ -10,7 +10,7 @@ import {
   operator,
   sequence,
 } from "../../expressions/expression.ts";
-import { withoutDefault } from "../../expressions/loops.ts";
+import { rangeOf, type Turn, withoutDefault } from "../../expressions/loops.ts";
 import { simplify } from "../../expressions/tree.ts";
 import { DATA } from "../../expressions/value-type.ts";
 import {
@@ -61,17 +61,50 @@ export function flatMapParts(whole: Expression): FlatMapParts | undefined {
   const isFlattened = list.kind === "loop" && /^(collect|flatMap)$/.test(list.name);
   const [stream, body] =
     (isFlattened ? feed(list, () => true) : [streamOf(list, () => true)]) ?? [];
-  const path = stream && pathOf(withoutDefault(stream.list));
-  if (!stream || !path) return undefined;
+  if (stream === undefined) return undefined;
+  const indexed = indexedBy(stream);
+  const items = indexed?.list ?? stream.list;
+  const path = pathOf(withoutDefault(items));
+  if (path === undefined) return undefined;
   const records = body ?? { kind: "array", args: [stream.value] };
-  const each = stream.test ? operator("?:", stream.test, records, NO_RECORDS) : records;
+  const passed = stream.test ? operator("?:", stream.test, records, NO_RECORDS) : records;
+  const each = indexed?.test ? operator("?:", indexed.test, passed, NO_RECORDS) : passed;
+  const isItem = (it: Expression) =>
+    indexed
+      ? it.kind === "operator" &&
+        it.name === "[]" &&
+        it.args[1] === stream.item &&
+        isSame(it.args[0]!, items)
+      : it === stream.item;
+  const index = indexed ? stream.item : stream.index;
   const spelt = speltOut(
     transform(each, (it, original) =>
-      original === stream.item ? ITEM : original === stream.index ? INDEX : moved(it),
+      isItem(original) ? ITEM : original === index ? INDEX : moved(it),
     ),
   );
-  const test = testOf(e, (it) => it === list && isThere(stream.list));
+  const test = testOf(e, (it) => it === list && isThere(items));
   return spelt && { ...spelt, unnested: { test, path } };
+}
+
+/** The list whose indices a range has, and what tells them from its other ones. */
+function indexedBy({
+  list,
+  item: counter,
+}: Turn): { list: Expression; test: Expression | undefined } | undefined {
+  const range = rangeOf(list);
+  if (range?.test !== "<" || range.step !== 1) return undefined;
+  const { first, bound } = range;
+  const isShort = bound.kind === "operator" && bound.name === "-" && isCount(bound.args[1]);
+  const length = isShort ? bound.args[0]! : bound;
+  if (!isCount(first) || length.kind !== "field" || length.name !== "length" || length.isOptional)
+    return undefined;
+  const test = operator("&&", operator(">=", counter, first), operator("<", counter, bound));
+  return { list: length.of, test: isShort || !isConstant(first, 0) ? test : undefined };
+}
+
+function isCount(e: Expression | undefined): boolean {
+  // The counter may be seen, so it must not begin as -0.
+  return e?.kind === "constant" && typeof e.value === "number" && Object.is(e.value >>> 0, e.value);
 }
 
 /** It fails for a missing list that has no default. */

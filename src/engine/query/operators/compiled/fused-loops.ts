@@ -12,11 +12,12 @@ import {
   stepsOf,
 } from "../../expressions/expression.ts";
 import {
+  exitOf,
   type Loop,
-  type LoopParts,
   loop,
   nodesInBody,
   partsOf,
+  type Turn,
   turnOf,
   variable,
   withoutDefault,
@@ -25,7 +26,7 @@ import { childrenOf, has, nodesOf, transform } from "../../expressions/walk.ts";
 import { type Slot, slotOf } from "./layout.ts";
 
 /** A list that has `value` for each item of another one which passes `test`. */
-export interface Stream extends Pick<LoopParts, "list" | "item" | "index"> {
+export interface Stream extends Turn {
   readonly test: Expression | undefined;
   readonly value: Expression;
 }
@@ -94,7 +95,8 @@ function fused(
     return loop("some", { ...turn, body: operator("===", turn.item, wanted), states: [] });
   }
   if (e.kind !== "loop" || !/^(reduce|for)$/.test(e.name) || isColumn(e.args[0]!)) return undefined;
-  const [stream, next] = feed(e, mayJoin) ?? [];
+  // A `map` would fail also for the items after an exit.
+  const [stream, next] = (exitOf(e) < 0 && feed(e, mayJoin)) || [];
   if (!stream || !next || !isColumn(stream.list)) return undefined;
   const { states } = partsOf(e);
   if (stream.test === undefined) return loop(e.name, { ...stream, body: next, states });

@@ -6,7 +6,7 @@
 import type { Expression } from "../../expressions/expression.ts";
 import { type Loop, partsOf } from "../../expressions/loops.ts";
 import { CellWriter } from "./cell-writer.ts";
-import { ownerOf } from "./layout.ts";
+import { isIndexed, ownerOf } from "./layout.ts";
 
 export class ItemWriter extends CellWriter {
   /** The variable with the row of each item, in the loop that is being written. */
@@ -14,12 +14,18 @@ export class ItemWriter extends CellWriter {
 
   protected override row(e: Expression): string {
     if (e.kind === "variable") return this.#rows.get(e)!;
+    if (isIndexed(e))
+      return this.shared(`${this.start(e.args[0]!)} + (${this.value(e.args[1]!)} | 0)`);
     if (e.kind !== "loop") return super.row(e);
     return this.once(e.args, () => this.#search(e, true));
   }
 
   protected override isOrphan(e: Expression): string {
-    return e.kind === "loop" ? this.shared(`${this.row(e)} < 0`) : super.isOrphan(e);
+    if (!isIndexed(e))
+      return e.kind === "loop" ? this.shared(`${this.row(e)} < 0`) : super.isOrphan(e);
+    const [list, index] = [e.args[0]!, this.value(e.args[1]!)];
+    this.require(list);
+    return this.shared(`(${index} >>> 0) !== ${index} || ${index} >= ${this.length(list)}`);
   }
 
   protected override loop(e: Loop): string {

@@ -4,7 +4,7 @@
  */
 
 import { type Batch, type Column, itemsOf } from "../../../../api/batch.ts";
-import type { Expression } from "../../expressions/expression.ts";
+import type { Expression, ExpressionOf } from "../../expressions/expression.ts";
 import { withoutDefault } from "../../expressions/loops.ts";
 import {
   ANY,
@@ -190,7 +190,7 @@ export function slotOf(root: Slot, e: Expression): Slot | undefined {
       ? e.name === "item"
       : e.kind === "loop"
         ? e.name === "find" && !has(e, "count")
-        : indexAt(e) !== undefined;
+        : isIndexed(e) || indexAt(e) !== undefined;
   return isItem ? slotOf(root, ownerOf(e))?.item : undefined;
 }
 
@@ -198,6 +198,11 @@ export function slotOf(root: Slot, e: Expression): Slot | undefined {
 export function ownerOf(e: Expression): Expression {
   const owner = childrenOf(e)[0]!;
   return e.kind === "loop" || e.kind === "variable" ? withoutDefault(owner) : owner;
+}
+
+/** Whether it is `list[index]`, with a number that is computed. */
+export function isIndexed(e: Expression): e is ExpressionOf<"operator"> & { hasIndex: true } {
+  return e.kind === "operator" && e.hasIndex === true;
 }
 
 /** The index of `list.at(index)`, if it is a constant. */

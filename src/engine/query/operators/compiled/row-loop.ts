@@ -14,7 +14,7 @@ import { quickSplit } from "../../expressions/quick/parts.ts";
 import { simplify } from "../../expressions/tree.ts";
 import { infer } from "../../expressions/typing.ts";
 import { DATA } from "../../expressions/value-type.ts";
-import { nodesOf } from "../../expressions/walk.ts";
+import { childrenOf, nodesOf, transform } from "../../expressions/walk.ts";
 import { CALL_ROWS } from "../batches/batch-loops.ts";
 import type { Bound } from "./cell-writer.ts";
 import type { ColumnWriter } from "./column-writer.ts";
@@ -29,12 +29,24 @@ export interface LoopHost {
 
 /** Undefined if the values of this layout may run code of the user's. */
 export function bind(given: Expression, input: Slot): Bound | undefined {
-  const e = fusedLoops(simplify(given, input.type, DATA), input);
+  const e = withIndices(fusedLoops(simplify(given, input.type, DATA), input), input);
   const inference = infer(e, input.type, DATA);
   const isFixed = ([name, , more]: readonly Expression[]) =>
     name?.kind === "constant" && typeof name.value === "string" && !more;
   const hasFixedCounters = nodesOf(e).every((it) => it.kind !== "count" || isFixed(it.args));
   return hasFixedCounters && !inference.hasHiddenCode ? { e, input, inference } : undefined;
+}
+
+/** Marks each `list[key]` that can be read from a column of items. */
+function withIndices(root: Expression, input: Slot): Expression {
+  const isLookup = (e: Expression) => e.kind === "operator" && e.name === "[]";
+  if (!nodesOf(root).some(isLookup)) return root;
+  const { types } = infer(root, input.type, DATA);
+  return transform(root, (e, original) =>
+    isLookup(e) && types.get(childrenOf(original)[1]!)?.kind === "number"
+      ? { ...e, hasIndex: true }
+      : e,
+  );
 }
 
 type Run = (first: number, end: number, kept: number, ...given: unknown[]) => number;

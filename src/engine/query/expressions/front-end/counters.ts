@@ -1,0 +1,80 @@
+/**
+ * Recognizes `for (let i = 0; i < list.length; i++)` and its kin, as a loop over the values of `i`.
+ * The optimizer may evaluate an expression for records that never reach its function, so the
+ * bounds must follow from constants and lengths.
+ */
+
+import type { ForStatement } from "@babel/types";
+import { call, constant, type Expression, operator } from "../expression.ts";
+import { nodesInBody, rangeOf, type Turn, turnOf, variable } from "../loops.ts";
+import { childrenOf, has, isSame } from "../walk.ts";
+import { isNumber } from "./list-loops.ts";
+import { type Frame, Inexact, isExpression, LOOP, type Machine, UNROLLED_MAX } from "./machine.ts";
+import type { Name } from "./parsed.ts";
+
+export interface Counter {
+  readonly turn: Turn;
+  /** Evaluates the body of a turn. @throws Inexact if that changes the counter or its bound. */
+  around(body: () => void): void;
+}
+
+/** For a loop whose variables are declared. Undefined if it can be unrolled, or has no counter. */
+export function counterOf(
+  machine: Machine,
+  frame: Frame,
+  { init, test, update }: ForStatement,
+): Counter | undefined {
+  const isOwn = init?.type === "VariableDeclaration" && init.kind === "let";
+  const id = isOwn ? (init.declarations[0]!.id as Name).local?.id : undefined;
+  const [before, probe] = [frame.locals, variable("number")];
+  const first = id === undefined ? undefined : before.get(id);
+  if (id === undefined || !first || !isExpression(first) || !test || !update) return undefined;
+  const tested = () => machine.build.region(() => machine.expression(test, frame));
+  frame.locals = new Map(before).set(id, probe);
+  const goesOn = tested();
+  const updated = machine.build.region(() => machine.expression(update, frame));
+  const [after, next] = [frame.locals, frame.locals.get(id)!];
+  frame.locals = before;
+  const isAlone = [...after].every(([at, it]) => at === id || it === before.get(at));
+  if (!isAlone || !isExpression(next) || goesOn.kind !== "operator") return undefined;
+  const [step, [left, bound]] = [stepOf(next, probe), goesOn.args];
+  const onlySteps = [...nodesInBody(updated)].every(
+    (it) => it === updated || nodesInBody(next).has(it),
+  );
+  const ends = step > 0 ? /^<=?$/ : /^>=?$/;
+  if (!step || !onlySteps || left !== probe || !ends.test(goesOn.name)) return undefined;
+  if (!isNumber(first) || !isBounded(first) || !isBounded(bound!)) return undefined;
+  if (nodesInBody(bound!).has(probe)) return undefined;
+  if (Math.abs((numberIn(bound!) - numberIn(first)) / step) < UNROLLED_MAX) return undefined;
+  const turn = turnOf(call("range", first, bound!, constant(goesOn.name), constant(step)));
+  frame.locals.delete(id);
+  const around = (body: () => void): void => {
+    frame.locals.set(id, turn.item);
+    if (!isSame(tested(), operator(goesOn.name, turn.item, bound!))) throw new Inexact(LOOP);
+    body();
+    if (frame.locals.get(id) !== turn.item) throw new Inexact(LOOP);
+  };
+  return { turn, around };
+}
+
+/** NaN for anything but a number that all threads have. */
+function numberIn(e: Expression): number {
+  return e.kind === "constant" && !e.source && typeof e.value === "number" ? e.value : NaN;
+}
+
+/** What `next` adds to the counter; 0 unless that is a constant integer. */
+function stepOf(next: Expression, counter: Expression): number {
+  if (next.kind !== "operator" || next.args[0] !== counter || next.args.length !== 2) return 0;
+  const amount = numberIn(next.args[1]!);
+  if (amount !== (amount | 0)) return 0;
+  return next.name === "+" ? amount : next.name === "-" ? -amount : 0;
+}
+
+function isBounded(e: Expression): boolean {
+  if (e.kind === "constant") return Math.abs(numberIn(e)) <= 2 ** 20;
+  if (e.kind === "field") return e.name === "length" && !has(e, "count");
+  if (e.kind === "variable") return e.name === "item" && rangeOf(e.args[0]!) !== undefined;
+  const isSum = e.kind === "operator" && /^([-+]|\?\?)$/.test(e.name);
+  const isExtreme = e.kind === "call" && /^Math\.m(in|ax)$/.test(e.name) && e.args.length > 0;
+  return (isSum || isExtreme) && childrenOf(e).every(isBounded);
+}

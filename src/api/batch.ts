@@ -86,7 +86,7 @@ export interface ValueColumn {
   readonly at: JsonValues;
   /** Set if no value is an object. */
   readonly isPrimitive?: boolean | undefined;
-  /** Set if a reader makes the values, so that they have no getters or methods of the user's. */
+  /** Set if each call makes its value anew, without getters or methods of the user's. */
   readonly isData?: boolean | undefined;
   /** Set if the values are records or lists whose fields are columns too. */
   readonly inner?: InnerColumns | undefined;
@@ -111,7 +111,7 @@ export interface Items {
   readonly mayLack: boolean;
   /** Set if a missing one may be null. */
   readonly mayBeNull?: boolean;
-  /** A reader makes its values. */
+  /** It has at most the rows of a batch. */
   readonly column: Column;
 }
 

@@ -31,6 +31,9 @@ export type FastPath =
   | "sort ranges"
   | "spread columns"
   | "stored shapes"
+  | "stored lists"
+  | "shredded columns"
+  | "split pickers"
   | "unnested rows"
   | "window rows"
   | "written shapes";

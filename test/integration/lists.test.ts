@@ -69,6 +69,18 @@ const UNNESTING: Record<string, (order: Order) => Iterable<unknown>> = {
       if (note) yield { id, text: note };
     }
   },
+  "with an index": ({ id, lines }) => {
+    const all = [];
+    for (let i = 1; i < lines.length; i++) all.push([id, i, lines[i]!.units - lines[i - 1]!.units]);
+    return all;
+  },
+  "with forEach": ({ id, tags }) => {
+    const all: unknown[] = [];
+    tags?.forEach((tag, at) => {
+      if (tag !== "b") all.push({ id, tag, at });
+    });
+    return all;
+  },
   pushes: (order) => {
     const all = [];
     for (const it of order.lines) if (it.due > new Date(4e9)) all.push([order.id, it.due]);
@@ -92,7 +104,13 @@ test("loops over a list give what the function does", async () => {
       if (it.note) count++;
       if (it.sku > most) most = it.sku;
     }
+    let largest = 0;
+    for (let i = 1; i < lines.length; i++) {
+      if (lines[i]!.note) break;
+      if (lines[i]!.units > lines[largest]!.units) largest = i;
+    }
     return {
+      largest,
       count,
       most,
       units: lines.filter((it) => it.sku.length > 1).reduce((sum, it) => sum + it.units, 0),
@@ -108,6 +126,54 @@ test("loops over a list give what the function does", async () => {
   });
   expect(await linesOf(table.map(summary))).toBe(asLines(orders.map(summary)));
   expect(taken).toBeGreaterThan(8000);
+});
+
+test.each([
+  ["unique", 1],
+  ["repeated", 3],
+])("lists stay columns on both sides of a join whose keys are %s", async (_, times) => {
+  const [tagged, taken] = [orders.slice(0, 600), { stored: 0, unnested: 0 }];
+  onFastPath("stored lists", (rows) => {
+    taken.stored += rows;
+  });
+  onFastPath("unnested rows", (rows) => {
+    taken.unnested += rows;
+  });
+  const keyOf = ({ id }: Order) => id % (600 / times);
+  const unnest = ([a, b]: readonly [Order, Order]) =>
+    b.lines.map(({ sku }) => `${a.id} ${a.tags?.length} ${b.id} ${sku}`);
+  const pairs = orders.flatMap((a) =>
+    tagged.filter((b) => keyOf(a) === keyOf(b)).map((b) => [a, b] as const),
+  );
+  const joined = table.join(
+    table.filter(({ id }) => id < 600),
+    keyOf,
+    keyOf,
+  );
+  const sorted = (text: string) => text.split("\n").sort().join("\n");
+  const expected = pairs.flatMap(unnest);
+  expect(sorted(await linesOf(joined.flatMap(unnest)))).toBe(sorted(asLines(expected)));
+  expect(taken.stored).toBeGreaterThan(500);
+  expect(taken.unnested).toBeGreaterThan(0.9 * expected.length);
+});
+
+test("a measure is compiled beside an opaque one, unless that may change what it reads", async () => {
+  let taken = 0;
+  onFastPath("split pickers", (rows) => {
+    taken += rows;
+  });
+  const least = ({ lines }: Order) => lines.sort((a, b) => a.units - b.units)[0]?.units ?? -1;
+  const totalsOf = (other: (order: Order) => number) =>
+    linesOf(table.aggregate((of) => ({ least: of.sum(least), other: of.sum(other) })));
+  const sum = (f: (order: Order) => number) =>
+    orders.reduce((n, it) => n + f(structuredClone(it)), 0);
+  expect(await totalsOf((it) => it.at.getUTCDay())).toBe(
+    asLines([{ least: sum(least), other: sum((it) => it.at.getUTCDay()) }]),
+  );
+  expect(taken).toBeGreaterThan(8000);
+  expect(await totalsOf((it) => it.lines[0]?.units ?? -1)).toBe(
+    asLines([{ least: sum(least), other: sum(least) }]),
+  );
 });
 
 test("an item is the object that its list has", async () => {

@@ -16,8 +16,9 @@ import { bytesOf } from "../../base/bytes/copy-bytes.ts";
 import { ownCopy } from "../../base/compiled.ts";
 import { noteFastPath } from "../../base/fast-paths.ts";
 import { isSwitchedOff } from "../../kernels/slot-memory.ts";
+import { columnOfLists, listReader } from "../rows/list-items.ts";
 import { rowOfColumnsMaker } from "../rows/make-row.ts";
-import type { Piece } from "./column-piece.ts";
+import { type Piece, ValuePiece } from "./column-piece.ts";
 import { type Entries, type LeafCursor, levelsDisagree } from "./leaf-cursor.ts";
 import { mapFields } from "./map-fields.ts";
 import { countOf } from "./pages/data-page.ts";
@@ -40,6 +41,8 @@ export class PlainLists {
   #present: Int32Array | undefined;
   #items: Column | undefined;
   #mayLack = false;
+  /** False if a piece holds objects, and gives the same ones each time. */
+  #isFresh = true;
 
   private constructor(
     list: SchemaNode,
@@ -91,24 +94,17 @@ export class PlainLists {
   take(first: number, end: number): Piece {
     const [column, mayLack, makeMap] = [this.#items!, this.#mayLack, this.#makeMap];
     const places = this.#places.subarray(2 * first, 2 * end);
-    const itemAt = "at" in column ? column.at.bind(column) : (row: number) => valueAt(column, row);
-    const listAt = this.#listReader(places, itemAt);
-    if (makeMap === undefined)
-      return {
-        kind: "values",
-        at: listAt,
-        isData: true,
-        mayLack,
-        items: { places, mayLack, column },
-      };
+    const lists = columnOfLists({ places, mayLack, column }, this.#listReader);
+    const isData = this.#isFresh;
+    if (makeMap === undefined) return { ...lists, isData, mayLack };
     const at = (row: number) => {
-      const pairs = listAt(row);
-      return pairs && makeMap(pairs as Parameters<MakeMap>[0]);
+      const pairs = lists.at(row);
+      return pairs === undefined ? undefined : makeMap(pairs as Parameters<MakeMap>[0]);
     };
     const [names, [keys, values]] = [this.#list.keys, (column as ValueColumn).inner!.columns];
     const mayFind = names?.every((it) => isWellFormed.call(it)) && keys instanceof TextPiece;
     const some = mayFind ? mapFields(names!, places, keys, values!, mayLack) : undefined;
-    return { kind: "values", at: Object.assign(at, { some }), isData: true, mayLack };
+    return { kind: "values", at: Object.assign(at, { some }), isData, mayLack };
   }
 
   #takeItems(ahead: readonly Entries[], entries: number, items: number): Column {
@@ -121,6 +117,7 @@ export class PlainLists {
         entries,
       );
       const piece = cursor.takeItems(entries, count, items, this.#list.children[0]!.definition);
+      if (piece instanceof ValuePiece && !piece.isPrimitive) this.#isFresh = false;
       return count < whole ? withNulls(piece) : piece;
     });
     if (type) return columns[0]!;
@@ -154,20 +151,6 @@ export class PlainLists {
     }
     return [this.#present, count];
   }
-}
-
-function listReader(
-  places: Int32Array,
-  itemAt: (row: number) => unknown,
-): (row: number) => unknown[] | undefined {
-  return (row) => {
-    const start = places[2 * row]!;
-    const length = places[2 * row + 1]!;
-    if (length < 0) return undefined;
-    const items = new Array<unknown>(length);
-    for (let i = 0; i < length; i++) items[i] = itemAt(start + i);
-    return items;
-  };
 }
 
 /** Finds up to `rowsMax` rows after which another begins. An entry of `level` or more is an item. */

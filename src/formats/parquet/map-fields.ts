@@ -2,6 +2,7 @@
 
 import { type Column, type SomeFields, valueAt } from "../../api/batch.ts";
 import { noteFastPath } from "../../base/fast-paths.ts";
+import { ValuePiece } from "./column-piece.ts";
 import { TextPiece } from "./text-piece.ts";
 
 /** `places` are those of `Items`, for the entries whose `keys` and `values` these are. */
@@ -44,5 +45,5 @@ function valuesAt(values: Column, entries: Int32Array): Column {
   }
   const at = (row: number) => (entries[row]! < 0 ? undefined : valueAt(values, entries[row]!));
   const isPrimitive = values.kind === "values" ? values.isPrimitive : values.kind !== "date";
-  return { kind: "values", at, isPrimitive, isData: true };
+  return { kind: "values", at, isPrimitive, isData: !(values instanceof ValuePiece) };
 }

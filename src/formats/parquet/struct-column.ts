@@ -92,7 +92,8 @@ export class StructColumn implements GroupColumn {
 /** A missing value in a struct or a list is null. */
 export function withNulls(column: Column): Column {
   const isPrimitive = column.kind === "values" ? column.isPrimitive : column.kind !== "date";
-  return { kind: "values", at: (row) => valueAt(column, row) ?? null, isPrimitive };
+  const at = (row: number) => valueAt(column, row) ?? null;
+  return { kind: "values", at, isPrimitive, nonNull: column };
 }
 
 /** How many levels are at least `least`; all if the page stores none. */

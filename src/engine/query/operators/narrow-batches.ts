@@ -12,12 +12,13 @@ import {
   type Path,
   useAt,
 } from "../expressions/uses.ts";
-import { has, transform } from "../expressions/walk.ts";
+import { has, pathOf, transform } from "../expressions/walk.ts";
 import { functionsAt, type Graph, type Operator, type OperatorOf } from "../physical/operators.ts";
 import { filterLoop } from "./batches/batch-loops.ts";
 import { type ChangeBatch, mappedOf } from "./batches/batch-ways.ts";
 import { BatchedMap, type MappedFunction } from "./batches/batched-map.ts";
 import { asBatch, columnOf, listOf } from "./batches/columns.ts";
+import { bothParts, type SplitPickers } from "./batches/split-pickers.ts";
 import { compiledFilter } from "./compiled/compiled-filter.ts";
 import { compiledFlatMap, type Followers } from "./compiled/compiled-flat-map.ts";
 import { compiledMap } from "./compiled/compiled-map.ts";
@@ -36,8 +37,15 @@ export function narrowBatches(
   const { isLast } = followers;
   const asWritten = callingBatches(task, operator, scope, isLast);
   const e = expressionOf(task.graph, operator);
-  if (e === undefined || task.graph.isOptimized === false) return asWritten;
+  if (task.graph.isOptimized === false) return asWritten;
   const host = { progress: task.progress, scope, memoryBytes: task.spec.memoryBytes };
+  if (e === undefined) {
+    const split = isLast ? splitPickers(task.graph, operator) : undefined;
+    const called = split && callingBatches(task, split.opaque, scope, isLast);
+    if (!split || !called) return asWritten;
+    const both = bothParts(split, compiledMap(split.e, host, isLast), called);
+    return (batch, base) => both(batch, base) ?? asWritten?.(batch, base);
+  }
   const compile = (it: Expression): ChangeBatch | undefined => {
     if (operator.kind === "flatMap") return compiledFlatMap(it, host, followers);
     return operator.kind === "filter" ? compiledFilter(it, host) : compiledMap(it, host, isLast);
@@ -53,15 +61,38 @@ const expressions = new WeakMap<Operator, Expression | undefined>();
 
 /** All that an operator computes of a record; undefined if a function must run as written. */
 function expressionOf(graph: Graph, operator: Narrow): Expression | undefined {
-  const isClear = (f: object) =>
-    graph.effects.get(f)?.reads === false &&
-    !has(exactOf(graph.expressions.get(f)!, operator.kind === "flatMap"), "opaque");
   if (!expressions.has(operator)) {
     const functions = functionsAt(operator);
-    const mayCompile = functions.length > 0 && functions.every(isClear);
+    const mayCompile = functions.length > 0 && functions.every((f) => isClear(graph, operator, f));
     expressions.set(operator, mayCompile ? combined(graph, operator) : undefined);
   }
   return expressions.get(operator);
+}
+
+function isClear(graph: Graph, { kind }: Narrow, f: object): boolean {
+  const e = graph.effects.get(f)?.reads === false && graph.expressions.get(f)!;
+  return e !== false && !has(exactOf(e, kind === "flatMap"), "opaque");
+}
+
+const splits = new WeakMap<Operator, SplitPickers | undefined>();
+
+/** Undefined unless some pickers are opaque, and others compute a value that can be compiled. */
+function splitPickers(graph: Graph, operator: Narrow): SplitPickers | undefined {
+  const { pickers = [] } = operator;
+  if (splits.has(operator)) return splits.get(operator);
+  const isCompiled = (by: Picker | undefined) =>
+    typeof by === "function" && isClear(graph, operator, by) && !pathOf(graph.expressions.get(by)!);
+  const only = (wanted: boolean) =>
+    pickers.map((by) => (isCompiled(by) === wanted ? by : undefined));
+  const opaque = { ...operator, pickers: only(false) };
+  const e =
+    pickers.some(isCompiled) && combined(graph, { ...operator, pickers: only(true), getters: [] });
+  const uses = opaque.pickers
+    .filter((by) => typeof by === "function")
+    .map((f) => graph.returns.get(f)?.uses ?? "kept")
+    .reduce<FieldUse | undefined>(bothUses, NO_USES);
+  splits.set(operator, e && typeof uses === "object" ? { e, opaque, uses } : undefined);
+  return splits.get(operator);
 }
 
 function combined(

@@ -19,8 +19,8 @@ import { plainText } from "../../records/text-encoders.ts";
 import { type Row, rowValues } from "../../rows/make-row.ts";
 import { leafOf } from "../parquet-types.ts";
 
-/** About what a value takes on the heap, besides its characters or bytes. */
-const VALUE_BYTES = 16;
+/** About what a value takes on the heap, besides its bytes. */
+export const VALUE_BYTES = 16;
 
 export function elementsOf({ name, type }: Field): SchemaElement[] {
   const own = {
@@ -78,7 +78,8 @@ export function storeOf(column: WrittenColumn, size: { bytes: number }, type = c
     const isMissing = value === undefined || value === null;
     if (isMissing && !type.isRequired) return null;
     const stored = isMissing && type.kind !== "json" ? undefined : store(value);
-    if (typeof stored === "string" || stored instanceof Uint8Array) size.bytes += stored.length;
+    if (typeof stored === "string" || stored instanceof Uint8Array)
+      size.bytes += Buffer.byteLength(stored);
     if (stored !== undefined) return stored;
     const isFraction = typeof value === "number" && /int|decimal/.test(type.kind);
     const other = isFraction ? "float" : typeof value === "object" ? "json" : "string";

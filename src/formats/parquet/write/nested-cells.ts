@@ -40,6 +40,33 @@ export class NestedLeaf {
     this.cells.add(value);
   }
 
+  /** Makes room for so many more cells. */
+  reserve(count: number): void {
+    const [end, { length }] = [this.cells.rows + count, this.definitions];
+    if (end > length) this.#grow(Math.max(end, 4 * length));
+  }
+
+  /** Adds reserved cells with these levels. `feed` adds those that have the level `parent`. */
+  addAll(
+    definitions: Uint16Array,
+    repetitions: Uint16Array,
+    parent: number,
+    feed: () => void,
+  ): void {
+    const [{ cells }, start] = [this, this.cells.rows];
+    const end = start + definitions.length;
+    feed();
+    const [{ levels }, own, most] = [cells, this.definitions, this.most.definition];
+    for (let to = end - 1, from = cells.rows; to >= start; to--) {
+      const level = definitions[to - start]!;
+      const isThere = level === parent ? levels[--from]! : 0;
+      levels[to] = isThere;
+      own[to] = isThere === 1 ? most : level;
+    }
+    this.repetitions.set(repetitions, start);
+    cells.rows = end;
+  }
+
   #grow(length: number): void {
     for (const name of ["definitions", "repetitions"] as const) {
       const old = this[name];

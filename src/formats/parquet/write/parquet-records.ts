@@ -4,6 +4,7 @@
  */
 
 import type { KeyValue } from "hyparquet";
+import { noteFastPath } from "../../../base/fast-paths.ts";
 import { FineDate } from "../../../base/fine-date.ts";
 import { Room } from "../../../kernels/page-memory.ts";
 import { type DataType, isScalar } from "../../../types/data-type.ts";
@@ -16,6 +17,8 @@ import { encodeGeoEntries, GEO } from "../geo-metadata.ts";
 import { ARROW_SCHEMA } from "../parquet-metadata.ts";
 import { ColumnFeed } from "./column-feed.ts";
 import { elementsOf, type Store, storeOf } from "./column-stores.ts";
+import { NestedCells } from "./nested-cells.ts";
+import { NestedFeed } from "./nested-feed.ts";
 import { type Feeding, RecordGroups, storerOf } from "./record-groups.ts";
 
 /** `metadata` goes into the footer. */
@@ -47,6 +50,9 @@ export function parquetEncoder(
       const feeds = columns.map(
         ({ type }, i) => new ColumnFeed(memory, type, cells[i]!, stores[i]!, size),
       );
+      const shredders = cells.map((it, i) =>
+        it instanceof NestedCells ? new NestedFeed(memory, columns[i]!, it, size) : undefined,
+      );
       const room = new Room(memory);
       let sources = new Map<string, number>();
       let sourceNames: readonly string[] = [];
@@ -61,7 +67,10 @@ export function parquetEncoder(
           const feedings: Feeding[] = [];
           size.heldBytes = 0;
           for (const [index, { name }] of columns.entries()) {
-            const feeding = feeds[index]!.prepare(batch.columns[sources.get(name) ?? -1], rows);
+            const source = batch.columns[sources.get(name) ?? -1];
+            const shredded = shredders[index]?.prepare(source, rows);
+            if (shredded) noteFastPath("shredded columns", rows.length);
+            const feeding = shredded ?? feeds[index]!.prepare(source, rows);
             if (feeding === undefined) return false;
             feedings.push(feeding);
           }

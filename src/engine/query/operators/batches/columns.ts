@@ -233,6 +233,14 @@ export function isData(column: ValueColumn): boolean {
   );
 }
 
+/** Whether a row that is read twice may give the same object. */
+export function sharesObjects(column: Column): boolean {
+  if (column.kind !== "values") return false;
+  return (
+    knownFieldsOf(column)?.columns.some(sharesObjects) ?? !(column.isPrimitive || isData(column))
+  );
+}
+
 /** Whether a function could change a value of the column. */
 export function hasObjects(column: Column): boolean {
   return column.kind === "values" ? column.isPrimitive !== true : column.kind === "date";

@@ -21,6 +21,9 @@ export interface Followers {
   readonly arePure: boolean;
 }
 
+/** After so many batches in a row, rows are no longer repeated in vain. A single one may be odd. */
+const REFUSALS_MAX = 8;
+
 /** Compiled loops are kept by expression, so all tasks of a thread must get the same one. */
 const known = new WeakMap<Expression, FlatMapParts | undefined>();
 
@@ -42,16 +45,17 @@ export function compiledFlatMap(
   if (!unnested && times === 1) return map;
   const filter = unnested && compiledFilter(unnested.test, host);
   const repeater = new Repeater(parts);
-  let isRefused = false;
+  let refusals = 0;
   return (batch, base) => {
     const items = unnested && itemsAt(batch, unnested.path);
-    if (isRefused || (unnested && !items) || !repeater.takes(batch, items)) return undefined;
+    if (refusals === REFUSALS_MAX || (unnested && !items)) return undefined;
+    if (!repeater.takes(batch, items)) return undefined;
     const rows = filter ? filter(batch, base)?.rows : batch.rows;
     const repeated = rows && repeater.repeat(batch, rows, items);
     if (repeated === undefined) return undefined;
     const result = map(repeated.batch, base);
-    isRefused = result === undefined || result.left !== undefined;
-    if (isRefused) return undefined;
+    refusals = result === undefined || result.left !== undefined ? refusals + 1 : 0;
+    if (refusals > 0) return undefined;
     noteFastPath(items ? "unnested rows" : "repeated rows", repeated.origins.length);
     const next = batch.rows.indexOf(rows![repeated.count] ?? -1);
     const left = next < 0 ? undefined : batch.rows.subarray(next);

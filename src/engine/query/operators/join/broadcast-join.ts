@@ -1,11 +1,10 @@
 /** The join without a shuffle: each thread keeps the build side's table for all its tasks. */
 
-import { type Batch, type Column, withRows } from "../../../../api/batch.ts";
-import { allFieldsOf } from "../../../../formats/rows/record-shapes.ts";
+import { type Batch, withRows } from "../../../../api/batch.ts";
 import { isFilter, type OperatorOf } from "../../physical/operators.ts";
 import { joinProjection } from "../../physical/projections.ts";
 import { takeRepeated } from "../batches/batch-ways.ts";
-import { pickedColumns } from "../batches/columns.ts";
+import { pickedColumns, sharesObjects } from "../batches/columns.ts";
 import { RecordCopier } from "../encoding/record-decoder.ts";
 import type { FlowTask, Push, TakeBatch } from "../flow-task.ts";
 import { Projector } from "../vectors/projector.ts";
@@ -104,13 +103,4 @@ export class BroadcastJoin {
     }
     return true;
   }
-}
-
-/** Whether a row that is read twice may give the same object. */
-function sharesObjects(column: Column): boolean {
-  return (
-    column.kind === "values" &&
-    (allFieldsOf(column)?.columns.some(sharesObjects) ??
-      !(column.isPrimitive || column.decimals || column.longs))
-  );
 }

@@ -39,6 +39,7 @@ export interface SharedTable extends SharedValue {
   readonly index: SharedIndex;
   readonly layout: Layout;
   readonly records: unknown;
+  readonly items: number;
 }
 
 export class JoinTable {
@@ -59,13 +60,15 @@ export class JoinTable {
     table.index.adopt(shared.index);
     table.records.adopt(shared.records, table.index.count);
     table.records.budget.bytes = shared.bytes - table.index.finishedBytes;
+    table.records.budget.items = shared.items;
     return table;
   }
 
   /** Copies it to shared memory, once its index is finished. */
   share(): SharedTable {
     const { types, index, records, finishedBytes: bytes } = this;
-    return { bytes, types, index: index.share(), layout: records.layout, records: records.share() };
+    const [{ layout }, { items }] = [records, records.budget];
+    return { bytes, types, items, layout, index: index.share(), records: records.share() };
   }
 
   get sizeBytes(): number {
@@ -155,28 +158,34 @@ export class Probe {
     const { nexts } = table.index;
     if (rows.length === 0) return;
     if (isFilter(this.#how)) return yield asBatch(own, rows);
-    if (nexts === undefined)
-      return yield this.#pairs(
-        table,
-        own,
-        rows,
-        this.firsts,
-        this.#kept.subarray(0, this.#keptCount),
-      );
+    const most = Math.min(
+      BATCH_ROWS_MAX,
+      table.records.budget.rowsForItems(table.index.count || 1),
+    );
+    const matchedOf = (all: Int32Array, matches: Int32Array) =>
+      this.#how === "join" ? all : select(all, matches, true, this.#kept);
+    if (nexts === undefined) {
+      const kept = rows.length <= most ? this.#kept.subarray(0, this.#keptCount) : undefined;
+      for (let first = 0; first < rows.length; first += most) {
+        const some = rows.subarray(first, first + most);
+        yield this.#pairs(table, own, some, this.firsts, kept ?? matchedOf(some, this.firsts));
+      }
+      return;
+    }
     for (this.#next = 0, this.#nextMatch = -1; this.#next < rows.length; ) {
-      const all = rowRange(0, this.#expand(rows, nexts));
-      const matched = this.#how === "join" ? all : select(all, this.#matches, true, this.#kept);
+      const all = rowRange(0, this.#expand(rows, nexts, most));
+      const matched = matchedOf(all, this.#matches);
       this.#buffers.release();
       const repeated = gathered(own, this.origins.subarray(0, all.length), this.#buffers);
       yield this.#pairs(table, repeated, all, this.#matches, matched);
     }
   }
 
-  #expand(rows: Int32Array, nexts: Int32Array): number {
+  #expand(rows: Int32Array, nexts: Int32Array, most: number): number {
     const { firsts, origins } = this;
     const matches = this.#matches;
     let count = 0;
-    for (; count < BATCH_ROWS_MAX && this.#next < rows.length; count++) {
+    for (; count < most && this.#next < rows.length; count++) {
       const row = rows[this.#next]!;
       const match = this.#nextMatch < 0 ? firsts[row]! : this.#nextMatch;
       origins[count] = row;

@@ -201,7 +201,7 @@ export class EncodedStore extends ByteStore implements Store {
   }
 
   #columnOf(places: Int32Array, indices: Int32Array, rows: Int32Array): Column {
-    // Lists have no columns, so they are not read until a function asks for one.
+    // These lists have no columns, so they are not read until a function asks for one.
     if (
       !this.#mayBeTuple &&
       rows.length > 0 &&

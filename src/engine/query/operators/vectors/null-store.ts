@@ -3,6 +3,7 @@
 import {
   type Column,
   columnOfFlags,
+  itemsOf,
   NO_COLUMN,
   rowRange,
   type ValueColumn,
@@ -88,5 +89,7 @@ function joined(values: Column, nulls: Column, rows: Int32Array): Column {
   const flags = (nulls as ValueColumn).flags!;
   if (!rows.some((row) => flags[row] === 1)) return values;
   const at = (row: number) => (flags[row] === 1 ? null : valueAt(values, row));
-  return { kind: "values", at, isPrimitive: !hasObjects(values), isData: true, nonNull: values };
+  const [isPrimitive, lists] = [!hasObjects(values), itemsOf(values)];
+  const items = lists && { ...lists, mayBeNull: true };
+  return { kind: "values", at, isPrimitive, isData: true, nonNull: values, items };
 }

@@ -14,7 +14,7 @@ import {
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { asKeys } from "../../../../formats/rows/record-shapes.ts";
 import type { Projection } from "../../physical/projections.ts";
-import { columnNamed, columnOf, columnOfShapes } from "../batches/columns.ts";
+import { columnNamed, columnOf, columnOfShapes, sharesObjects } from "../batches/columns.ts";
 import { isRecord } from "./struct-store.ts";
 
 export class Projector {
@@ -55,8 +55,11 @@ export class Projector {
     const [fields, items] = [this.#fields, this.#items];
     if (fields === undefined || column.kind !== "values" || column.isPrimitive) return column;
     if (column.decimals || column.longs) return column;
-    if (column.inner === undefined)
-      return this.#ofShapes(column) ?? { kind: "values", at: (row) => this.value(column.at(row)) };
+    if (column.items && items === undefined) return column;
+    if (column.inner === undefined) {
+      const at = (row: number) => this.value(column.at(row));
+      return this.#ofShapes(column) ?? { kind: "values", at, isData: !sharesObjects(column) };
+    }
     const { names, columns, isList, present } = column.inner;
     if (!isList) return columnOf(this.#fieldsOf(column.inner));
     const kept = items && columns.map((each, at) => items[at]?.column(each) ?? NO_COLUMN);

@@ -5,7 +5,7 @@
  * depend on timing. The planner relies on the sizes of stored results, and an audit on their bytes.
  */
 
-import type { Column } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, type Column } from "../../../../api/batch.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import { SheafError } from "../../../../base/error.ts";
 import { VALUE_BYTES_MAX } from "../../../../base/limits.ts";
@@ -19,6 +19,7 @@ const FIRST_ROWS = 256;
 const OVERSHOOT_MAX = 2;
 
 export interface BufferSize {
+  /** If these fit a batch, the items of their lists should too. */
   readonly rowsMax: number;
   readonly bytes: number;
 }
@@ -76,7 +77,9 @@ export class RowBuffer {
   #review(): void {
     const { length, budget } = this.#vector;
     const { rowsMax, bytes } = this.#size;
-    this.#rows = Math.min(rowsMax, Math.ceil((length * bytes) / budget.bytes));
+    const most =
+      rowsMax > BATCH_ROWS_MAX ? rowsMax : Math.min(rowsMax, budget.rowsForItems(length));
+    this.#rows = Math.min(most, Math.ceil((length * bytes) / budget.bytes));
     if (this.#rows < 1.25 * length) this.flush();
     else if (length === FIRST_ROWS) this.#restart(length, this.#rows);
   }

@@ -1,6 +1,6 @@
 /** The storage of a `Vector` whose values have one type. */
 
-import type { Column } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, type Column } from "../../../../api/batch.ts";
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { bytesOf, copyBytes } from "../../../../base/bytes/copy-bytes.ts";
 import { keepSpare, takeSpare } from "./spare-buffers.ts";
@@ -18,6 +18,7 @@ export type Layout =
   | { readonly scale: number }
   | { readonly shapes: readonly (readonly string[])[] }
   | { readonly orNull: Layout }
+  | { readonly items: Layout }
   | StructLayout;
 
 export interface StructLayout {
@@ -70,6 +71,8 @@ export class Budget {
   bytes = 0;
   /** How many of these take no memory, because strings from a dictionary share their bytes. */
   repeatedBytes = 0;
+  /** The most items that one of the stores of lists holds. */
+  items = 0;
   bytesMax: number = Number.POSITIVE_INFINITY;
   /** Stores reserve room for this many values. */
   readonly capacity: number;
@@ -94,6 +97,11 @@ export class Budget {
 
   takeZeros(length: number): Int32Array {
     return new Int32Array(length);
+  }
+
+  /** About how many values have items for half a batch, if this is the budget of so many. */
+  rowsForItems(length: number): number {
+    return Math.ceil((length * BATCH_ROWS_MAX) / 2 / this.items);
   }
 
   spend(bytes: number): void {

@@ -51,7 +51,7 @@ export function isRecord(value: unknown): value is Record<string, unknown> {
 export class StructStore<Field extends FieldVector = FieldVector> implements Store {
   readonly fields: Field[];
   #names: readonly string[];
-  readonly #isList: boolean;
+  readonly isList: boolean;
   readonly #newField: (name: string, index: number) => Field;
   readonly #fieldsMax: number;
   /** -1 for each value that is `undefined`, once there is one. */
@@ -68,7 +68,7 @@ export class StructStore<Field extends FieldVector = FieldVector> implements Sto
     fieldsMax: number = names.length,
   ) {
     this.#names = names;
-    this.#isList = isList;
+    this.isList = isList;
     this.#newField = newField;
     this.#fieldsMax = fieldsMax;
     this.fields = names.map(newField);
@@ -79,7 +79,7 @@ export class StructStore<Field extends FieldVector = FieldVector> implements Sto
   get layout(): Layout {
     const names = this.#names;
     const variants = this.#table?.all.map((shape) => shape.map((name) => names.indexOf(name)));
-    return { names, isList: this.#isList, of: this.fields.map((it) => it.layout), variants };
+    return { names, isList: this.isList, of: this.fields.map((it) => it.layout), variants };
   }
 
   add(value: unknown, length: number): boolean {
@@ -89,7 +89,7 @@ export class StructStore<Field extends FieldVector = FieldVector> implements Sto
       this.#present ??= new Int32Array(length + 1);
       this.#present[length] = -1;
       for (const field of fields) field.add(undefined);
-    } else if (this.#isList) {
+    } else if (this.isList) {
       if (!Array.isArray(value) || value.length !== fields.length || fieldsOfArray(value))
         return false;
       for (let i = 0; i < fields.length; i++) fields[i]!.add(value[i]);
@@ -136,7 +136,7 @@ export class StructStore<Field extends FieldVector = FieldVector> implements Sto
 
   append(column: Column, rows: Int32Array, length: number): boolean {
     const [inner, given] = [innerOf(column), allFieldsOf(column)];
-    if (given === undefined || !given.isList === this.#isList) return false;
+    if (given === undefined || !given.isList === this.isList) return false;
     this.#reserve(length + rows.length);
     const { names, present } = given;
     const isUsual =
@@ -144,7 +144,7 @@ export class StructStore<Field extends FieldVector = FieldVector> implements Sto
       this.#table === undefined &&
       names.length === this.#names.length &&
       names.every((name, index) => name === this.#names[index]);
-    if (!isUsual && (this.#isList || !this.#appendShapes(column, rows, length))) return false;
+    if (!isUsual && (this.isList || !this.#appendShapes(column, rows, length))) return false;
     const columns = isUsual
       ? given.columns
       : this.#names.map((name) => columnNamed(given, name) ?? NO_COLUMN);
@@ -194,7 +194,7 @@ export class StructStore<Field extends FieldVector = FieldVector> implements Sto
   at(index: number): unknown {
     if (this.#present?.[index] === -1) return undefined;
     const values = this.fields.map((field) => field.at(index));
-    if (this.#isList) return values;
+    if (this.isList) return values;
     const shape = this.#table?.all[this.#codes![index]!];
     if (shape) return Object.fromEntries(shape.map((it) => [it, values[this.#names.indexOf(it)]]));
     this.#make ??= rowMaker(this.#names);
@@ -220,7 +220,7 @@ export class StructStore<Field extends FieldVector = FieldVector> implements Sto
     const fields = {
       names: this.#names,
       columns,
-      isList: this.#isList,
+      isList: this.isList,
       present,
       areBlank: !!present,
     };

@@ -33,6 +33,8 @@ const fields = {
   d: mostly(fc.bigInt(-5n, 5n)),
   e: mostly(fc.boolean()),
   f: mostly(fc.bigInt(-(10n ** 15n), 10n ** 15n).map((digits) => new Decimal(digits, 2))),
+  h: mostly(fc.array(mostly(fc.constantFrom("a", "é", undefined)), { maxLength: 3 })),
+  i: mostly(fc.array(mostly(fc.nat(9).map((n) => ({ n, all: [n] }))), { maxLength: 2 })),
 };
 const whole = fc.record(fields, { noNullPrototype: true });
 const namesOf = (names: string[]) =>
@@ -98,7 +100,10 @@ function chunksOf(
 }
 
 it("rows and batches of any size give the same chunks, which hold the projected records", () => {
-  let [appended, shaped] = [0, 0];
+  let [appended, shaped, listed] = [0, 0, 0];
+  onFastPath("stored lists", (rows) => {
+    listed += rows;
+  });
   onFastPath("stored shapes", (rows) => {
     shaped += rows;
   });
@@ -128,7 +133,7 @@ it("rows and batches of any size give the same chunks, which hold the projected 
     }),
     { numRuns: 80 },
   );
-  expect(shaped).toBeGreaterThan(100);
+  expect(Math.min(shaped, listed)).toBeGreaterThan(100);
   expect(appended).toBeGreaterThan(1000);
 });
 
@@ -144,6 +149,28 @@ it("a vector gathers its values in any order", () => {
     }),
     { numRuns: 30 },
   );
+});
+
+it("lists keep their items when they are moved, and when these exceed a batch", () => {
+  const all = Array.from({ length: 300 }, (_, n) => ({
+    list: n % 9 ? Array.from({ length: n }, (_, at) => ({ n, text: `${at}` })) : undefined,
+  }));
+  const [vector, rows] = [vectorOf(all), rowRange(0, all.length)];
+  expect(valuesOf(vector.slice(0, 300), 300)).toEqual(all);
+  vector.scatter(rows.toReversed());
+  const [to, reader] = [new ByteWriter(), new ChunkReader()];
+  for (const first of [0, 200]) {
+    to.position = 0;
+    writeChunk(to, vector, first);
+    const read = reader.read(to.written(), 0).slice(0, 300 - first);
+    expect(valuesOf(read, 300 - first)).toEqual(all.toReversed().slice(first));
+  }
+  const copy = Vector.of(vector.layout);
+  copy.adopt(vector.share(), 300);
+  for (const count of [50, 300])
+    expect(valuesOf(copy.gather(rows.toReversed(), rowRange(0, count)), count)).toEqual(
+      all.slice(0, count),
+    );
 });
 
 it("chunks keep a dictionary of few strings, and have the same bytes if they come from one", () => {

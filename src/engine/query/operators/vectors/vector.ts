@@ -1,7 +1,7 @@
 /**
  * A column of any length that owns its values: the build side of a join, or a chunk of a file. It
- * takes the type of its first value, with a vector for each field of a record. If a later value has
- * another type, all are encoded as self-describing records instead.
+ * takes the type of its first value, with a vector for each field of a record, or for the items of
+ * lists. If a later value has another type, all are encoded as self-describing records instead.
  *
  * What always holds: its layout and its size depend on its values alone, not on whether they came
  * as rows or in batches.
@@ -13,6 +13,7 @@ import { Decimal, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { nullsIn } from "../batches/columns.ts";
 import { EncodedStore } from "./byte-stores.ts";
 import { FlagStore } from "./flag-store.ts";
+import { ListStore } from "./list-store.ts";
 import { LongStore } from "./long-stores.ts";
 import { NullStore } from "./null-store.ts";
 import { DecimalStore, NumberStore } from "./number-stores.ts";
@@ -24,11 +25,14 @@ import { TextStore } from "./text-store.ts";
 const VALUE_BYTES = 8;
 const FIELDS_MAX = 256;
 /**
- * Such arrays are pairs, keys and rows of `Picked`. Longer ones, and those in a field, are data.
+ * Such arrays are pairs, keys and rows of `Picked`. Longer ones, and those in a field, are lists.
  */
 const TUPLE_LENGTH_MAX = 16;
 /** The fields of a record share this, which also ends a record that contains itself. */
 const NESTED_VECTORS_MAX = 16_384;
+
+/** What a vector may make of arrays. Those within the items of lists are encoded. */
+type Arrays = "tuples" | "lists" | "encoded";
 
 /** The store before the first value that is not `undefined`. */
 const MISSING: Store = {
@@ -48,16 +52,21 @@ const MISSING: Store = {
 export class Vector {
   length = 0;
   readonly budget: Budget;
-  readonly #mayBeTuple: boolean;
+  readonly #arrays: Arrays;
   readonly #nestedMax: number;
   /** The names of the fields that lead to it. */
   readonly #path: string;
   #store = MISSING;
 
-  constructor(budget = new Budget(), mayBeTuple = true, nestedMax = NESTED_VECTORS_MAX, path = "") {
+  constructor(
+    budget = new Budget(),
+    arrays: Arrays = "tuples",
+    nestedMax = NESTED_VECTORS_MAX,
+    path = "",
+  ) {
     this.#path = path;
     this.budget = budget;
-    this.#mayBeTuple = mayBeTuple;
+    this.#arrays = arrays;
     this.#nestedMax = nestedMax;
   }
 
@@ -68,6 +77,8 @@ export class Vector {
     else if ("scale" in layout) vector.#store = new DecimalStore(layout.scale, vector.budget);
     else if ("orNull" in layout)
       vector.#store = new NullStore(Vector.of(layout.orNull, mayBeTuple));
+    else if ("items" in layout)
+      vector.#store = new ListStore(vector.budget, () => Vector.of(layout.items, false));
     else if ("shapes" in layout)
       vector.#store = new EncodedStore(vector.budget, mayBeTuple, layout.shapes);
     else
@@ -86,7 +97,8 @@ export class Vector {
     if (!this.#store.add(value, this.length)) {
       let typed = this.#store === MISSING ? this.#storeFor(value) : this.#wider(this.#store);
       while (typed !== undefined && !this.#moveTo(typed, value)) typed = this.#wider(typed);
-      if (typed === undefined) this.#moveTo(new EncodedStore(this.budget, this.#mayBeTuple), value);
+      if (typed === undefined)
+        this.#moveTo(new EncodedStore(this.budget, this.#arrays === "tuples"), value);
     }
     this.length++;
   }
@@ -121,7 +133,7 @@ export class Vector {
   }
 
   #allowNull(): void {
-    const values = new Vector(this.budget, this.#mayBeTuple, this.#nestedMax, this.#path);
+    const values = new Vector(this.budget, this.#arrays, this.#nestedMax, this.#path);
     [values.#store, values.length] = [this.#store, this.length];
     this.#store = new NullStore(values, this.length);
   }
@@ -137,6 +149,7 @@ export class Vector {
   #wider(store: Store): Store | undefined {
     if (store instanceof LongStore)
       return store.layout === "bigint" ? new LongStore("bigint?", this.budget) : undefined;
+    if (store instanceof StructStore && store.isList) return this.#listStore();
     const isDate = store instanceof NumberStore && store.layout === "date";
     return isDate ? new LongStore("nanos", this.budget) : undefined;
   }
@@ -150,13 +163,21 @@ export class Vector {
     if (value instanceof Decimal && value.scale < EXACT_POWERS.length)
       return new DecimalStore(value.scale, budget);
     const isList = Array.isArray(value);
-    if (isList ? !this.#mayBeTuple || value.length > TUPLE_LENGTH_MAX : !isRecord(value)) return;
+    if (isList && (this.#arrays !== "tuples" || value.length > TUPLE_LENGTH_MAX))
+      return this.#listStore();
+    if (!isList && !isRecord(value)) return undefined;
     const names = isList ? Array.from(value.keys(), String) : Object.keys(value as object);
     const fieldsMax = Math.min(FIELDS_MAX, this.#nestedMax);
     if (names.length > fieldsMax) return undefined;
     const share = this.#nestedMax / Math.max(2, names.length);
-    const newField = (name: string) => new Vector(budget, isList, share, `${this.#path}.${name}`);
+    const arrays = this.#arrays === "tuples" && !isList ? "lists" : this.#arrays;
+    const newField = (name: string) => new Vector(budget, arrays, share, `${this.#path}.${name}`);
     return new StructStore({ names, isList }, newField, fieldsMax);
+  }
+
+  #listStore(): Store | undefined {
+    const newItems = () => new Vector(this.budget, "encoded", this.#nestedMax, `${this.#path}[]`);
+    return this.#arrays === "encoded" ? undefined : new ListStore(this.budget, newItems);
   }
 
   /** All values must be tuples of one length. */

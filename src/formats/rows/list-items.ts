@@ -23,7 +23,7 @@ export function listReader(
   };
 }
 
-/** Writes the rows of the items of as many of these lists as fit. Returns how many, and the rows. */
+/** Writes the rows of the items of as many lists as fit. Returns how many, and those. */
 export function placeItems(
   places: Int32Array,
   rows: Int32Array,

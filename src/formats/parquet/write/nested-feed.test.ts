@@ -25,14 +25,14 @@ interface Typed {
 function typesOf(depth: number, isTop = false): fc.Arbitrary<Typed> {
   const scalars = fc
     .constantFrom(...Object.entries(SCALARS))
-    .map(([name, value]): Typed => ({ type: typeNamed(name).type, value }));
+    .map(([name, value]): Typed => ({ type: typeNamed(name as "float").type, value }));
   const nested = (inner: fc.Arbitrary<Typed>) => [
     inner.map(({ type, value }) => ({
-      type: { kind: "list", item: type },
+      type: { kind: "list", item: type } as DataType,
       value: fc.array(value, { maxLength: 3 }),
     })),
     fc.tuple(inner, inner).map(([a, b]) => ({
-      type: structOf([a, b].map(({ type }, at) => ({ name: "ab"[at], type }))),
+      type: structOf([a, b].map(({ type }, at) => ({ name: "ab"[at]!, type }))),
       value: fc.record({ a: a.value, b: b.value }, { noNullPrototype: true }),
     })),
   ];
@@ -45,25 +45,26 @@ function typesOf(depth: number, isTop = false): fc.Arbitrary<Typed> {
 }
 
 function columnOf(type: DataType, values: readonly unknown[]): Column {
-  const at = (row: number) => values[row];
+  const at = (row: number) => values[row] as string;
   if (type.kind === "struct") {
     const present = Int32Array.from(values, (it) => (it ? 0 : -1));
     const columns = type.fields.map(({ name, type }) =>
       columnOf(
         type,
-        values.map((it) => it?.[name]),
+        values.map((it) => (it as Record<string, unknown> | undefined)?.[name]),
       ),
     );
     return { kind: "values", at, inner: { names: ["a", "b"], columns, present } };
   }
   if (type.kind === "boolean")
-    return columnOfFlags(Int32Array.from(values, (it) => FLAGS.indexOf(it)));
+    return columnOfFlags(Int32Array.from(values, (it) => FLAGS.indexOf(it as boolean)));
   if (type.kind !== "list" && type.kind !== "string")
     return { kind: "number", values: Float64Array.from(values, Number), mayLack: true };
   let end = 0;
   const places = Int32Array.from(
     values.flatMap((it) => {
-      const length = it === undefined ? -1 : Array.isArray(it) ? it.length : Buffer.byteLength(it);
+      const length =
+        it === undefined ? -1 : Array.isArray(it) ? it.length : Buffer.byteLength(it as string);
       end += Math.max(0, length);
       return [end - Math.max(0, length), length];
     }),
@@ -86,14 +87,14 @@ function write(type: DataType, values: readonly unknown[], batchRows = 0): Buffe
     const twice = some.flatMap((it) => [some[0], it]);
     const rows = rowRange(0, some.length).map((row) => 2 * row + 1);
     const batch = batchRows > 0 && { names: ["it"], columns: [columnOf(type, twice)], rows };
-    if (batch && part.appendBatch(bytes, batch, ROOM)) continue;
+    if (batch && part.appendBatch!(bytes, batch, ROOM)) continue;
     try {
       for (const it of some) part.append(bytes, encoder.encode({ it }));
     } catch {
       return undefined;
     }
   }
-  part.finish(bytes);
+  part.finish!(bytes);
   return Buffer.from(bytes.written());
 }
 
@@ -123,7 +124,7 @@ test("a row group ends after the same row, also within a batch", () => {
     at % 7 ? [{ a: "é".repeat(at % 2000) }, undefined, { a: "", b: "b" }] : [],
   );
   const [before, plain] = [shredded, write({ kind: "list", item }, values.concat(values))];
-  expect(write({ kind: "list", item }, values.concat(values), 3000)?.equals(plain)).toBe(true);
-  expect(parquetMetadata(new Uint8Array(plain).buffer).row_groups).toHaveLength(2);
+  expect(write({ kind: "list", item }, values.concat(values), 3000)?.equals(plain!)).toBe(true);
+  expect(parquetMetadata(new Uint8Array(plain!).buffer).row_groups).toHaveLength(2);
   expect(shredded - before).toBe(18_000);
 });

@@ -35,7 +35,7 @@ function isReplacedMethod(name: string): boolean {
   return PROTOTYPES.some((it) => isReplaced(Object.getOwnPropertyDescriptor(it, name)?.value));
 }
 
-/** For a loop that gets its items from this method. @throws Inexact unless it is the standard one. */
+/** For a loop over what this method gives. @throws Inexact unless it is the standard one. */
 export function turnBy(machine: Machine, method: "forEach" | "entries", of: Value): Turn {
   const isOwn = of.kind === "captured" && typeof propertyOf(of, method)?.value === "function";
   if (isOwn || isReplacedMethod(method)) throw new Inexact(callOf(method));

@@ -1,4 +1,4 @@
-/** Makes the row of keys and measures if one of their functions is opaque. The others are compiled. */
+/** Makes the row of keys and measures if a function is opaque. The others are compiled. */
 
 import { NO_COLUMN, withRows } from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";

@@ -15,7 +15,7 @@ const FIRST_CELLS = 1024;
 /** Appends a value in the form that `storeOf` gives. */
 type Shred = (value: unknown, repetition: number) => void;
 
-type Levels = Readonly<Record<"definition" | "repetition", number>>;
+export type Levels = Readonly<Record<"definition" | "repetition", number>>;
 
 export class NestedLeaf {
   readonly element: SchemaElement;

@@ -21,7 +21,7 @@ import { isAscending, placeItems } from "../../rows/list-items.ts";
 import { allFieldsOf } from "../../rows/record-shapes.ts";
 import { ColumnFeed, type Sizes } from "./column-feed.ts";
 import { storeOf, VALUE_BYTES } from "./column-stores.ts";
-import type { NestedCells, NestedLeaf } from "./nested-cells.ts";
+import type { Levels, NestedCells, NestedLeaf } from "./nested-cells.ts";
 import type { Feeding } from "./record-groups.ts";
 
 /** The cells that each leaf below a node gets. Those with the node's own level have a value there. */
@@ -41,11 +41,6 @@ interface Values {
  * Undefined if a value may be refused.
  */
 type Prepare = (source: Column, rows: Int32Array, cellsMax: number) => Values | undefined;
-
-interface Levels {
-  readonly definition: number;
-  readonly repetition: number;
-}
 
 export class NestedFeed {
   readonly #memory: PageMemory;
@@ -69,7 +64,8 @@ export class NestedFeed {
     const firstOf = (rows: Int32Array) => (rows.byteOffset - all.byteOffset) / 4;
     return {
       bytesOf: (rows) => values.bytesOf(firstOf(rows), firstOf(rows) + rows.length),
-      add: (rows) => values.add(firstOf(rows), firstOf(rows) + rows.length, cellsFor(rows.length)),
+      add: (rows) =>
+        values.add(firstOf(rows), firstOf(rows) + rows.length, emptyCells(rows.length)),
     };
   }
 
@@ -81,12 +77,12 @@ export class NestedFeed {
       const fields = type.fields.map((it) => this.#node(it.type, own));
       const names = type.fields.map(({ name }) => name);
       if (!fields.every((it) => it !== undefined)) return undefined;
-      return structOf(new Room(this.#memory), names, fields, outer.definition, own.definition);
+      return structNode(new Room(this.#memory), names, fields, outer.definition, own.definition);
     }
     if (type.kind !== "list") return undefined;
     const inner = { definition: own.definition + 1, repetition: own.repetition + 1 };
     const item = this.#node(type.item, inner);
-    return item && listOf(new Room(this.#memory), item, outer.definition, inner);
+    return item && listNode(new Room(this.#memory), item, outer.definition, inner);
   }
 
   #leaf(type: DataType, outer: Levels): Prepare {
@@ -118,7 +114,7 @@ export class NestedFeed {
   }
 }
 
-function cellsFor(length: number): Cells {
+function emptyCells(length: number): Cells {
   return { definitions: new Uint16Array(length), repetitions: new Uint16Array(length) };
 }
 
@@ -129,7 +125,7 @@ function lacksAny(column: Column, rows: Int32Array): boolean {
 }
 
 /** A struct that is there has the level `own`, and one that is not has `absent`. */
-function structOf(
+function structNode(
   room: Room,
   names: readonly string[],
   fields: readonly Prepare[],
@@ -174,7 +170,7 @@ const NO_STRUCTS: InnerColumns = {
 };
 
 /** `inner` are the levels of an item. A list that is not there has the level `absent`. */
-function listOf(room: Room, item: Prepare, absent: number, inner: Levels): Prepare {
+function listNode(room: Room, item: Prepare, absent: number, inner: Levels): Prepare {
   const empty = inner.definition - 1;
   return (source, rows, cellsMax) => {
     const lists = withoutNull(source);
@@ -194,7 +190,7 @@ function listOf(room: Room, item: Prepare, absent: number, inner: Levels): Prepa
         bytesOf: (first, end) =>
           VALUE_BYTES * (end - first) + items.bytesOf(starts[first]!, starts[end]!),
         add(first, end, outer) {
-          const cells = cellsFor(outer.definitions.length + starts[end]! - starts[first]!);
+          const cells = emptyCells(outer.definitions.length + starts[end]! - starts[first]!);
           const length = expand(outer, places, rows.subarray(first), absent, inner, cells);
           items.add(starts[first]!, starts[end]!, {
             definitions: cells.definitions.subarray(0, length),

@@ -265,7 +265,8 @@ export class Body {
       return UNDEFINED;
     };
     const jumps: Jumps = {
-      ...{ next: END.next, continue: END.next },
+      next: END.next,
+      continue: END.next,
       break: () => leave(BROKEN),
       return: (value) => leave(RETURNED, value),
     };

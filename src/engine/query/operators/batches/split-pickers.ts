@@ -25,10 +25,10 @@ export function bothParts(
   called: ChangeBatch,
 ): ChangeBatch {
   const read = fieldUsesOf(e);
+  const common = new Map([...uses].filter(([name]) => read?.has(name) ?? true));
   return (batch, base) => {
-    // It would not see what an opaque function has changed.
-    const seen = new Map([...uses].filter(([name]) => read?.has(name) ?? true));
-    if (changeableColumns(batch, seen).length > 0) return undefined;
+    // The compiled loop would not see what an opaque function has changed.
+    if (changeableColumns(batch, common).length > 0) return undefined;
     const first = compiled(batch, base);
     const second = first && called(withRows(batch, first.rows), base);
     if (first === undefined || second === undefined) return undefined;

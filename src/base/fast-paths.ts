@@ -32,6 +32,8 @@ export type FastPath =
   | "spread columns"
   | "stored shapes"
   | "stored lists"
+  | "written lists"
+  | "decoded lists"
   | "shredded columns"
   | "split pickers"
   | "unnested rows"

@@ -157,6 +157,44 @@ test.each([
   expect(taken.unnested).toBeGreaterThan(0.9 * expected.length);
 });
 
+test("lists stay columns through a sort and into NDJSON", async () => {
+  const text = fc.oneof(fc.string({ unit: "grapheme" }), fc.constant(`\n"${"é".repeat(90)}`));
+  const number = fc.oneof(fc.integer(), fc.nat(300), fc.double({ min: -1e300, noNaN: true }));
+  const listOf = <T>(item: fc.Arbitrary<T>) =>
+    fc.option(fc.array(item, { maxLength: 5 }), { nil: undefined });
+  const lists = plain({
+    rank: fc.nat(50),
+    texts: listOf(text),
+    numbers: listOf(number),
+    gaps: listOf(fc.option(fc.nat(9))),
+    flags: listOf(fc.boolean()),
+    steps: listOf(
+      fc.option(
+        plain({
+          name: text,
+          at: fc.date({ noInvalidDate: true, min: new Date(0), max: new Date(4e12) }),
+        }),
+      ),
+    ),
+  });
+  const all = fc.sample(fc.noBias(lists), 3000).map((it, id) => ({ id, ...it }));
+  const output = folder.at("lists.parquet");
+  await run(from(all), { ...OPTIONS, output });
+  const taken = { decoded: 0, written: 0 };
+  for (const name of ["decoded", "written"] as const)
+    onFastPath(`${name} lists`, (rows) => {
+      taken[name] += rows;
+    });
+  const rows = from(parquet(), { path: output }) as unknown as Dataset<(typeof all)[number]>;
+  expect(await linesOf(rows)).toBe(asLines(all));
+  expect(taken.written).toBeGreaterThan(3 * all.length);
+  expect(await linesOf(rows.sortBy((it) => it.rank))).toBe(
+    asLines(all.toSorted((a, b) => a.rank - b.rank)),
+  );
+  expect(taken.decoded).toBeGreaterThan(3 * all.length);
+  expect(await linesOf(table.sortBy((it) => -it.id))).toBe(asLines(orders.toReversed()));
+});
+
 test("a measure is compiled beside an opaque one, unless that may change what it reads", async () => {
   let taken = 0;
   onFastPath("split pickers", (rows) => {

@@ -6,6 +6,7 @@
 import {
   BATCH_ROWS_MAX,
   type Column,
+  type TextColumn,
   type ValueColumn,
   valueAt,
   withoutNull,
@@ -36,7 +37,13 @@ export interface Skip {
   readonly lacks: Uint8Array;
 }
 
-export type LineCell = Column | Skip;
+/** Values that are already written as the lines have them. */
+export interface Written {
+  readonly kind: "written";
+  readonly texts: TextColumn;
+}
+
+export type LineCell = Column | Skip | Written;
 
 interface Functions {
   write(...numbers: number[]): number;
@@ -123,7 +130,9 @@ export class BatchLines {
         const index = (cell - plan) / (4 * CELL_NUMBERS);
         const field = fields[index]!;
         lines.writeText(field[1]);
-        write(lines, valueAt(cells[index] as Column, rows[(row - placed.rows) / 4]!), field[0]);
+        const [own, at] = [cells[index] as Column | Written, rows[(row - placed.rows) / 4]!];
+        if (own.kind === "written") copyText(own.texts, at, lines);
+        else write(lines, valueAt(own, at), field[0]);
         cell += 4 * CELL_NUMBERS;
         if (lines.position < 2 * MOVED_BYTES && lines.bytes === scratch) continue;
       }
@@ -141,7 +150,8 @@ export class BatchLines {
     if (before === undefined) return undefined;
     for (const [index, bytes] of this.#beforeBytes.entries()) {
       const cell = cells[index];
-      const isKnown = !cell || cell.kind === "skip" || isData(cell, rows);
+      const isKnown =
+        !cell || cell.kind === "skip" || cell.kind === "written" || isData(cell, rows);
       // A whole record gains nothing from being written ahead.
       if (!isKnown && (cell.kind !== "values" || cells.length === 1)) return undefined;
       const [kind = 0, ...addresses] = isKnown
@@ -157,8 +167,8 @@ export class BatchLines {
 
   #writtenAhead(placed: PlacedColumns, column: ValueColumn, rows: Int32Array, index: number) {
     const { fields, write } = this.#style;
-    const texts = encodedColumn(column, rows, (to, value) => write(to, value, fields[index]![0]));
-    return [KINDS.raw, ...(texts ? placed.placeTexts(texts) : [undefined])];
+    const texts = encodedColumn(rows, (to, row) => write(to, column.at(row), fields[index]![0]));
+    return texts ? this.#cellOf(placed, { kind: "written", texts }, rows) : [KINDS.raw, undefined];
   }
 
   /** The kind of a cell of the plan, and its addresses. */
@@ -170,6 +180,7 @@ export class BatchLines {
     if (cell === undefined) return [];
     if (cell.kind === "skip")
       return [KINDS.skip, placed.placeColumn(cell.codes), placed.place(cell.lacks)];
+    if (cell.kind === "written") return [KINDS.raw, ...placed.placeTexts(cell.texts)];
     const column = withoutNull(cell);
     if (column.kind === "text") return [KINDS.text, ...placed.placeTexts(column)];
     if (column.kind !== "values") return [KINDS[column.kind], placed.placeRows(column.values)];
@@ -191,6 +202,10 @@ export class BatchLines {
     }
     return [KINDS.values];
   }
+}
+
+function copyText({ bytes, places }: TextColumn, row: number, to: ByteWriter): void {
+  to.writeBytes(bytes, places[2 * row]!, places[2 * row]! + places[2 * row + 1]!);
 }
 
 const truths = new Float64Array(BATCH_ROWS_MAX);

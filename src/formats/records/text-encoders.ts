@@ -9,8 +9,9 @@ import { writePlainText } from "../csv/write/plain-cells.ts";
 import { JSON_FRAME } from "../json/json-output.ts";
 import { rowValues } from "../rows/make-row.ts";
 import type { Cell } from "../rows/table.ts";
-import { BatchLines, type LineStyle } from "./batch-lines.ts";
+import { BatchLines } from "./batch-lines.ts";
 import { JsonLeaves } from "./json-leaves.ts";
+import { JsonLines } from "./json-lines.ts";
 import type { BatchRoom, RecordEncoder } from "./record-encoder.ts";
 import { dateText, recordJson, rowJson } from "./record-json.ts";
 import { isNested, kindOf, rowOf, unwritable } from "./record-values.ts";
@@ -24,33 +25,17 @@ function lineEncoder(encode: (record: unknown) => string): RecordEncoder<string>
 /** The fields in `without` are in the names of folders. */
 export function ndjsonEncoder(without: readonly string[]): RecordEncoder<string> {
   const json = jsonWithout(without);
-  let known: { readonly frame: string; readonly lines: BatchLines } | undefined;
+  const lines = new JsonLines((part, value, name) => writeLongText(part, recordJson(value, name)));
   const appendBatch = (part: ByteWriter, batch: Batch, room: BatchRoom): boolean => {
     const { rows, recordAt } = batch;
     const leaves = new JsonLeaves(rows);
     if (recordAt === undefined) leaves.addFields(batch);
     else leaves.add({ kind: "values", at: recordAt });
-    const { texts, cells } = leaves;
-    const frame = texts.join("\n");
-    if (known?.frame !== frame) {
-      const fields = cells.map((_, at) => [String(at), texts[at]!] as const);
-      known = { frame, lines: new BatchLines(jsonStyle(fields, texts.at(-1)!)) };
-    }
-    return cells.length > 0 && known.lines.append(part, cells, rows, room);
+    return lines.append(part, leaves, rows, room);
   };
   return {
     encode: (record) => `${json(record)}\n`,
     open: () => ({ append: writeLongText, appendBatch, takesRecordAt: true }),
-  };
-}
-
-function jsonStyle(fields: LineStyle["fields"], end: string): LineStyle {
-  return {
-    fields,
-    end: `${end}\n`,
-    separator: -1,
-    missing: "null",
-    write: (part, value, name) => writeLongText(part, recordJson(value, name)),
   };
 }
 

@@ -12,7 +12,7 @@ import {
   valueAt,
   withoutNull,
 } from "../../../api/batch.ts";
-import { copyBytes } from "../../../base/bytes/copy-bytes.ts";
+import { ByteCopier } from "../../../base/bytes/copy-bytes.ts";
 import { wordsOf } from "../../../base/longs.ts";
 import { kernelOf, type PageMemory, Room } from "../../../kernels/page-memory.ts";
 import type { DataType } from "../../../types/data-type.ts";
@@ -198,12 +198,13 @@ export class ColumnFeed {
       return { bytes: this.#bytes.copyOf(source.bytes.subarray(start, end)), places, start, size };
     }
     const bytes = this.#bytes.bytes(size);
+    const copier = new ByteCopier(bytes);
     const moved = new Int32Array(places.buffer, places.byteOffset, places.length / 4);
     for (let i = 0, to = 0; i < all.length; i++) {
       const at = 2 * all[i]!;
       const from = moved[at]!;
       moved[at] = to;
-      if (moved[at + 1]! > 0) to = copyBytes(source.bytes, from, from + moved[at + 1]!, bytes, to);
+      if (moved[at + 1]! > 0) to = copier.copy(source.bytes, from, from + moved[at + 1]!, to);
     }
     return { bytes, places, size };
   }

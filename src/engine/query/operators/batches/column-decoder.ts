@@ -12,11 +12,13 @@ import {
   columnOfFlags,
   columnOfLongs,
   FLAGS,
+  rowRange,
 } from "../../../../api/batch.ts";
 import { viewOf } from "../../../../base/bytes/byte-views.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { clearLong, lacksLong, setNanos, setTime } from "../../../../base/longs.ts";
+import { columnOfLists } from "../../../../formats/rows/list-items.ts";
 import { commonOrder, lacking, mayShareColumns } from "../../../../formats/rows/record-shapes.ts";
 import { EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { readNumber } from "../encoding/record-decoder.ts";
@@ -25,6 +27,7 @@ import { columnOf, columnOfShapes, listOf, sortedFields, textAt } from "./column
 import {
   type Decoders,
   decoderAt,
+  findItems,
   readNumbers,
   readShapes,
   readTexts,
@@ -49,11 +52,16 @@ export class ColumnDecoder {
   /** Where they will be if a column turns out to have one kind. */
   #moved: Int32Array;
   readonly #rooms: Room[] = [];
+  /** For the items of lists, by the index of their room. */
+  readonly #inner: ColumnDecoder[] = [];
   #taken = 0;
+  readonly #isInner: boolean;
   readonly #reader = new ByteReader();
   #rows: Int32Array = new Int32Array(0);
 
-  constructor(rowsMax: number = BATCH_ROWS_MAX) {
+  /** That of items makes no columns of the lists within them. */
+  constructor(rowsMax: number = BATCH_ROWS_MAX, isInner = false) {
+    this.#isInner = isInner;
     this.cursors = new Int32Array(rowsMax);
     this.#moved = new Int32Array(rowsMax);
   }
@@ -84,6 +92,7 @@ export class ColumnDecoder {
       const length = second - SMALL_NUMBERS;
       if (mayBeList && length > 0 && length <= LIST_LENGTH_MAX && this.#skipSame(tag, second))
         return columnOf(listOf(Array.from({ length }, () => this.read(decoder))));
+      column = this.#lists(decoder);
     } else if (tag === TAG.shortText || tag === TAG.text) column = this.#texts();
     else if (tag === TAG.false || tag === TAG.true) column = this.#flags();
     else if (tag === TAG.decimal) column = this.#decimals();
@@ -127,6 +136,27 @@ export class ColumnDecoder {
     if (shapes.all.length === 1) return columnOf({ names: shapes.all[0]!, columns });
     noteFastPath("decoded shapes", rows.length);
     return columnOfShapes(sortedFields({ names, columns }), shapes);
+  }
+
+  /** Undefined if a value is no list, or the items exceed a batch. */
+  #lists(decoders: Decoders): Column | undefined {
+    if (this.#isInner) return undefined;
+    this.#inner[this.#taken] ??= new ColumnDecoder(BATCH_ROWS_MAX, true);
+    const [inner, rows, { places }] = [this.#inner[this.#taken]!, this.#rows, this.#room];
+    const found = findItems(
+      decoders,
+      this.#reader,
+      this.cursors,
+      this.#moved,
+      rows,
+      places,
+      inner.cursors,
+    );
+    if (found === undefined) return undefined;
+    noteFastPath("decoded lists", rows.length);
+    inner.begin(this.#reader.bytes, rowRange(0, found.count));
+    const column = inner.read(found.decoders, false);
+    return columnOfLists({ places, mayLack: found.mayLack, column });
   }
 
   get #room(): Room {

@@ -3,7 +3,7 @@
 import type { RecordShapes, Shape } from "../../../../api/batch.ts";
 import type { ByteReader } from "../../../../base/bytes/bytes.ts";
 import { SHAPES_MAX, ShapeTable } from "../../../../formats/rows/record-shapes.ts";
-import type { RecordDecoder } from "../encoding/record-decoder.ts";
+import { type RecordDecoder, readNumber } from "../encoding/record-decoder.ts";
 import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
 
 /** That of all records, or by row, if the tasks that wrote them have other numbers for shapes. */
@@ -28,6 +28,39 @@ export function skipValues(
     cursors[i] = reader.position;
   }
   return isPrimitive;
+}
+
+/** Notes the `places` of lists, and in `starts` where each item begins. */
+export function findItems(
+  decoders: Decoders,
+  reader: ByteReader,
+  cursors: Int32Array,
+  moved: Int32Array,
+  rows: Int32Array,
+  places: Int32Array,
+  starts: Int32Array,
+): { count: number; mayLack: boolean; decoders: Decoders } | undefined {
+  const own: RecordDecoder[] | undefined = "shapes" in decoders ? undefined : [];
+  let [count, mayLack] = [0, false];
+  for (let i = 0; i < rows.length; i++) {
+    const row = rows[i]!;
+    const tag = reader.bytes[cursors[i]!];
+    if (tag !== TAG.array && tag !== TAG.undefined) return undefined;
+    reader.position = cursors[i]! + 1;
+    const length = tag === TAG.array ? readNumber(reader) : -1;
+    if (count + length > starts.length) return undefined;
+    const decoder = decoderAt(decoders, row);
+    places[2 * row] = count;
+    places[2 * row + 1] = length;
+    mayLack ||= length < 0;
+    for (let left = length; left > 0; left--) {
+      own?.push(decoder);
+      starts[count++] = reader.position;
+      decoder.skip(reader);
+    }
+    moved[i] = reader.position;
+  }
+  return { count, mayLack, decoders: own ?? decoders };
 }
 
 /** Returns whether a value is missing; undefined if one is of another kind, or NaN. */

@@ -8,6 +8,7 @@ import {
   type Column,
   type Decimals,
   FLAGS,
+  itemsOf,
   NO_COLUMN,
   rowRange,
   type Shape,
@@ -19,6 +20,7 @@ import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { wordsOf } from "../../../../base/longs.ts";
 import { encodedColumn, NOT_READ } from "../../../../formats/rows/encoded-column.ts";
 import { codesIn, commonOrder, wholeShapes } from "../../../../formats/rows/record-shapes.ts";
+import { cellEncoder } from "../encoding/cell-encoder.ts";
 import { LIST_KEY, objectKeyOf, writeKey, writeSortKey } from "../encoding/keys.ts";
 import type { RecordEncoder } from "../encoding/record-encoder.ts";
 import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
@@ -46,6 +48,8 @@ export function valueParts(column: Column, rows: Int32Array, encoder: RecordEnco
   const [fields, some] = [fieldsOf(column), someOf(column)];
   const shaped = some && shapedParts(some, rows, encoder);
   if (shaped) return shaped;
+  const lists = itemsOf(column) && encodedColumn(rows, cellEncoder(column, encoder));
+  if (lists) return [{ column: lists, form: FORM.raw }];
   const length = fields?.columns.length ?? 0;
   if (fields?.isList && SMALL_NUMBERS + length < SHAPES) {
     const head = Uint8Array.of(TAG.array, SMALL_NUMBERS + length);
@@ -147,18 +151,14 @@ function partOf(
   if (column.decimals && form !== FORM.value)
     return { column: nearestOf(column.decimals, rows), form };
   if (column.flags !== undefined) {
-    flagBytes[form] ??= encodedColumn(
-      { kind: "values", at: (at) => FLAGS[at] },
-      rowRange(0, 3),
-      write,
-    )!;
+    flagBytes[form] ??= encodedColumn(rowRange(0, 3), (to, at) => write(to, FLAGS[at]))!;
     const { bytes, places } = flagBytes[form];
     return {
       column: { kind: "text", bytes, places, codes: column.flags, at: NOT_READ },
       form: FORM.raw,
     };
   }
-  const texts = encodedColumn(column, rows, write);
+  const texts = encodedColumn(rows, (to, row) => write(to, column.at(row)));
   return texts ? { column: texts, form: FORM.raw } : { column, form };
 }
 

@@ -59,6 +59,10 @@ export class RecordDecoder {
     } else if (tag === TAG.shortText) {
       reader.position = position + 2 + bytes[position + 1]!;
       return false;
+    } else if (isNumberTag(tag)) {
+      reader.position +=
+        tag >= SMALL_NUMBERS ? 1 : tag === TAG.uint16 ? 3 : tag === TAG.int32 ? 5 : 9;
+      return false;
     } else if (tag === TAG.date || tag === TAG.fineDate) {
       reader.position++;
       left = tag === TAG.date ? 1 : 2;

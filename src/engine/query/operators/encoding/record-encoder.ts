@@ -34,7 +34,7 @@ const NAMES_CHARS_MAX = 32 * 1024;
 /** Each name counts as this many more characters, which keeps the numbers of shapes small. */
 const NAME_CHARS_ADDED = 4;
 /** A text of up to this many characters has at most 255 bytes. */
-const SHORT_TEXT_CHARS_MAX = 85;
+export const SHORT_TEXT_CHARS_MAX = 85;
 
 /** A shape may get a generated function after this many records without one. */
 const PLAIN_WRITES_MAX = 256;

@@ -1,0 +1,59 @@
+/** Encodes lists whose items are a column as `record-encoder.ts` would, without making them. */
+
+import { type Column, valueAt } from "../../../../api/batch.ts";
+import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { type RecordEncoder, SHORT_TEXT_CHARS_MAX, writeNumber } from "./record-encoder.ts";
+import { SHAPES, TAG } from "./record-format.ts";
+
+type EncodeCell = (to: ByteWriter, row: number) => void;
+
+/** No error with this place is shown. */
+const NO_SITE = {};
+
+/** The function throws if a value is unfit. */
+export function cellEncoder(column: Column, encoder: RecordEncoder): EncodeCell {
+  const plainly: EncodeCell = (to, row) => encoder.write(to, valueAt(column, row), NO_SITE);
+  if (column.kind === "number" || column.kind === "date") {
+    const [{ values }, isDate] = [column, column.kind === "date"];
+    return (to, row) => {
+      if (Number.isNaN(values[row])) return to.writeByte(TAG.undefined);
+      if (isDate) to.writeByte(TAG.date);
+      writeNumber(to, values[row]!);
+    };
+  }
+  if (column.kind === "text") {
+    const { bytes, places, codes } = column;
+    return (to, row) => {
+      const at = 2 * (codes === undefined ? row : codes[row]!);
+      const length = places[at + 1]!;
+      if (length < 0 || length > SHORT_TEXT_CHARS_MAX) return plainly(to, row);
+      to.writeByte(TAG.shortText);
+      to.writeByte(length);
+      to.writeBytes(bytes, places[at]!, places[at]! + length);
+    };
+  }
+  const { items, inner } =
+    column.kind === "values" ? column : { items: undefined, inner: undefined };
+  if (items !== undefined) {
+    const [{ places }, item] = [items, cellEncoder(items.column, encoder)];
+    return (to, row) => {
+      const [start, length] = [places[2 * row]!, places[2 * row + 1]!];
+      if (length < 0) return plainly(to, row);
+      to.writeByte(TAG.array);
+      writeNumber(to, length);
+      for (let at = start; at < start + length; at++) item(to, at);
+    };
+  }
+  const shape = inner && !inner.isList ? encoder.numberOfNames(inner.names) : -1;
+  if (inner === undefined || shape < 0) return plainly;
+  const { names, columns, present } = inner;
+  const fields = encoder.shapes[shape]!.map((it) =>
+    cellEncoder(columns[names.indexOf(it)]!, encoder),
+  );
+  return (to, row) => {
+    if (present !== undefined && present[row]! < 0) return plainly(to, row);
+    to.writeByte(SHAPES | (shape >> 8));
+    to.writeByte(shape & 0xff);
+    for (let i = 0; i < fields.length; i++) fields[i]!(to, row);
+  };
+}

@@ -32,6 +32,7 @@ export type FastPath =
   | "spread columns"
   | "stored shapes"
   | "stored lists"
+  | "guessed columns"
   | "written lists"
   | "decoded lists"
   | "shredded columns"

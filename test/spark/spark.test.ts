@@ -18,6 +18,7 @@ import { ClusterFolder } from "../cluster/support/cluster-folder.ts";
 import { GatedGraph } from "../cluster/support/gated-graph.ts";
 import { foundAt, whole } from "../cluster/support/s3-output.ts";
 import { Command, SHEAF_PROGRAM } from "../integration/support/command.ts";
+import { guessedOutput } from "../integration/support/guessed-output.ts";
 import { runFromProgram } from "../integration/support/program.ts";
 import { jobFile } from "../integration/support/run-folder.ts";
 import { shopParts, writeShopQuery } from "../optimizer/support/shop-query.ts";
@@ -337,6 +338,12 @@ onSpark("a dataset on Spark", () => {
     const job = writeShopQuery(folder);
     const expected = await shopParts(folder);
     expect((await spark.run(folder, [job]).succeeded()).parts).toEqual(expected);
+  });
+
+  test("writes an output with the columns of a sample", async () => {
+    const { job, expected } = await guessedOutput(folder, false);
+    const { parts, record } = await spark.run(folder, [job, "--map-tasks", "1"]).succeeded();
+    expect([parts, record.steps.length]).toEqual([expected, 1]);
   });
 
   test("has the bytes of a local run, runs branches at once, and closes its resources", async () => {

@@ -101,6 +101,7 @@ function linesOf(
       row("writes", name === "" ? (output ?? "the output") : `the output ${name}`),
     ),
     ...readersOf(step, steps).map((readers) => row("stores", `its result, for ${readers}`)),
+    ...(step.mayWrite ? [row("", "or writes the output, if a sample tells its columns")] : []),
     ...(step.schemas ?? []).filter((it) => it !== "unknown").map((it) => row("schema", it)),
     ...(cache === undefined ? [] : [row("cache", useInWords(step, cache))]),
     "",

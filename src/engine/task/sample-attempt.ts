@@ -19,8 +19,8 @@ import { openReader } from "./read/open-reader.ts";
 import { isCausedByRecord } from "./record-failure.ts";
 import type { SampleTaskSpec, SampleWindow } from "./task-spec.ts";
 
-/** The maximum number of records that are sampled from one window (a piece of the input). */
-const WINDOW_RECORDS_MAX = 1000;
+/** The usual limit of records that are sampled from one window (a piece of the input). */
+export const WINDOW_RECORDS_MAX = 1000;
 /** The limit of keys in the sample, because map may emit any number of them. */
 export const SAMPLE_KEYS_MAX = 100_000;
 /** A compressed file up to this size is first read to its end, to check that it is intact. */
@@ -52,7 +52,7 @@ export async function runSampleAttempt(
 export interface Sampling {
   /** A lower `count` drops the latest keys. */
   readonly sample: { count: number };
-  /** How many records of a window are mapped at most, if fewer than usual. */
+  /** How many records of a window are mapped at most, if not the usual number. */
   readonly recordsMax?: number;
   /** Called before the records of each window. */
   readonly begin?: (window: SampleWindow) => void;
@@ -103,7 +103,7 @@ export async function sampleKeys(
   };
   const empty: number[] = [];
   for (const [index, window] of spec.windows.entries())
-    if (!(await read(window, Math.min(wanted, WINDOW_RECORDS_MAX)))) empty.push(index);
+    if (!(await read(window, wanted))) empty.push(index);
   // If records are larger than windows, the first one after each window stands for it.
   for (const index of sample.count < spec.windows.length ? empty : []) {
     const gap = gapAfter(spec.windows[index]!, spec.windows[index + 1]);

@@ -38,6 +38,13 @@ export interface Summary {
   readonly misfits?: readonly string[];
 }
 
+/** Of a whole tree of shapes. */
+interface Totals {
+  fields: number;
+  /** Grows with all that is noted, but for new fields. */
+  changes: number;
+}
+
 /** The values that were seen in one place of the records. */
 export class Shape {
   /** The first value of each kind. */
@@ -47,10 +54,9 @@ export class Shape {
   item: Shape | undefined;
   digits: Digits = [0, 0];
   #lastKind: ValueKind = "null";
-  /** The number of fields in the whole tree. */
-  readonly #all: { fields: number };
+  readonly #all: Totals;
 
-  constructor(all = { fields: 0 }) {
+  constructor(all: Totals = { fields: 0, changes: 0 }) {
     this.#all = all;
   }
 
@@ -61,10 +67,14 @@ export class Shape {
     } else if (kind === "date" && nanosOf(value as Date) % 1000 !== 0) this.#widen([0, 9]);
     if (kind === this.#lastKind || kind === "null") return;
     this.#lastKind = kind;
-    if (!this.examples.has(kind)) this.examples.set(kind, show(value, EXAMPLE_CHARS_MAX));
+    if (this.examples.has(kind)) return;
+    this.examples.set(kind, show(value, EXAMPLE_CHARS_MAX));
+    this.#all.changes++;
   }
 
   #widen([whole, fraction]: Digits): void {
+    if (whole <= this.digits[0] && fraction <= this.digits[1]) return;
+    this.#all.changes++;
     this.digits = [Math.max(whole, this.digits[0]), Math.max(fraction, this.digits[1])];
   }
 
@@ -115,7 +125,8 @@ interface Tentative {
 }
 
 export class Shapes {
-  readonly #root = new Shape();
+  readonly #totals: Totals = { fields: 0, changes: 0 };
+  readonly #root = new Shape(this.#totals);
   readonly #format: Destination["format"];
   /** The fields whose values need no look. */
   readonly #settled: Set<string>;
@@ -136,6 +147,23 @@ export class Shapes {
       this.#tentative.push({ name, type, fits: fitTest(type), isOpaque });
       if (isOpaque) this.#settled.add(name);
     }
+  }
+
+  /** At all depths. */
+  get fieldCount(): number {
+    return this.#totals.fields;
+  }
+
+  /** Grows whenever the summary changes. */
+  get changes(): number {
+    return this.fieldCount + this.#totals.changes + this.#misfits.size + Number(!this.#isFlat);
+  }
+
+  /** Adds what another has seen. */
+  merge(summary: Summary): void {
+    this.#root.merge(summary);
+    for (const name of summary.misfits ?? []) this.#misfits.add(name);
+    this.#isFlat &&= summary.examples.length === 0;
   }
 
   /** Throws `VALUE_INVALID` if `add` would, and changes nothing. */

@@ -146,7 +146,7 @@ export class SparkStep {
     const name = `${bundle.entryName}, step ${label.step + 1}${iteration}`;
     const run = (request: Omit<StepRequest, "setup">) =>
       link.run({ ...request, setup: this.#setup }, (report) => this.#handleReport(report));
-    if (windows.length > 0 && partitions > 1) {
+    if (windows.length > 0 && partitions !== 1) {
       const sent = windows.map((window) => ({ ...window, split: forOtherMachines(window.split) }));
       const tasks = [{ input: { kind: "sample", windows: sent } as const, hosts: [] }];
       await run({ name: `${name}: sample`, tasks, reduces: 0, isLarge: false });

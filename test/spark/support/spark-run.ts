@@ -25,11 +25,12 @@ export class SparkRun {
   readonly output: string;
   readonly history: string;
 
-  /** `words` begin with the job. Flags among them replace the usual ones of a test. */
+  /** `words` begin with the job. Its flags replace the usual ones, and `--map-tasks` also `-R`. */
   constructor(folder: RunFolder, words: readonly string[], env: NodeJS.ProcessEnv) {
     this.output = folder.freshOutput();
     this.history = `${this.output}-history`;
-    const usual = ["-o", this.output, "-R", "2", "--split-size", "8KB", "--memory", "16MB"];
+    const partitions = words.includes("--map-tasks") ? [] : ["-R", "2"];
+    const usual = ["-o", this.output, ...partitions, "--split-size", "8KB", "--memory", "16MB"];
     const flags = [...usual, "--work-dir", folder.at("work"), "--json", "--on", "spark"];
     const own = { ...env, SHEAF_HISTORY: this.history };
     this.command = new Command(folder.path, ["run", ...flags, ...words], false, own);

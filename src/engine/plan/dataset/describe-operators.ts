@@ -43,7 +43,9 @@ export function describeOperators(
   return all.flatMap((it) => [describe(it), ...storeOf(it)]).slice(0, OPERATORS_MAX);
 }
 
-function nameOf(operator: Operator, { broadcasts }: LabelledStep): string {
+function nameOf(operator: Operator, { broadcasts, outputs }: LabelledStep): string {
+  const writes = outputs.some((it) => it.kind === "write" && it.needs.includes(operator));
+  if (writes) return "infer types, write";
   if (operator.kind === "join" && operator.isRuntimeFilter) return "runtime filter";
   if (operator.kind === "join")
     return `${broadcasts.has(operator) ? "broadcast" : "shuffle"} ${operator.how}`;

@@ -15,12 +15,15 @@ import { datasetProgram } from "./dataset-program.ts";
 import { describeStep, expectedSteps } from "./describe-step.ts";
 import { type ExplainedPlan, explainPlan } from "./explain-plan.ts";
 import { graphInputs } from "./graph-inputs.ts";
+import { withGuess } from "./guessing-step.ts";
 
 /** A step as it is expected. The sizes of what earlier steps store are guesses. */
 export interface ExplainedStep extends StepLabel, Omit<StepDescription, "steps"> {
   /** Steps of one wave run at the same time. */
   readonly wave: number;
   readonly hasShuffle: boolean;
+  /** Set if it writes its output at once when a sample tells the columns. */
+  readonly mayWrite?: boolean;
   /** The schemas of the datasets that it stores or writes. */
   readonly schemas?: readonly string[];
 }
@@ -63,6 +66,7 @@ export async function explain(loaded: LoadedJob, options: ExplainOptions): Promi
       ...step.label,
       wave,
       hasShuffle: step.shuffles.length > 0,
+      ...(withGuess(step, stored, described, options.settings).guesses && { mayWrite: true }),
       ...describeStep(described, step, stored),
       schemas: step.outputs.flatMap((operator) => {
         const of = operator.kind === "write" ? graph.outputs[operator.output]!.of : operator;

@@ -17,12 +17,7 @@ import type { Work, WorkLink } from "../../query/operators/work.ts";
 import { exchangedBy } from "../../query/operators/work.ts";
 import type { WholeGraph } from "../../query/physical/add-writers.ts";
 import type { Operator } from "../../query/physical/operators.ts";
-import {
-  type Inherited,
-  type LabelledStep,
-  planGraph,
-  type Wave,
-} from "../../query/physical/plan-graph.ts";
+import { type Inherited, planGraph, type Wave } from "../../query/physical/plan-graph.ts";
 import { projectionsHash } from "../../query/physical/projections.ts";
 import type { Link } from "../../query/physical/remaining.ts";
 import { unlessCancelled } from "../cancellation.ts";
@@ -33,6 +28,8 @@ import type { BoundGraph } from "./bind-tables.ts";
 import { commitOutputs, type OutputsPlan, type WrittenFile } from "./dataset-outputs.ts";
 import { describeStep, expectedSteps, rootsOf } from "./describe-step.ts";
 import { type GraphInput, graphInputs } from "./graph-inputs.ts";
+import { type RunStep, withGuess } from "./guessing-step.ts";
+import { columnWindows } from "./step-sample.ts";
 import { hashesRecords, type Stored, tasksOf } from "./step-tasks.ts";
 
 type Locate = InputFormat<unknown, unknown>["locate"];
@@ -131,7 +128,9 @@ export class GraphRun {
   }
 
   async #runWave(wave: Wave<Stored>): Promise<Map<Operator, Stored>> {
-    const { steps, stored, kept } = wave;
+    const { stored, kept } = wave;
+    const described = { graph: this.#graph, inputs: this.#inputs };
+    const steps = wave.steps.map((step) => withGuess(step, stored, described, this.#run.options));
     for (const [location, all] of this.#folders) {
       if (all.some((each) => kept.has(each))) continue;
       this.#folders.delete(location);
@@ -143,26 +142,30 @@ export class GraphRun {
       steps.map((step, index) => this.#planOf(step, wave, works[index]!)),
     );
     const outcomes = await this.#runner.run(plans);
-    // Every call of `count` counts, in every round.
-    const counters = sumCounters([this.#runner.counters, ...outcomes.map((each) => each.counters)]);
-    this.#runner.counters = countersOfRuns([{ step: 0, counters }]);
     const results = new Map<Operator, Stored>();
-    for (const [index, { label, outputs }] of steps.entries()) {
+    const counted = [this.#runner.counters];
+    for (const [index, { label, outputs, guesses, keepsBorders }] of steps.entries()) {
+      const { files: all = [], counters } = outcomes[index]!;
       for (const [output, operator] of outputs.entries()) {
         const { location } = works[index]!.outputs[output]!;
-        const files = (outcomes[index]!.files ?? [])
+        const files = all
           .filter((file) => file.output === output)
           .map((file) => ({ ...file, path: taskFilePath(location, file.name) }));
-        const result = storedOf(label, files);
+        // Its tasks either store their records, or each writes a part if the guess holds.
+        if (guesses && files.length < plans[index]!.splits.length) continue;
+        const result = { ...storedOf(label, files), ...(keepsBorders && { keepsBorders }) };
         results.set(operator, result);
         if (operator.kind === "write") this.#parts[operator.output] = files;
         else this.#folders.set(location, [...(this.#folders.get(location) ?? []), result]);
       }
+      // Every call of `count` counts, in every round. After a wrong guess, the next step counts.
+      if (!guesses || results.has(outputs[0]!) || results.has(outputs[2]!)) counted.push(counters);
     }
+    this.#runner.counters = countersOfRuns([{ step: 0, counters: sumCounters(counted) }]);
     return results;
   }
 
-  #workOf(step: LabelledStep, stored: ReadonlyMap<Operator, Stored>): Work {
+  #workOf(step: RunStep, stored: ReadonlyMap<Operator, Stored>): Work {
     const { stepRuns, committer, bundle, executor } = this.#run;
     const [{ label }, { graph, rewrites, encoded }] = [step, this.#bound];
     const linksOf = (links: readonly Link[]) =>
@@ -192,6 +195,7 @@ export class GraphRun {
       shuffles: step.shuffles.map(({ id }) => id),
       ...(step.filtered.length > 0 && { filtered: step.filtered.map(({ id }) => id) }),
       reduced: linksOf(step.reduced),
+      ...(step.guesses && { guesses: true }),
       outputs: step.outputs.map((output) => ({ id: output.id, location: locationOf(output) })),
       sides: step.sides.map((side) => ({ id: side.id, runs: stored.get(side)!.runs })),
     };
@@ -199,14 +203,15 @@ export class GraphRun {
   }
 
   async #planOf(
-    step: LabelledStep,
+    step: RunStep,
     { stored, guess }: Wave<Stored>,
     planned: Work,
   ): Promise<PlannedStep> {
     const { bundle, options } = this.#run;
     const [graph, inputs] = [this.#graph, this.#inputs];
     const roots = rootsOf(step, stored, inputs);
-    const tasks = tasksOf(step, roots, options, isPredictable(graph) ? guess : undefined);
+    const isGuided = isPredictable(graph) && !step.keepsBorders;
+    const tasks = tasksOf(step, roots, options, isGuided ? guess : undefined);
     const isHashed = hashesRecords(step, tasks.partitions);
     const work = { ...planned, ...(isHashed && { isHashed }) };
     const locate = await this.#locateOf(roots.filter((root) => "files" in root));
@@ -216,6 +221,7 @@ export class GraphRun {
       work: JSON.stringify({ ...work, partitions: tasks.partitions }),
       graph,
       ...tasks,
+      ...(step.guesses && { windows: columnWindows(tasks.splits) }),
       runs: undefined,
       places: (splits) => placesOf(bundle, { ...(locate && { locate }) }, splits),
       inputBytes: sizeOf(tasks.splits),

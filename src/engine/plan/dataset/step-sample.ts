@@ -1,6 +1,6 @@
 /**
- * Chooses the windows of a step's sample, for the boundaries of a sort or the hot keys of joins.
- * They follow from the data and the splits alone.
+ * Chooses the windows of a step's sample, for the boundaries of a sort, the hot keys of joins or
+ * the columns of an output. They follow from the data and the splits alone.
  */
 
 import { mayBeCut, type Split, sizeOf } from "../../../api/input.ts";
@@ -78,6 +78,12 @@ export function joinWindows(
     split: withFirst({ ...split, input: index! }),
     stride,
   }));
+}
+
+/** The beginnings of the first, the middle and the last split. */
+export function columnWindows(splits: readonly Split[]): SampleWindow[] {
+  const chosen = new Set([0, splits.length >> 1, splits.length - 1]);
+  return Array.from(chosen, (index) => ({ split: splits[index]!, stride: 1 }));
 }
 
 function recordsOf({ segments }: Split): number {

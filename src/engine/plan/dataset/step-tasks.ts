@@ -29,6 +29,8 @@ export interface Stored extends StoredSize {
   readonly label: StepLabel;
   /** In the order of the records. None is empty. */
   readonly runs: readonly RunRegion[];
+  /** Set if each run becomes a part, as it would if its task had written it. */
+  readonly keepsBorders?: boolean;
 }
 
 export interface StepTasks {
@@ -236,14 +238,16 @@ function folds(operator: Operator): boolean {
   return operator.measures.every(({ kind }) => kind !== "list");
 }
 
-function splitsOfRuns({ label, runs }: Stored, count: number): Split[] {
+function splitsOfRuns({ label, runs, keepsBorders }: Stored, count: number): Split[] {
   const round = label.iteration > 1 ? `, round ${label.iteration}` : "";
   const segments = runs.map(({ path, lengthBytes: sizeBytes, records, blockBytesMax }, index) => {
     const name = `part ${index} of the result of step ${label.step + 1}${round}`;
     const file: InputFile = { path, name, index, sizeBytes, modifiedMs: 0, compression: "none" };
     return { file, start: 0, end: sizeBytes, run: { records, blockBytesMax } };
   });
-  return packed(segments, count, ({ end }) => end);
+  return keepsBorders
+    ? packed(segments, segments.length, () => 1)
+    : packed(segments, count, ({ end }) => end);
 }
 
 /** Puts neighbours together, into at most `count` splits of about the same weight. */

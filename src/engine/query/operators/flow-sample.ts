@@ -1,12 +1,13 @@
 /**
  * The sample of a dataset's step. It runs a few records up to the shuffle, and gives the boundaries
- * of a sort or the hot keys of joins. A sort is its step's only shuffle, and has one input.
+ * of a sort or the hot keys of joins. A sort is its step's only shuffle, and has one input. A step
+ * without a shuffle samples the columns of its output.
  */
 
 import type { Split } from "../../../api/input.ts";
 import { SheafError } from "../../../base/error.ts";
-import { FinalSharedFailure } from "../../task/record-failure.ts";
-import { type Sampling, sampleKeys } from "../../task/sample-attempt.ts";
+import { FinalSharedFailure, isCausedByRecord } from "../../task/record-failure.ts";
+import { type Sampling, sampleKeys, WINDOW_RECORDS_MAX } from "../../task/sample-attempt.ts";
 import type { SampleTaskSpec, SampleWindow } from "../../task/task-spec.ts";
 import type { WholeGraph } from "../physical/add-writers.ts";
 import {
@@ -21,6 +22,7 @@ import { RecordEncoder } from "./encoding/record-encoder.ts";
 import { Flow, type FlowParts } from "./flow.ts";
 import { entryOf, formatOf, sourceOf } from "./flow-attempts.ts";
 import type { FlowTask } from "./flow-task.ts";
+import { ColumnSample } from "./guessing-writer.ts";
 import { JoinSample } from "./join/hot-keys.ts";
 import { joinKeys } from "./join/join-keys.ts";
 import { RecordUnits } from "./record-units.ts";
@@ -41,7 +43,7 @@ function isSort({ operators }: WholeGraph, { shuffles }: Work): boolean {
 /** The links of an input that lead to a sampled shuffle. */
 function sampledLinks(graph: WholeGraph, work: Work, input: number): WorkLink[] {
   const { links } = work.inputs[input]!;
-  if (isSort(graph, work)) return [...links];
+  if (work.guesses || isSort(graph, work)) return [...links];
   const leads = ([, to]: WorkLink): boolean => {
     const operator = graph.operators[to]!;
     if (work.shuffles.includes(to)) return isHashJoin(operator);
@@ -65,7 +67,23 @@ export function isSamplePure(graph: WholeGraph, work: Work): boolean {
 }
 
 export async function runFlowSample(task: FlowTask, spec: SampleTaskSpec): Promise<Uint8Array[]> {
+  if (task.work.guesses) return await sampleColumns(task, spec);
   return await (isSort(task.graph, task.work) ? sampleSort : sampleJoins)(task, spec);
+}
+
+async function sampleColumns(task: FlowTask, spec: SampleTaskSpec): Promise<Uint8Array[]> {
+  const sample = new ColumnSample(task);
+  try {
+    for (const window of spec.windows) {
+      const own = { ...spec, windows: [window] };
+      await (await sampleInput(task, own, () => sample.sink, sample.nextWindow())).finish();
+    }
+    return sample.boundaries();
+  } catch (error) {
+    // The map tasks fail in the same way, and report it.
+    if (error instanceof FinalSharedFailure || isCausedByRecord(error)) return [];
+    throw error;
+  }
 }
 
 async function sampleSort(task: FlowTask, spec: SampleTaskSpec): Promise<Uint8Array[]> {
@@ -107,7 +125,8 @@ async function sampleJoins(task: FlowTask, spec: SampleTaskSpec): Promise<Uint8A
     const begin = (): void => {
       countMax = sample.count + WINDOW_KEYS_MAX;
     };
-    const recordsMax = Math.ceil((RECORDS_PER_PARTITION * spec.partitions) / windows.length);
+    const wanted = Math.ceil((RECORDS_PER_PARTITION * spec.partitions) / windows.length);
+    const recordsMax = Math.min(wanted, WINDOW_RECORDS_MAX);
     try {
       if (windows.length > 0)
         await sampleInput(task, { ...spec, windows }, sinkOf, { sample, recordsMax, begin });
@@ -121,25 +140,33 @@ async function sampleJoins(task: FlowTask, spec: SampleTaskSpec): Promise<Uint8A
   );
 }
 
+interface Admitting {
+  readonly admits?: (record: unknown) => boolean;
+}
+
 /** All windows are of one input. */
 async function sampleInput(
   task: FlowTask,
   spec: SampleTaskSpec,
   shuffleSink: NonNullable<FlowParts["shuffleSink"]>,
-  sampling: Pick<Sampling, "sample" | "recordsMax" | "begin">,
-): Promise<void> {
+  { admits, ...sampling }: Pick<Sampling, "sample" | "recordsMax" | "begin"> & Admitting,
+): Promise<Flow> {
   const [{ graph, work, context }, { split }] = [task, spec.windows[0]!];
   const current = () => ({ ordinal: 0, file: "", offset: 0, excerpt: "" });
   const units = new RecordUnits(context, { guard: undefined, current });
   const links = sampledLinks(graph, work, split.input ?? 0);
   const flow = new Flow({ task, links, units, files: undefined, shuffleSink });
-  const map = await entryOf(task, split, flow);
+  const entry = await entryOf(task, split, flow);
+  const map = (key: unknown, value: unknown): void => {
+    if (admits?.(value) !== false) entry(key, value);
+  };
   const fields = keyFields(graph, work, links);
   const narrowed = (it: Split) => {
     const format = formatOf(graph, work, it);
     return (fields && format.offsetUnit !== undefined && format.only?.(fields)) || format;
   };
   await sampleKeys(spec, task, { ...sampling, formatOf: narrowed, map });
+  return flow;
 }
 
 /**

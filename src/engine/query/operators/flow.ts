@@ -26,11 +26,12 @@ import {
   scopeOf,
   type TakeBatch,
 } from "./flow-task.ts";
+import { inferringSink, outputOf } from "./guessing-writer.ts";
 import { BroadcastJoin } from "./join/broadcast-join.ts";
 import { isFiltered, runtimeFilter } from "./join/runtime-filter.ts";
 import { FieldWatch, narrowPush } from "./narrow.ts";
 import { narrowBatches, usesOf } from "./narrow-batches.ts";
-import { outputSink, shapesSink } from "./outputs.ts";
+import { outputSink } from "./outputs.ts";
 import { PacedResults } from "./paced-results.ts";
 import { type Edge, Profile } from "./profile.ts";
 import type { RecordUnits } from "./record-units.ts";
@@ -44,7 +45,7 @@ export interface FlowParts {
   readonly units: RecordUnits;
   /** Undefined for a sample, which writes nothing. */
   readonly files: TaskFiles | undefined;
-  /** The sink that sends the records of an operator's parent `port` through the shuffle. */
+  /** The sink that sends the records of an operator's parent `port` to the shuffle or a sample. */
   readonly shuffleSink?: (operator: Operator, port: number) => Sink;
 }
 
@@ -84,7 +85,7 @@ export class Flow {
     const { task, links, files } = this.#parts;
     const branches: Branch[] = [];
     const known = this.#ways.nearest.length;
-    const output = isStored ? -1 : task.work.outputs.findIndex(({ id }) => id === operator.id);
+    const output = isStored ? -1 : outputOf(task, operator);
     if (output !== -1 && files !== undefined) {
       const open = () => files.open(output, task.work.outputs[output]!.location);
       const to = operator.id + (operator.kind === "write" ? 0 : STORE_ID);
@@ -162,8 +163,8 @@ export class Flow {
   }
 
   async #operatorPush(operator: Operator, port: number, edge: Edge): Promise<Push> {
-    const { task, units } = this.#parts;
-    if (task.work.shuffles.includes(operator.id))
+    const { task, units, files } = this.#parts;
+    if (task.work.shuffles.includes(operator.id) || (operator.kind === "shapes" && !files))
       return await this.#shufflePush(operator, port, edge);
     const readers = await this.from(operator);
     const next = task.watcher?.after(operator, readers) ?? readers;
@@ -193,7 +194,7 @@ export class Flow {
         return this.#ways.add(push, this.#ways.changing(operator, mayBeBest, push));
       }
       case "shapes":
-        return this.#entryOf(shapesSink(task, operator, next));
+        return this.#entryOf(await inferringSink(task, operator, files, next));
       default:
         return next;
     }

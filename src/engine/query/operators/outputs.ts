@@ -6,10 +6,11 @@ import { errorAt } from "../../../api/defined-in.ts";
 import type { ErasedDefinition } from "../../../api/job.ts";
 import { assert } from "../../../base/assert.ts";
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
-import { SheafError } from "../../../base/error.ts";
+import { jobInvalid, SheafError } from "../../../base/error.ts";
 import { KIB, VALUE_BYTES_MAX } from "../../../base/limits.ts";
+import { ExpectedShapes } from "../../../formats/records/expected-shapes.ts";
 import { openRecordWriter } from "../../../formats/records/record-writer.ts";
-import { Shapes } from "../../../formats/records/shapes.ts";
+import type { Shapes } from "../../../formats/records/shapes.ts";
 import { RunWriter } from "../../shuffle/run-file/run-writer.ts";
 import { valueTooLarge } from "../../task/emit/emitted-size.ts";
 import { openSink } from "../../task/reduce/reduce-sink.ts";
@@ -39,8 +40,53 @@ export async function outputSink(
     return projected(storedProjection(task.graph, operator), runSink(task, operator, open()));
   if (destination.format === "sink" || destination.format === "records")
     return await encodedSink(task, operator as OperatorOf<"write">, open());
-  const shapes: unknown[] = [];
-  for (const need of operator.needs) await readSide(task, need, (summary) => shapes.push(summary));
+  const summaries: unknown[] = [];
+  for (const need of operator.needs) await readSide(task, need, (it) => summaries.push(it));
+  const parts = await partsSink(task, operator, summaries, open);
+  const { shuffles, inputs } = task.work;
+  const isStored = inputs[0]!.isStored && inputs[0]!.root === operator.parents[0]!.id;
+  if (summaries.length === 0 || shuffles.length > 0 || isStored) return parts;
+  // After a wrong guess, the records are computed a second time.
+  const shapes = new ExpectedShapes(destination, summaries);
+  const noting = shapesSink(operator, shapes, () => undefined);
+  return whileExpected(shapes, noting, parts, () => {
+    const why = "its records had other fields or types when they were computed again";
+    throw errorAt(makerOf(operator), jobInvalid(`Cannot write the output: ${why}.`));
+  });
+}
+
+/** Gives records to `noting`, and then to `parts` if the `shapes` that it notes still hold. */
+export function whileExpected(
+  shapes: ExpectedShapes,
+  noting: Sink,
+  parts: Sink,
+  otherwise: () => void,
+): Sink {
+  const { firstPiece: _, ...own } = parts;
+  return {
+    ...own,
+    push(record) {
+      noting.push(record);
+      if (shapes.holds) parts.push(record);
+      else otherwise();
+    },
+    takeBatch(batch) {
+      if (!noting.takeBatch!(batch)) return false;
+      if (shapes.holds) return parts.takeBatch!(batch);
+      otherwise();
+      return true;
+    },
+  };
+}
+
+/** `shapes` has the summaries that give the columns. */
+export async function partsSink(
+  task: FlowTask,
+  operator: Operator,
+  shapes: readonly unknown[],
+  open: () => OpenFile,
+): Promise<Sink> {
+  const destination = task.work.destinations[(operator as OperatorOf<"write">).output]!;
   const tasks = task.spec.kind === "reduce" ? task.work.partitions : undefined;
   const writer = await openRecordWriter({ destination, shapes, tasks, openPart: open });
   return {
@@ -55,8 +101,7 @@ export async function outputSink(
 }
 
 /** Gives one record at the end: the shapes of all that it got. */
-export function shapesSink(task: FlowTask, operator: OperatorOf<"shapes">, next: Push): Sink {
-  const shapes = new Shapes(task.work.destinations[operator.output]!);
+export function shapesSink(operator: Operator, shapes: Shapes, next: Push): Sink {
   return {
     check: atLineOf(operator, (record) => shapes.check(record)),
     push: atLineOf(operator, (record) => shapes.add(record)),

@@ -56,6 +56,8 @@ export interface Work {
   readonly reduced: readonly WorkLink[];
   /** By `TaskFile.output`: an operator that writes parts or is stored, and where its files go. */
   readonly outputs: readonly { readonly id: number; readonly location: string }[];
+  /** Set if the last output is written with the columns of a sample (`guessing-writer.ts`). */
+  readonly guesses?: boolean;
   /** R, if the step has reduce tasks. */
   readonly partitions?: number;
   /**

@@ -171,7 +171,7 @@ export class JobDrivers {
     const outcome = job.steps.find(isIt)?.outcome;
     if (outcome !== undefined) return active.driver.send({ type: "step-done", label, outcome });
     if (job.running.some(isIt)) return this.#resume(job, active, step);
-    if (step.windows.length > 0 && step.partitions > 1) {
+    if (step.windows.length > 0 && step.partitions !== 1) {
       const empty = { attempts: 0, reader: undefined, losses: 0, skip: [] };
       const sample = { plan: step, ...empty, pauseEndMs: Number.NEGATIVE_INFINITY };
       active.samples.set(stepJobId(job, label), sample);

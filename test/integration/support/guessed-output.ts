@@ -1,0 +1,25 @@
+/** A job with a large CSV output, whose header a sample tells. With `isWrong`, it lacks a field. */
+
+import { expect } from "vitest";
+import { partsIn } from "../../spark/support/spark-run.ts";
+import { sheaf } from "./command.ts";
+import type { RunFolder } from "./run-folder.ts";
+
+/** Gives its file, and the parts of a local run that stores its records. */
+export async function guessedOutput(folder: RunFolder, isWrong: boolean) {
+  const lines = Array.from({ length: 18_000 }, (_, id) =>
+    JSON.stringify({ id, text: "x".repeat(999), ...(isWrong && id === 1500 && { rare: 1 }) }),
+  );
+  folder.write("guessed.ndjson", lines.join("\n"));
+  folder.write(
+    "guessed.ts",
+    `import { from, ndjson } from "sheaf";
+export default from(ndjson(), { path: ${JSON.stringify(folder.at("guessed.ndjson"))} })
+  .map(({ text, ...others }) => others)
+  .write({ format: "csv" });`,
+  );
+  const output = folder.freshOutput();
+  const ended = await sheaf(folder.path, "run", "guessed.ts", "-o", output, "--no-optimize");
+  expect(ended.code, ended.stderr).toBe(0);
+  return { job: "guessed.ts", expected: partsIn(output) };
+}

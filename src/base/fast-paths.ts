@@ -33,6 +33,7 @@ export type FastPath =
   | "stored shapes"
   | "stored lists"
   | "guessed columns"
+  | "parsed texts"
   | "written lists"
   | "decoded lists"
   | "shredded columns"

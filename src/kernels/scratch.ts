@@ -56,6 +56,8 @@ export const WRITTEN_LINES_SCRATCH: Scratch = area(512);
 export const JSON_SCRATCH: Scratch = area(384);
 /** The columns of a batch of NDJSON. */
 export const JSON_COLUMNS_SCRATCH: Scratch = area(1024);
+/** The texts that a function gives to `JSON.parse`, their cells, and the columns of these. */
+export const PARSED_TEXTS_SCRATCH: Scratch = area(10_240);
 /** What is read from a script's pipe, after the rest of its last line. */
 export const SCRIPT_OUTPUT_SCRATCH: Scratch = area(128);
 /** A block of a part with a script's lines, which may end with the longest of them. */

@@ -40,6 +40,9 @@ const GAPS = NAMES + NAMES_MAX * NAME_BYTES;
 const STARTS = GAPS + GAPS_BYTES;
 const CELLS = STARTS + (CELLS_MAX + 16) * 4;
 
+/** The addresses for what the kernel writes, if not the usual ones. */
+type Room = Readonly<Record<"starts" | "cells" | "linesMax", number>>;
+
 export class JsonCells {
   readonly memory: SlotMemory;
   /** The whole memory in units of 1, 4 and 8 bytes. */
@@ -73,9 +76,9 @@ export class JsonCells {
   });
 
   /** Reads the first lines in [from, to), and returns their number. */
-  readLines(from: number, to: number, lineBytesMax: number, names: Buffer): number {
+  readLines(from: number, to: number, lineBytesMax: number, names: Buffer, room?: Room): number {
     const width = names.length / NAME_BYTES;
-    const linesMax = Math.floor(CELLS_MAX / width);
+    const { starts = STARTS, cells = CELLS, linesMax = Math.floor(CELLS_MAX / width) } = room ?? {};
     this.bytes.set(names, NAMES);
     return this.#functions.readLines(
       from,
@@ -85,8 +88,8 @@ export class JsonCells {
       NAMES,
       width,
       GAPS,
-      STARTS,
-      CELLS,
+      starts,
+      cells,
     );
   }
 

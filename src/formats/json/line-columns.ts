@@ -20,7 +20,7 @@ import {
   valueAt,
 } from "../../api/batch.ts";
 import { code } from "../../kernels/generated/json-columns.ts";
-import { JSON_COLUMNS_SCRATCH as SCRATCH } from "../../kernels/scratch.ts";
+import { JSON_COLUMNS_SCRATCH, type Scratch } from "../../kernels/scratch.ts";
 import type { TypeName } from "../../types/type-names.ts";
 import { textColumn } from "../rows/column-texts.ts";
 import { exactColumn, plainKindOf } from "../rows/exact-columns.ts";
@@ -62,10 +62,6 @@ interface InnerNames {
 const [MINUS, POINT, ZERO, NINE, LETTER_E] = [0x2d, 0x2e, 0x30, 0x39, 0x65];
 const SAMPLED_ITEMS = 8;
 const MISSING = (1 << ABSENT) | (1 << NULL);
-const MASKS = SCRATCH.offset;
-const COLUMNS = MASKS + 4 * NAMES_MAX;
-/** Columns of bigints have no other way, so there is room for them beyond it. */
-const LIMIT = SCRATCH.offset + SCRATCH.bytes - 8 * CELLS_MAX;
 
 export class LineColumns {
   readonly #cells: JsonCells;
@@ -76,10 +72,20 @@ export class LineColumns {
   readonly #inner = new WeakMap<LookedAt, InnerNames>();
   /** By the name of a list: the properties that samples of its items have had. */
   readonly #itemNames = new Map<string, SeenNames>();
-  #end = COLUMNS;
+  readonly #masks: number;
+  /** Columns of bigints have no other way, so there is room for them beyond it. */
+  readonly #limit: number;
+  #end = 0;
 
   /** `parse` gets valid JSON. Without `keepsNull`, null becomes undefined. */
-  constructor(cells: JsonCells, parse: (text: string) => unknown, keepsNull: boolean) {
+  constructor(
+    cells: JsonCells,
+    parse: (text: string) => unknown,
+    keepsNull: boolean,
+    { offset, bytes }: Scratch = JSON_COLUMNS_SCRATCH,
+  ) {
+    this.#masks = offset;
+    this.#limit = offset + bytes - 8 * CELLS_MAX;
     this.#cells = cells;
     this.#functions = cells.memory.kernel<Functions>(code)!;
     this.#parse = parse;
@@ -87,11 +93,16 @@ export class LineColumns {
     this.#nested = new NestedValues(cells.bytes);
   }
 
+  /** Begins a batch. */
+  begin(): void {
+    this.#end = this.#masks + 4 * NAMES_MAX;
+  }
+
   /** Begins a batch. Returns how many of the lines have only the kinds that `masks` accept. */
   countKnown(first: number, lines: number, masks: readonly number[]): number {
-    this.#end = COLUMNS;
-    this.#cells.all.set(masks, MASKS / 4);
-    return this.#functions.countKnown(first, masks.length, lines, MASKS);
+    this.begin();
+    this.#cells.all.set(masks, this.#masks / 4);
+    return this.#functions.countKnown(first, masks.length, lines, this.#masks);
   }
 
   /** The cells are integers, or missing. */
@@ -114,7 +125,7 @@ export class LineColumns {
     if (kind === "text" || (kind === "number" && (kinds & (1 << TEXT)) === 0))
       return exactColumn(this.columnOf(range), type);
     const areTexts = (kinds & ~((1 << TEXT) | (1 << ABSENT) | (1 << NULL))) === 0;
-    if (kind === undefined || !areTexts || at + 8 * rows >= LIMIT) return undefined;
+    if (kind === undefined || !areTexts || at + 8 * rows >= this.#limit) return undefined;
     const values = new Float64Array(this.#cells.bytes.buffer, at, rows);
     this.#end += 8 * rows;
     const areRead =
@@ -174,7 +185,7 @@ export class LineColumns {
     const kinds = this.#kindsOf(range);
     const present = kinds & ~((1 << ABSENT) | (keepsNull ? 0 : 1 << NULL));
     const start = this.#end;
-    const hasRoom = start + 8 * rows < LIMIT;
+    const hasRoom = start + 8 * rows < this.#limit;
     if (hasRoom && (present & ~(1 << NUMBER)) === 0) {
       this.#functions.toNumbers(first, stride, rows, start);
       this.#end += 8 * rows;
@@ -182,7 +193,7 @@ export class LineColumns {
       return { kind: "number", values, mayLack: kinds !== present };
     }
     const areTexts = hasRoom && (present & ~((1 << TEXT) | (1 << ESCAPED))) === 0;
-    const end = areTexts ? this.#functions.toPlaces(first, stride, rows, start, LIMIT) : 0;
+    const end = areTexts ? this.#functions.toPlaces(first, stride, rows, start, this.#limit) : 0;
     if (end !== 0) {
       this.#end = (end + 7) & -8;
       return textColumn(bytes, new Int32Array(bytes.buffer, start, 2 * rows));
@@ -207,7 +218,7 @@ export class LineColumns {
   #itemsOf({ first, stride, rows }: CellRange, name: string): Omit<Items, "mayLack"> | undefined {
     const start = this.#end;
     const cells = start + 8 * rows;
-    const room = Math.min(BATCH_ROWS_MAX, Math.floor((LIMIT - cells) / CELL_BYTES));
+    const room = Math.min(BATCH_ROWS_MAX, Math.floor((this.#limit - cells) / CELL_BYTES));
     const count = room > 0 ? this.#cells.readItems(first, stride, rows, [start, cells], room) : -1;
     if (count < 0) return undefined;
     this.#end = cells + CELL_BYTES * count;
@@ -250,7 +261,7 @@ export class LineColumns {
     const { first, stride, rows } = range;
     const { names, encoded, make } = this.#innerOf(lookedAt);
     const [cells, inner] = [this.#end, CELL_BYTES * names.length];
-    if (encoded === undefined || cells + inner * rows > LIMIT) return undefined;
+    if (encoded === undefined || cells + inner * rows > this.#limit) return undefined;
     if (!this.#cells.readObjects(first, stride, rows, encoded, cells)) return undefined;
     const all = { first: cells, stride: inner, rows };
     const areWhole =

@@ -22,6 +22,7 @@ import { bothParts, type SplitPickers } from "./batches/split-pickers.ts";
 import { compiledFilter } from "./compiled/compiled-filter.ts";
 import { compiledFlatMap, type Followers } from "./compiled/compiled-flat-map.ts";
 import { compiledMap } from "./compiled/compiled-map.ts";
+import { withParsedJson } from "./compiled/parsed-json.ts";
 import type { FlowTask } from "./flow-task.ts";
 import { withSideLookups } from "./join/side-lookups.ts";
 import { settled } from "./narrow.ts";
@@ -52,8 +53,12 @@ export function narrowBatches(
   };
   const [joining, compiled] = [withSideLookups(e, operator, host, compile), compile(e)];
   if (compiled === undefined) return undefined;
+  const parsing = withParsedJson(e, operator, task.graph, compile);
   return (batch, base) =>
-    joining?.(batch, base) ?? compiled(batch, base) ?? asWritten?.(batch, base);
+    parsing?.(batch, base) ??
+    joining?.(batch, base) ??
+    compiled(batch, base) ??
+    asWritten?.(batch, base);
 }
 
 /** Compiled loops are kept by expression, so all tasks of a thread must get the same one. */

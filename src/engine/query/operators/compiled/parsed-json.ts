@@ -1,0 +1,104 @@
+/**
+ * Runs `JSON.parse` of a text column before the rest of an expression, with the kernel of NDJSON.
+ * The properties that are read are then columns, and no object is made.
+ */
+
+import { type LookedAt, withoutNull, withRows } from "../../../../api/batch.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { ParsedTexts } from "../../../../formats/json/parsed-texts.ts";
+import { type Expression, INPUT } from "../../expressions/expression.ts";
+import { fieldOf, inputUse } from "../../expressions/field-uses.ts";
+import { lookedAtOf, type Path } from "../../expressions/uses.ts";
+import {
+  childrenOf,
+  field,
+  isConstant,
+  nodesOf,
+  pathOf,
+  transform,
+} from "../../expressions/walk.ts";
+import type { WholeGraph } from "../../physical/add-writers.ts";
+import { functionsAt, type Operator } from "../../physical/operators.ts";
+import { type ChangeBatch, mappedOf } from "../batches/batch-ways.ts";
+import { asBatch, asColumn, columnAt, columnOf, listOf } from "../batches/columns.ts";
+
+/** The kernel also passes over the rows that are not selected. */
+const SPAN_PER_ROW_MAX = 16;
+const MISSES_MAX = 4;
+
+/** `e` reads a list of the record, and of what the text at `path` holds. */
+interface Rewritten {
+  readonly e: Expression;
+  readonly path: Path;
+  /** Whether a missing text is parsed as "{}". */
+  readonly mayLack: boolean;
+  readonly lookedAt: LookedAt;
+}
+
+/** Compiled loops are kept by expression, so all tasks of a thread must get the same. */
+const rewritten = new WeakMap<Operator, Rewritten | undefined>();
+
+/** Undefined if `given` has no such call. The result leaves other batches to the caller. */
+export function withParsedJson(
+  given: Expression,
+  operator: Operator,
+  graph: WholeGraph,
+  compile: (e: Expression) => ChangeBatch | undefined,
+): ChangeBatch | undefined {
+  if (!rewritten.has(operator)) rewritten.set(operator, rewrite(given, operator, graph));
+  const { e, path = [], mayLack = false, lookedAt } = rewritten.get(operator) ?? {};
+  const parser = lookedAt && ParsedTexts.open(lookedAt);
+  const change = parser && compile(e!);
+  if (parser === undefined || change === undefined) return undefined;
+  let misses = 0;
+  return (batch, base) => {
+    const [{ rows }, source] = [batch, columnAt(batch, path)];
+    const texts = source && withoutNull(source);
+    if (texts?.kind !== "text" || misses === MISSES_MAX) return undefined;
+    const isSparse = !(rows.at(-1)! - rows[0]! < SPAN_PER_ROW_MAX * rows.length);
+    // A filter is evaluated once for each entry of a dictionary.
+    if (isSparse || (texts.codes && operator.kind === "filter")) return undefined;
+    const parsed = parser.of(texts, rows, mayLack);
+    const both = parsed && columnOf(listOf([asColumn(batch), parsed.column]));
+    const result = both && change(asBatch(both, rows.subarray(0, parsed.count)), base);
+    misses = result === undefined ? misses + 1 : 0;
+    if (result === undefined) return undefined;
+    const count = parsed!.count - (result.left?.length ?? 0);
+    noteFastPath("parsed texts", count);
+    return mappedOf(
+      operator.kind === "filter" ? withRows(batch, result.rows) : result,
+      rows,
+      count,
+    );
+  };
+}
+
+function isParsing(e: Expression): boolean {
+  return e.kind === "call" && e.name === "JSON.parse" && e.args.length === 1;
+}
+
+function rewrite(given: Expression, operator: Operator, graph: WholeGraph): Rewritten | undefined {
+  const calls = nodesOf(given).filter(isParsing);
+  const text = calls[0] && childrenOf(calls[0])[0]!;
+  const mayLack =
+    text?.kind === "operator" && /^(\?\?|\|\|)$/.test(text.name) && isConstant(text.args[1]!, "{}");
+  const path = text && pathOf(mayLack ? text.args[0]! : text);
+  if (path === undefined || followsParsing(operator, graph)) return undefined;
+  const [record, parsed] = [field(INPUT, "0"), field(INPUT, "1")];
+  const e = transform(given, (it, original) =>
+    it.kind === "input" ? record : original === calls[0] ? parsed : it,
+  );
+  const isPlainMap = operator.kind === "map" && operator.pickers === undefined;
+  const use = fieldOf(inputUse(e, isPlainMap ? graph.used[operator.id] : "kept"), "1");
+  const lookedAt = typeof use === "object" ? lookedAtOf(use) : undefined;
+  return lookedAt?.size ? { e, path, mayLack, lookedAt } : undefined;
+}
+
+/** Whether an earlier operator may have its columns where this one would put them. */
+function followsParsing({ parents }: Operator, { expressions }: WholeGraph): boolean {
+  const earlier = new Set(parents);
+  for (const it of earlier) for (const parent of it.parents) earlier.add(parent);
+  return [...earlier]
+    .flatMap((it) => (it.kind === "filter" ? [] : functionsAt(it)))
+    .some((f) => expressions.has(f) && nodesOf(expressions.get(f)!).some(isParsing));
+}

@@ -1,0 +1,119 @@
+/** `JSON.parse` of a column gives the same values when a kernel finds the properties. */
+
+import { readFileSync, writeFileSync } from "node:fs";
+import fc from "fast-check";
+import { csv, type Dataset, from, ndjson, parquet, run, text } from "sheaf";
+import { afterAll, expect, test } from "vitest";
+import { onFastPath } from "../support/fast-paths.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+const OPTIONS = { inline: true, partitions: 1, mapTasks: 1 };
+const folder = new RunFolder({});
+afterAll(() => folder[Symbol.dispose]());
+
+const spelled = fc.constantFrom("-0", "1e999", "12345678901234567890", '"\\ud800"', '"\\u00e9"');
+const json = fc.oneof(fc.json({ maxDepth: 2, stringUnit: "grapheme" }), spelled);
+const property = fc.oneof(
+  fc.tuple(fc.constantFrom("any", "other", "__proto__"), json),
+  fc.tuple(
+    fc.constant("name"),
+    fc.string({ unit: "grapheme" }).map((it) => JSON.stringify(it)),
+  ),
+  fc.tuple(fc.constant("size"), fc.double({ noNaN: true, noDefaultInfinity: true }).map(String)),
+  fc.tuple(fc.constant("at"), fc.constantFrom('{"x":1}', '{ "y": 2, "x": "b" }', "null")),
+);
+const object = fc
+  .tuple(fc.array(property, { maxLength: 5 }), fc.constantFrom(":", " : "))
+  .map(([all, colon]) => `{${all.map(([name, value]) => `"${name}"${colon}${value}`)}}`);
+const some = fc.sample(fc.noBias(object), 997);
+// Their bytes fill the kernel's room several times.
+const rows = Array.from({ length: 9000 }, (_, id) => ({
+  id,
+  meta: id % 100 === 0 ? `{"name":"${"x".repeat(50_000)}"}` : some[id % some.length]!,
+}));
+type Row = (typeof rows)[number];
+
+let outputs = 0;
+let taken = 0;
+onFastPath("parsed texts", (count) => {
+  taken += count;
+});
+
+async function saved(all: readonly object[], ending: string): Promise<{ path: string }> {
+  const path = folder.at(`${outputs++}.${ending}`);
+  await run(from(all), { ...OPTIONS, output: path });
+  return { path };
+}
+
+/** Compares with the functions as they are written. Gives how many rows the kernel has parsed. */
+async function parsedBy<T>(dataset: Dataset<T>): Promise<number> {
+  const before = taken;
+  const written: string[] = [];
+  for (const optimize of [true, false]) {
+    const output = folder.at(`${outputs++}.ndjson`);
+    await run(dataset, { ...OPTIONS, output, optimize });
+    written.push(readFileSync(output, "utf8"));
+  }
+  expect(written[0]).toBe(written[1]);
+  return taken - before;
+}
+
+const columns = { id: "int", meta: "string" } as const;
+const table = from(parquet({ columns }), await saved(rows, "parquet"));
+const picked = ({ id, meta }: Row) => {
+  const { any, name, size, at } = JSON.parse(meta);
+  return { id, any, name, isZero: Object.is(size, -0), size, x: at?.x, kind: typeof any };
+};
+
+test("reads the properties of a column of Parquet, CSV or NDJSON", async () => {
+  const [asCsv, asLines] = [await saved(rows, "csv"), await saved(rows, "ndjson")];
+  for (const each of [table, from(csv({ columns }), asCsv), from(ndjson({ columns }), asLines)])
+    expect(await parsedBy(each.map(picked))).toBeGreaterThan(8000);
+});
+
+test("takes filters, keys, spreads, lines of text and rows that are left by a filter", async () => {
+  const path = folder.at("lines.txt");
+  writeFileSync(path, rows.map(({ meta }) => meta).join("\n"));
+  const sizes = from(text(), { path }).map((line) => JSON.parse(line));
+  expect(await parsedBy(sizes.map((it) => [it.size, it.any]))).toBeGreaterThan(8000);
+  const spread = table.map(({ id, meta }) => ({ first: 1, ...JSON.parse(meta), id }));
+  expect(await parsedBy(spread.map((it) => [it.size, it.id]))).toBeGreaterThan(8000);
+  const named = table.filter(({ id }) => id % 3 > 0).filter((it) => JSON.parse(it.meta).size > 0);
+  expect(await parsedBy(named.map(picked))).toBeGreaterThan(5000);
+  const groups = table.groupBy((it) => ({ name: JSON.parse(it.meta).name ?? "" })).count();
+  expect(await parsedBy(groups)).toBeGreaterThan(8000);
+});
+
+test("a later call does not disturb the columns of an earlier one", async () => {
+  const twice = table
+    .map(({ meta }) => ({ name: JSON.parse(meta).name, meta: `{"name":"${meta.length}"}` }))
+    .map(({ name, meta }) => [name, JSON.parse(meta).name]);
+  expect(await parsedBy(twice)).toBeLessThanOrEqual(rows.length);
+});
+
+test.each(["[1]", '"name"', '{\n"name": 1\n}', '{"name":1}\n', ' {"\\u006eame":1}', "{ }"])(
+  "leaves %j to JSON.parse",
+  async (meta) => {
+    const odd = from(
+      parquet({ columns }),
+      await saved(rows.slice(1, 99).with(7, { id: 7, meta }), "parquet"),
+    );
+    await parsedBy(odd.map(picked));
+  },
+);
+
+test.each([[""], ['{"a":1,}'], ['{"a":01}'], ['{"a":"\t"}'], ["{}\n{}", ""], ['{"a":', "1}"]])(
+  "an error of %j names its record",
+  async (...metas) => {
+    const all = rows.slice(1, 99).toSpliced(7, 0, ...metas.map((meta) => ({ id: 777, meta })));
+    const broken = from(parquet({ columns }), await saved(all, "parquet"));
+    await expect(parsedBy(broken.map(picked))).rejects.toThrow('"id":777');
+  },
+);
+
+test("a missing text is an empty object only if the function says so", async () => {
+  const all = rows.slice(1, 99).map(({ id, meta }) => ({ id, meta: id % 4 ? meta : undefined }));
+  const gaps = from(parquet({ columns: { meta: "string?" } }), await saved(all, "parquet"));
+  expect(await parsedBy(gaps.map((it) => [JSON.parse(it.meta ?? "{}").name]))).toBe(all.length);
+  await expect(parsedBy(gaps.map((it) => [JSON.parse(it.meta!).name]))).rejects.toThrow("JSON");
+});

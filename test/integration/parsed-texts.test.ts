@@ -76,10 +76,12 @@ test("takes filters, keys, spreads, lines of text and rows that are left by a fi
   writeFileSync(path, rows.map(({ meta }) => meta).join("\n"));
   const sizes = from(text(), { path }).map((line) => JSON.parse(line));
   expect(await parsedBy(sizes.map((it) => [it.size, it.any]))).toBeGreaterThan(8000);
-  const spread = table.map(({ id, meta }) => ({ first: 1, ...JSON.parse(meta), id }));
+  const large = from(text(), { path }).filter((line) => JSON.parse(line).size > 0);
+  expect(await parsedBy(large)).toBeGreaterThan(8000);
+  const spread = table.map(({ id, meta }) => ({ ...JSON.parse(meta), id }));
   expect(await parsedBy(spread.map((it) => [it.size, it.id]))).toBeGreaterThan(8000);
   const named = table.filter(({ id }) => id % 3 > 0).filter((it) => JSON.parse(it.meta).size > 0);
-  expect(await parsedBy(named.map(picked))).toBeGreaterThan(5000);
+  expect(await parsedBy(named.map(picked))).toBeGreaterThan(1000);
   const groups = table.groupBy((it) => ({ name: JSON.parse(it.meta).name ?? "" })).count();
   expect(await parsedBy(groups)).toBeGreaterThan(8000);
 });

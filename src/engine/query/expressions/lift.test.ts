@@ -53,6 +53,7 @@ test.each(
     ],
     ["", "(r) => r.s.split(',').some((w) => w === 'a')", 's.split(",").some(it => it === "a")'],
     ["", "(r) => [r.s, r.o].filter(Boolean).length", "[s, o].filter(it => Boolean(it)).length"],
+    ["var URL = 'a';", "(r) => r.s === URL", 's === "a"'],
     ["", "(r) => r.s.split('/').pop()", 's.split("/").at(-1)'],
     [
       "var WORDS = new Set(['a', 'b']);",

@@ -4,6 +4,7 @@
  */
 
 import { dayIn, monthIn, weekIn } from "../../../api/calendar.ts";
+import { urlParameter, urlPart } from "./quick/urls.ts";
 import {
   arrayOf,
   BIGINT,
@@ -81,7 +82,7 @@ define(undefined, "encodeURI decodeURI encodeURIComponent decodeURIComponent", S
 define(undefined, "JSON.stringify", nullable(STRING), never);
 define(undefined, "JSON.parse Object.fromEntries", DATA, never);
 define(undefined, "Object.keys Object.values Object.entries Array.from", arrayOf(DATA), never);
-for (const name of ["Set", "Map", "RegExp", "Error", "TypeError", "RangeError"])
+for (const name of ["Set", "Map", "URL", "RegExp", "Error", "TypeError", "RangeError"])
   signatures.set(`new ${name}`, [{ on: undefined, result: DATA, isTotal: never }]);
 signatures.set("new Date", [
   { on: undefined, result: { kind: "date", mayBeInvalid: true }, isTotal: coercible },
@@ -104,9 +105,12 @@ function range(first: number, bound: number, test: string, step: number): number
 }
 define(undefined, "range", arrayOf(NUMBER), printable);
 
+define(undefined, "urlPart", STRING, never);
+define(undefined, "urlParameter", orNull(STRING), never);
+
 /** Those, and the exports of Sheaf that functions call for each record. */
 export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
-  Object.entries({ timeAfter, range, dayIn, weekIn, monthIn }),
+  Object.entries({ timeAfter, range, urlPart, urlParameter, dayIn, weekIn, monthIn }),
 );
 define(undefined, "dayIn weekIn monthIn", STRING, ([, at, more], [zone]) => {
   const isDate = at?.kind === "date" && !at.isNullable && !at.mayBeInvalid;

@@ -20,6 +20,7 @@ import {
   withChildren,
 } from "../walk.ts";
 import { isFlat } from "./captured.ts";
+import { urlPartOf, withoutUrls } from "./urls.ts";
 
 /** These give a part of their first operand. */
 const LOOKS_UP = /^(\[]|get|at|valueOf)$/;
@@ -69,7 +70,8 @@ export class Builder {
   }
 
   /** Drops the steps that make objects of constants, unless their identity may matter. */
-  finish(root: Expression): Expression {
+  finish(given: Expression): Expression {
+    const root = withoutUrls(given);
     const shared = sharedObjects(root);
     const isIdle = (step: Expression) =>
       this.#closed.has(step) && !nodesOf(step).some((it) => shared.has(it));
@@ -112,7 +114,8 @@ export class Builder {
   }
 
   field(of: Expression, name: string): Expression {
-    if (of.kind !== "array" && of.kind !== "object") return this.make(field(of, name));
+    if (of.kind !== "array" && of.kind !== "object")
+      return this.make(urlPartOf(of, name) ?? field(of, name));
     const part =
       of.kind === "array" && name === "length" ? constant(of.args.length) : partOf(of, name, ANY);
     if (part) this.step(of);

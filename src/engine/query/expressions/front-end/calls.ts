@@ -20,12 +20,16 @@ import { append } from "./list-drafts.ts";
 import { isOwnList, methodLoop } from "./list-loops.ts";
 import { type Frame, Inexact, type Machine, type Value } from "./machine.ts";
 import type { Name } from "./parsed.ts";
+import { urlParameterOf } from "./urls.ts";
 
 /** They change nothing, but give an iterator, or have no entry in the allow-list. */
 const ONLY_READS = /^(keys|values|entries|matchAll|hasOwnProperty)$/;
 const PROTOTYPES = [String, Number, BigInt, Date, RegExp, Array, Set, Map].map(
   (it) => it.prototype,
 );
+
+/** Node has it as JavaScript, so its text does not show that it is the standard one. */
+const STANDARD_URL = URL;
 
 function isReplaced(f: unknown): boolean {
   return typeof f === "function" && !Function.prototype.toString.call(f).includes("[native code]");
@@ -43,7 +47,7 @@ export function turnBy(machine: Machine, method: "forEach" | "entries", of: Valu
 }
 
 function isNative(name: string): boolean {
-  return !isReplaced(globalNamed(name));
+  return name === "new URL" ? URL === STANDARD_URL : !isReplaced(globalNamed(name));
 }
 
 /** `name` is such as "Math.abs" or "new Date". */
@@ -68,7 +72,9 @@ export function callStandard(
     return build.opaque(`calls ${name}()`, args, ANY_EFFECTS);
   if (name === "new RegExp" && args[1] && hasFlag(args[1], /y/))
     return build.owned(build.opaque("has a sticky pattern", args));
-  return build.make(call(name, ...args), maker);
+  const made = build.make(call(name, ...args), maker);
+  // It may fail, and what is read of it no longer refers to it.
+  return name === "new URL" ? build.step(made) : made;
 }
 
 function hasFlag(flags: Expression, flag: RegExp): boolean {
@@ -118,6 +124,8 @@ export function callMethod(
       at === calledAt ? callback(machine, it, maker) : machine.settle(it),
     ),
   ];
+  const parameter = urlParameterOf(receiver, name, args.slice(1));
+  if (parameter) return parameter;
   const [reason, isNew] = [callOf(name), /^(split|map|flatMap|filter|concat|toSorted)$/.test(name)];
   if (MUTATES.test(name) && build.own.has(receiver)) {
     const changed = build.opaque(reason, args);

@@ -54,7 +54,8 @@ export class FunctionParser {
         this.#module ??= new Module(this.#code);
         if (this.#module.isOutermost(id.name))
           fixed.set(id.name, this.#module.changeableNamed(id.name));
-      } else if (!STANDARD_GLOBALS.has(id.name) && !fixed.has(id.name)) {
+      } else if ((!STANDARD_GLOBALS.has(id.name) || id.name === "URL") && !fixed.has(id.name)) {
+        // Many programs have a constant of that name.
         this.#module ??= new Module(this.#code);
         fixed.set(id.name, this.#module.changeable(text, id.start! - tree.root.start!));
       }

@@ -1,0 +1,47 @@
+/** Turns what a function reads of a `new URL(text)` into calls on the text. */
+
+import { call, constant, type Expression, operator } from "../expression.ts";
+import { URL_PARTS } from "../quick/urls.ts";
+import { childrenOf, nodesOf, transform } from "../walk.ts";
+
+/** Undefined unless `e` is such an object. */
+function textOf(e: Expression): Expression | undefined {
+  return e.kind === "call" && e.name === "new URL" && e.args.length === 1 ? e.args[0] : undefined;
+}
+
+/** `of[name]`, if that is a part of a URL. */
+export function urlPartOf(of: Expression, name: string): Expression | undefined {
+  const text = textOf(of);
+  return text && URL_PARTS.test(name) ? call("urlPart", text, constant(name)) : undefined;
+}
+
+/** `receiver[method](...args)`, if that reads a parameter of a URL. */
+export function urlParameterOf(
+  receiver: Expression,
+  method: string,
+  args: readonly Expression[],
+): Expression | undefined {
+  const text = parametersOf(receiver);
+  if (text === undefined || args.length !== 1 || !/^(get|has)$/.test(method)) return undefined;
+  const value = call("urlParameter", text, args[0]!);
+  return method === "get" ? value : operator("!==", value, constant(null));
+}
+
+function parametersOf(e: Expression): Expression | undefined {
+  return e.kind === "field" && e.name === "searchParams" ? textOf(e.of) : undefined;
+}
+
+/** Replaces the steps that make a URL by checks of its text, unless the object is needed. */
+export function withoutUrls(root: Expression): Expression {
+  if (!nodesOf(root).some(textOf)) return root;
+  const checked = (step: Expression): Expression => {
+    const of = step.kind === "check" && step.name !== "array" ? step.args[0]! : step;
+    const text = textOf(of) ?? parametersOf(of);
+    return text ? call("urlPart", text, constant("protocol")) : step;
+  };
+  const result = transform(root, (e) => {
+    if (e.kind !== "sequence") return e;
+    return { ...e, args: [...childrenOf(e).slice(0, -1).map(checked), e.args.at(-1)!] };
+  });
+  return nodesOf(result).some(textOf) ? root : result;
+}

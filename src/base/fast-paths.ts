@@ -32,7 +32,6 @@ export type FastPath =
   | "spread columns"
   | "stored shapes"
   | "stored lists"
-  | "guessed columns"
   | "parsed texts"
   | "written lists"
   | "decoded lists"

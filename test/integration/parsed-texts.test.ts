@@ -93,6 +93,11 @@ test("a later call does not disturb the columns of an earlier one", async () => 
   expect(await parsedBy(twice)).toBeLessThanOrEqual(rows.length);
 });
 
+test("a call in a loop makes its objects in each turn", async () => {
+  const looped = table.map(({ meta }) => meta.split(":", 3).map(() => JSON.parse(meta).at));
+  expect(await parsedBy(looped.map(([one, other]) => one === other))).toBe(0);
+});
+
 test.each(["[1]", '"name"', '{\n"name": 1\n}', '{"name":1}\n', ' {"\\u006eame":1}', "{ }"])(
   "leaves %j to JSON.parse",
   async (meta) => {

@@ -6,12 +6,12 @@
  * So if all tasks do, the columns are those of all records.
  */
 
-import { noteFastPath } from "../../../base/fast-paths.ts";
 import { KIB } from "../../../base/limits.ts";
 import { removeQuietly } from "../../../files/commit/folders.ts";
 import type { Destination } from "../../../formats/records/destination.ts";
 import { ExpectedShapes } from "../../../formats/records/expected-shapes.ts";
 import { Shapes } from "../../../formats/records/shapes.ts";
+import type { Sampling } from "../../task/sample-attempt.ts";
 import type { OpenFile, TaskFiles } from "../../task/task-files.ts";
 import type { Operator, OperatorOf } from "../physical/operators.ts";
 import type { FlowTask, Push, Sink } from "./flow-task.ts";
@@ -46,7 +46,7 @@ export class ColumnSample {
   }
 
   /** How the next window is read. The first must be the beginning of the input. */
-  nextWindow() {
+  nextWindow(): Pick<Sampling, "sample" | "recordsMax"> & { admits(record: unknown): boolean } {
     this.#windows++;
     let chars = 0;
     const admits = (record: unknown): boolean => {
@@ -73,12 +73,12 @@ export class ColumnSample {
   }
 }
 
-function charsOf(value: unknown): number {
+function charsOf(value: unknown, levels = 8): number {
   if (typeof value === "string") return value.length;
   if (ArrayBuffer.isView(value)) return value.byteLength;
-  if (typeof value !== "object" || value === null) return 1;
+  if (typeof value !== "object" || value === null || levels === 0) return 1;
   let sum = 0;
-  for (const inner of Object.values(value)) sum += charsOf(inner);
+  for (const inner of Object.values(value)) sum += charsOf(inner, levels - 1);
   return sum;
 }
 
@@ -114,10 +114,7 @@ export async function inferringSink(
     ...whileExpected(shapes, noting, parts, () => undefined),
     async finish() {
       await noting.finish!();
-      if (shapes.holds) {
-        noteFastPath("guessed columns", 1);
-        return await parts.finish!();
-      }
+      if (shapes.holds) return await parts.finish!();
       parts.discard!();
       if (file !== undefined) removeQuietly(file.path);
     },

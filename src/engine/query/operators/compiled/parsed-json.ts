@@ -8,6 +8,7 @@ import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { ParsedTexts } from "../../../../formats/json/parsed-texts.ts";
 import { type Expression, INPUT } from "../../expressions/expression.ts";
 import { fieldOf, inputUse } from "../../expressions/field-uses.ts";
+import { partsOf } from "../../expressions/loops.ts";
 import { lookedAtOf, type Path } from "../../expressions/uses.ts";
 import {
   childrenOf,
@@ -84,6 +85,9 @@ function rewrite(given: Expression, operator: Operator, graph: WholeGraph): Rewr
     text?.kind === "operator" && /^(\?\?|\|\|)$/.test(text.name) && isConstant(text.args[1]!, "{}");
   const path = text && pathOf(mayLack ? text.args[0]! : text);
   if (path === undefined || followsParsing(operator, graph)) return undefined;
+  // Each turn of a loop would get objects of its own.
+  const bodies = nodesOf(given).flatMap((it) => (it.kind === "loop" ? [partsOf(it).body] : []));
+  if (bodies.some((it) => nodesOf(it).includes(calls[0]!))) return undefined;
   const [record, parsed] = [field(INPUT, "0"), field(INPUT, "1")];
   const e = transform(given, (it, original) =>
     it.kind === "input" ? record : original === calls[0] ? parsed : it,

@@ -52,6 +52,8 @@ const NEEDS_PROCESS = new RegExp(
   [
     ...[/\bvi\.mock\(/, /\bprocess\.env(\.\w+|\[.+\]) = /, /\bgoWithout\(/],
     ...[/\bbucket\.enter\(/, /\bgetHeapStatistics\(/, /\bsetFlagsFromString\(/],
+    // Playwright makes `fs.closeSync` read the clock, which a cache takes for a job's doing.
+    /\btest-browser\.ts/,
   ]
     .map(({ source }) => source)
     .join("|"),

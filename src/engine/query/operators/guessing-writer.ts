@@ -108,7 +108,7 @@ export async function inferringSink(
   const shapes = new ExpectedShapes(destination, guess);
   let file: OpenFile | undefined;
   const open = () => (file = files.open(work.outputs.length - 1, work.outputs.at(-1)!.location));
-  const parts = await partsSink(task, graph.writers[operator.output]!, guess, open);
+  const parts = await partsSink(task, graph.writers[operator.output]!, destination, guess, open);
   const noting = shapesSink(operator, shapes, next);
   return {
     ...whileExpected(shapes, noting, parts, () => undefined),

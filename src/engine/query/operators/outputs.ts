@@ -8,6 +8,7 @@ import { assert } from "../../../base/assert.ts";
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { jobInvalid, SheafError } from "../../../base/error.ts";
 import { KIB, VALUE_BYTES_MAX } from "../../../base/limits.ts";
+import type { Destination } from "../../../formats/records/destination.ts";
 import { ExpectedShapes } from "../../../formats/records/expected-shapes.ts";
 import { openRecordWriter } from "../../../formats/records/record-writer.ts";
 import type { Shapes } from "../../../formats/records/shapes.ts";
@@ -42,7 +43,7 @@ export async function outputSink(
     return await encodedSink(task, operator as OperatorOf<"write">, open());
   const summaries: unknown[] = [];
   for (const need of operator.needs) await readSide(task, need, (it) => summaries.push(it));
-  const parts = await partsSink(task, operator, summaries, open);
+  const parts = await partsSink(task, operator, destination, summaries, open);
   const { shuffles, inputs } = task.work;
   const isStored = inputs[0]!.isStored && inputs[0]!.root === operator.parents[0]!.id;
   if (summaries.length === 0 || shuffles.length > 0 || isStored) return parts;
@@ -79,16 +80,16 @@ export function whileExpected(
   };
 }
 
-/** `shapes` has the summaries that give the columns. */
+/** Writes parts with the columns that these summaries of shapes give. */
 export async function partsSink(
   task: FlowTask,
   operator: Operator,
-  shapes: readonly unknown[],
+  destination: Destination,
+  summaries: readonly unknown[],
   open: () => OpenFile,
 ): Promise<Sink> {
-  const destination = task.work.destinations[(operator as OperatorOf<"write">).output]!;
   const tasks = task.spec.kind === "reduce" ? task.work.partitions : undefined;
-  const writer = await openRecordWriter({ destination, shapes, tasks, openPart: open });
+  const writer = await openRecordWriter({ destination, shapes: summaries, tasks, openPart: open });
   return {
     check: atLineOf(operator, (record) => writer.check(record)),
     push: atLineOf(operator, (record) => writer.write(record)),

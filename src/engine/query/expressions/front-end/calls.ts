@@ -73,7 +73,7 @@ export function callStandard(
   if (name === "new RegExp" && args[1] && hasFlag(args[1], /y/))
     return build.owned(build.opaque("has a sticky pattern", args));
   const made = build.make(call(name, ...args), maker);
-  // It may fail, and what is read of it no longer refers to it.
+  // Its parts are calls on the text, so only this step fails for an invalid URL that is not read.
   return name === "new URL" ? build.step(made) : made;
 }
 

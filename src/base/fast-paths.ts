@@ -38,6 +38,7 @@ export type FastPath =
   | "shredded columns"
   | "split pickers"
   | "unnested rows"
+  | "listed rows"
   | "window rows"
   | "written shapes";
 

@@ -23,6 +23,19 @@ export function epochDay(year: number, month: number, day: number): number {
   return 365 * years + leapDays + daysBefore + day - 719_469;
 }
 
+/** The inverse. Stores the year, the month from 0, and the day of the month. */
+export function civilOf(day: number, parts: Int32Array): void {
+  const days = (day + 719_468) | 0;
+  const centuries = ((4 * days + 3) / 146_097) | 0;
+  const inCentury = (4 * days + 3 - 146_097 * centuries) | 3;
+  const years = (inCentury / 1461) | 0;
+  const inYear = (inCentury - 1461 * years) >> 2;
+  const fromMarch = ((5 * inYear + 2) / 153) | 0;
+  parts[0] = 100 * centuries + years + Number(fromMarch >= 10);
+  parts[1] = (fromMarch + 2) % 12;
+  parts[2] = inYear - (((153 * fromMarch + 2) / 5) | 0) + 1;
+}
+
 /** The nanoseconds since midnight of `10:30` or `10:30:00.123456`. */
 export function clockNanos(text: string): number | undefined {
   const [, hours, minutes, seconds = "0", fraction = ""] = CLOCK.exec(text) ?? [];

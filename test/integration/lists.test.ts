@@ -97,6 +97,48 @@ test.each(Object.entries(UNNESTING))("flatMap unnests %s", async (_, f) => {
   expect(taken).toBeGreaterThan(5000);
 });
 
+const dayOf = (date: Date) => date.toISOString().slice(0, 10);
+const GENERATING: Record<string, (order: Order) => Iterable<unknown>> = {
+  days: ({ id, at }) => {
+    const all = [];
+    const end = new Date(+at + (id % 11) * 864e5);
+    for (const day = new Date(at); day < end; day.setDate(day.getDate() + 1))
+      all.push({ id, at, day: dayOf(day), start: new Date(day) });
+    return all;
+  },
+  "a range, also one that fits no batch": ({ id, tags }) =>
+    Array.from({ length: id === 8900 ? 40_000 : id % 9 }, (_, n) => ({
+      tags,
+      n,
+      is: `${id}/${n}`,
+    })),
+  "the parts of a text": ({ id, at }) =>
+    at
+      .toISOString()
+      .split("0")
+      .filter((part) => part !== "")
+      .map((part, n) => ({ id, part, n })),
+  pairs: ({ id, lines }) =>
+    id === 8800 ? [] : lines.flatMap((a) => lines.map((b) => [a.sku, b.sku, a.units < b.units])),
+  "what a while loop leaves": function* ({ id }) {
+    let left = id;
+    while (left > 0) {
+      if (left % 2 === 1) yield { id, bit: "one", left };
+      else yield { id, bit: "zero", left };
+      left >>= 1;
+    }
+  },
+};
+
+test.each(Object.entries(GENERATING))("flatMap generates %s", async (_, f) => {
+  let taken = 0;
+  onFastPath("listed rows", (rows) => {
+    taken += rows;
+  });
+  expect(await linesOf(table.flatMap(f))).toBe(asLines(orders.flatMap((it) => [...f(it)])));
+  expect(taken).toBeGreaterThan(5000);
+});
+
 test("loops over a list give what the function does", async () => {
   const summary = ({ id, lines, tags }: Order) => {
     let [count, most] = [0, ""];

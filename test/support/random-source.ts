@@ -12,6 +12,8 @@ var between = (v, low = 0, high = LIMIT) => v >= low && v <= high;
 var above = (least) => (v) => v > least, isLarge = above(1), isLate = above(new Date(1e12));
 var net = ({ n, m = 1 }) => n * (1 - m), ignore = (v, w) => w, total = (...all) => all.reduce((a, b) => a + b, 0);
 function monday(v) { const d = new Date(v); d.setDate(d.getDate() - (d.getDay() + 6) % 7); d.setHours(0, 0); return d; }
+function dayOf(d) { return d.toISOString().slice(0, 10); }
+function plusDays(v, n) { const d = new Date(v); d.setUTCDate(d.getUTCDate() + n); return d; }
 function must(v) { if (!v) throw new Error("missing"); return v; }
 function touch(o) { o.n = "touched"; return 1; }
 function tier(v) { for (const { from, name } of TIERS) if (v >= from) return name; }
@@ -49,16 +51,22 @@ const BRANCHES: Record<string, string> = {
     <S>?.trim().toLowerCase() § <S>.slice(-3) § <S>.slice(1, -1) § <S> + <S> § <S> + <N> § \`\${r.c}|\${<N>}\${<D>.getUTCDay()}\` § r.c + r.o?.c § <B> ? <S> : null §
     <D>.toLocaleDateString("en-US", { weekday: "long" }) § <D>.toLocaleDateString() § <S>.split("a").join(<S>) §
     <D>.toLocaleString("de", { day: "numeric", hour: "2-digit", timeZone: "Asia/Kathmandu" }) §
-    <D>.toLocaleTimeString("en", { hour: "numeric", minute: "numeric" }) § <D>.toJSON() § typeof <A> § String(<A>) § <N>.toFixed(1) § NAMES.get(<A>) § tier(<N>) § <S>.replace(ALL, "b") §
+    <D>.toLocaleTimeString("en", { hour: "numeric", minute: "numeric" }) § <D>.toJSON() § typeof <A> § String(<A>) § <N>.toFixed(1) § NAMES.get(<A>) § NAMES.get(r.c) ?? "none" § <D>.toLocaleString("en", { month: "long" }) § TIERS.find((t) => r.m >= t.from).name § tier(<N>) § <S>.replace(ALL, "b") §
     <S>.split("a")[1] § <S>.split("é😀")[0] § (([a, , b]) => b ?? a)(<S>.split(".")) §
     <S>[0] § <S>.match(/(a)|(b)/)?.[2] § ({ a: "x" })[<S>] § TIERS.find((t) => r.n >= t.from)?.name §
     r.ts?.[0] § r.ts[<N>] § r.os[v]?.c § r.ts.at(-2) § <L>.map((it) => <S>).join() § r.ts.find((t) => t > <S>) § r.os.at(1)?.c`,
-  D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D> § <B> ? <D> : void 0 § <D> || <D> § new Date(r.e.getFullYear(), r.e.getMonth()) § new Date(r.c) § new Date(r.s) § new Date(<A>) § new Date(<D>) § new Date(<D> - <N> * 4e7) § monday(<D>) § r.os[1]?.d § <L>.find((it) => <B>).d",
+  D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D> § <B> ? <D> : void 0 § <D> || <D> § new Date(r.e.getFullYear(), r.e.getMonth()) § new Date(r.c) § new Date(r.s) § new Date(<A>) § new Date(<D>) § new Date(<D> - <N> * 4e7) § monday(<D>) § plusDays(<D>, <N>) § r.os[1]?.d § <L>.find((it) => <B>).d",
   L: `<L>.filter((it) => <B>) § <L>.filter((it, v) => <B>) § <L>.map((it, v) => ({ ...it, n: <N> })) § r.os ?? [] § r.os ?? [] § (r.ts || []).map((c) => ({ c, n: v })) § <B> ? <L> : [] §
+    Array.from({ length: <N> % 4 }, (_, v) => ({ n: <N>, c: <S>, d: <D> })) § Array.from(r.ts, (c, v) => ({ c, n: v })) §
+    <S>.split("a").map((c, v) => ({ c, n: <N>, d: r.d })) § <S>.match(ALL)?.flatMap((c) => r.ns.map((n) => ({ c, n }))) ?? [] §
     r.ns.map((v) => ({ n: v, c: <S>, d: <D> })) § r.ts?.map((c) => ({ c, n: <N> })) ?? [] § <L>.flatMap((it) => <B> ? [it, it] : [])`,
   P: `if (<B>) <P> § if (<B>) { <T> <P> } else <P> § { <P> <P> } § for (const it of <L>) <P> § for (const it of r.os) <P> §
     for (const v of r.ns) { if (<B>) continue; <P> } § for (const v of r.ns) { if (<B>) break; <P> } §
     for (let v = 0; v < r.os.length; v++) { const it = r.os[v]; <P> } § for (const [v, it] of <L>.entries()) <P> §
+    for (let v = 0; v < r.n % 4; v++) <P> § for (let v = 0; v < r.m % 4; v++) { <T> <P> } § { let v = 9; while (v > 1) { <P> v /= 3; } } §
+    { let v = 0; do { if (<B>) continue; <P> } while (++v < 2); x = v; } § for (const c of <S>.split("a")) { if (y) ADD({ c, y }); y = c; } §
+    for (const d = new Date(<D>), end = new Date(+d + 2e8); d < end; d.setDate(d.getDate() + 1)) ADD({ day: dayOf(d), d: new Date(d), n: <N> }); §
+    for (let d = r.d; d - r.d < 2e8; d = plusDays(d, 1)) { ADD({ d, s: <S> }); y = d; } §
     for (let v = 1; v < r.ns.length - 1; v++) ADD([v, r.ns[v], r.ns[v - 1], <N>]); §
     r.os?.forEach((it, v) => { if (<B>) return; out.push(<A>); }); § r.ts.forEach((c) => out.push({ c, n: <N> }));`,
   B: `"m" in r § "c" in r.o § "x" in r § Object.hasOwn(r.os[0], "n") § <N> < <N> § <N> >= <N> § <N> === <N> § <S> === <S> § <S> != <S> § <S> < <S> § <D> <= <D> § <D> === <D> § <A> == <A> §
@@ -80,6 +88,10 @@ const BRANCHES: Record<string, string> = {
   T: `{ const o = { ...r.o, s: <S> }; if (<B>) o.n = <N>; o.s += <S>; y = o.n; if (<B>) return o; } §
     { const o = {}; y = [<B> ? o : 1].includes(o); } § x = <N>; § y = <A>; § if (<B>) <T> § if (<B>) { <T> <T> } else <T> § if (<B>) return <A>; § if (<B>) return false; §
     { const d = new Date(<D>); x = d.getDay(); if (<B>) x = d.setUTCMonth(<N>, d.setUTCHours(<A>) % 9); y = <B> ? d : d.getTime(); } §
+    for (let v = <N> % 5; v > 0; v--) <T> § { let v = 0; while (true) { if (++v > 2 || <B>) break; <T> } x += v; } § y = <A>; x = y--; §
+    { let v = 0; do { <T> if (<B>) continue; x++; } while (v++ < r.m % 3); } § for (let v = 1; ; v *= 2) { if (v > 4) return <A>; <T> } §
+    { const d = new Date(<D>); for (let v = 0; v < r.n % 3; v++) { if (<B>) d.setUTCMonth(d.getUTCMonth() + 1); x += d.getDay(); } y = d; } §
+    { const d = new Date(<D>), end = new Date(+d + 3e8); while (d <= end) { y = dayOf(d); d.setHours(d.getHours() + 30); } } §
     { const unused = <A>; } § { const [a, b = <S>] = r.pair; y = b; } § { const { n: x } = r.o ?? {}; y = x; } §
     switch (<S>) { case "a": <T> default: <T> break; case <S>: <T> } § for (let i = 0; i < 2; i++) { if (<B>) continue; <T> } §
     for (const w of WORDS) { if (w === r.s) break; x += w.length; } § { const o = [<N>]; y = (<B> ? o : []) === o; } §
@@ -102,6 +114,8 @@ const TRAPS: Record<string, string> = {
   A: "r[<S>] § { [<S>]: <A> } § Object.keys(r) § JSON.stringify(r.o)",
   T: `{ const o = { a: {} }; if (<B>) o.b = { n: 1 }; o.c = 2; touch(o.b ?? o.a); return o; } §
     { const d = new Date(<D>); y = d; d.setDate(2); } § { const d = new Date(0); for (const n of [3, 4]) { d.setDate(n); y ??= d; } } §
+    for (let d = new Date(0), n = 0; n < 2; n++, d.setUTCDate(9)) y ??= d; § { const d = new Date(0); y = must(d); d.setDate(2); } §
+    { const d = new Date(0); while (d < 2e8) { y ??= ignore(0, [d]); d.setTime(+d + 1e8); } } § { const d = new Date(0); x = d - (d.setTime(5), 1); } §
     r.n = <S>; § delete r.m; § { const o = { n: r.n }; touch(o); y = o.n; } § { const all = [1]; all.pop(); y = all[0]; } §
     try { <T> } catch { <T> } § for (const it of r.pair) <T> § r.pair.forEach(() => x++); § { const o = { r }; touch(o.r); }`,
 };

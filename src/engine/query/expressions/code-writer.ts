@@ -3,9 +3,18 @@
  * one. Users' names appear only as string literals, and other constants are passed as values.
  */
 
-import { type Expression, type ExpressionOf, stepsOf } from "./expression.ts";
+import { type Expression, type ExpressionOf, resultOf, stepsOf } from "./expression.ts";
 import { check } from "./interpret.ts";
-import { exitOf, type Loop, methodOf, nextStatesOf, partsOf, rangeOf } from "./loops.ts";
+import {
+  addedBy,
+  exitOf,
+  isEndless,
+  type Loop,
+  methodOf,
+  nextStatesOf,
+  partsOf,
+  rangeOf,
+} from "./loops.ts";
 import { quickCall } from "./quick/quick-calls.ts";
 import { givesPrimitive, isMethod, OWN_FUNCTIONS, SELECTS } from "./standard.ts";
 
@@ -13,6 +22,13 @@ import { givesPrimitive, isMethod, OWN_FUNCTIONS, SELECTS } from "./standard.ts"
 interface Computed {
   readonly name: string;
   readonly conditions: readonly string[];
+}
+
+/** A loop's statement, around its body. `enter` binds the variables in it. */
+export interface Turns {
+  readonly head: string;
+  readonly enter: () => void;
+  readonly tail?: string;
 }
 
 export class CodeWriter {
@@ -154,11 +170,7 @@ export class CodeWriter {
 
   protected loop(e: Loop): string {
     const { list, item, index, body, states } = partsOf(e);
-    if (e.name === "for" || e.name === "collect") {
-      const [each, key] = [this.newName(), this.newName()];
-      const enter = () => [this.once(item, () => each), this.once(index, () => key)];
-      return this.fold(e, this.#head(e, each, key), enter, methodOf(e) === "forEach" ? ");" : "");
-    }
+    if (e.name === "for" || e.name === "collect") return this.fold(e);
     const all = this.value(list);
     const starts = states.map(({ start }) => this.value(start));
     const parameters = [...states.map(({ variable }) => variable), item, index];
@@ -173,34 +185,43 @@ export class CodeWriter {
     return result;
   }
 
-  #head(e: Loop, item: string, key: string): string {
-    const [{ list }, method] = [partsOf(e), methodOf(e)];
-    const range = rangeOf(list);
+  /** The statement that makes the turns of a loop. */
+  protected turns(e: Loop): Turns {
+    const [{ list, item, index }, method] = [partsOf(e), methodOf(e)];
+    const [each, key, range] = [this.newName(), this.newName(), rangeOf(list)];
+    const enter = () => [this.once(item, () => each), this.once(index, () => key)];
+    if (isEndless(list)) return { head: "for (;;)", enter };
     if (range) {
       const [first, bound] = [this.value(range.first), this.value(range.bound)];
-      return `for (let ${item} = ${first}; ${item} ${range.test} ${bound}; ${item} += ${range.step})`;
+      const goesOn = `${each} ${range.test} ${bound}`;
+      return { head: `for (let ${each} = ${first}; ${goesOn}; ${each} += ${range.step})`, enter };
     }
     const all = this.value(list);
-    if (method === "forEach") return `${all}.forEach((${item}, ${key}) =>`;
-    return `for (const ${method ? `[${key}, ${item}] of ${all}.entries()` : `${item} of ${all}`})`;
+    if (method === "forEach")
+      return { head: `${all}.forEach((${each}, ${key}) =>`, enter, tail: ");" };
+    const taken = method ? `[${key}, ${each}] of ${all}.entries()` : `${each} of ${all}`;
+    return { head: `for (const ${taken})`, enter };
   }
 
-  /** A loop with states, or a "collect", between `head` and `tail`. `enter` binds the variables. */
-  protected fold(e: Loop, head: string, enter: () => void, tail = ""): string {
-    const { body, states } = partsOf(e);
+  /** A loop with states, or a "collect", whose lists `add` may take in the place of an array. */
+  protected fold(e: Loop, add?: (list: Expression) => void): string {
+    const [{ body, states }, { head, enter, tail }] = [partsOf(e), this.turns(e)];
     const names = states.map(({ start }) => this.variable(this.value(start)));
-    const all = e.name === "collect" ? this.variable("[]") : undefined;
+    const all = e.name === "collect" && !add ? this.variable("[]") : "undefined";
     this.block(head, this.newName(), () => {
       enter();
       for (const [at, { variable }] of states.entries()) this.once(variable, () => names[at]!);
-      if (all) return void this.line(`for (const each of ${this.value(body)}) ${all}.push(each);`);
       for (const step of stepsOf(body)) this.step(step);
+      if (add) add(resultOf(addedBy(e)));
+      else if (e.name === "collect")
+        this.line(`for (const each of ${this.value(resultOf(addedBy(e)))}) ${all}.push(each);`);
       const next = nextStatesOf(e).map((it) => this.variable(this.value(it)));
       for (const [at, name] of names.entries()) this.line(`${name} = ${next[at]};`);
       if (exitOf(e) >= 0) this.line(`if (${names[exitOf(e)]}) break;`);
     });
     if (tail) this.line(tail);
-    return all ?? (e.name === "reduce" ? names[0]! : this.variable(`[${names}]`));
+    if (e.name === "collect") return all;
+    return e.name === "reduce" ? names[0]! : this.variable(`[${names}]`);
   }
 
   #assign(head: string, condition: string, result: string, e: Expression): void {

@@ -45,7 +45,7 @@ export type Expression =
   /**
    * A method of a list with its callback, or a statement; see `loops.ts`. The body of a "for" gives
    * a list of its next states, and its value is the last such list. A "collect" concatenates the
-   * lists that its body gives.
+   * lists that its body gives; if it has states, such a list follows them.
    */
   | { readonly kind: "loop"; readonly name: LoopName; readonly args: readonly Expression[] }
   /** It is known by its identity. An item has its list as its argument. */

@@ -97,10 +97,12 @@ function iterate(e: Loop, evaluate: Evaluate, evaluateWith: EvaluateWith): unkno
     ) as unknown[];
   if (e.name === "for" || e.name === "collect") {
     const [method, exit] = [methodOf(e), exitOf(e)];
+    const collected: unknown[] = [];
     let now = starts;
     const take = (it: unknown, key: unknown): void => {
-      if (e.name === "for") now = turn(it, key, ...now);
-      else for (const each of turn(it, key)) now.push(each);
+      now = turn(it, key, ...now);
+      if (e.name === "for") return;
+      for (const each of states.length > 0 ? (now.at(-1) as unknown[]) : now) collected.push(each);
     };
     if (method === "forEach") all.forEach(take);
     else
@@ -109,7 +111,7 @@ function iterate(e: Loop, evaluate: Evaluate, evaluateWith: EvaluateWith): unkno
         take(value, key);
         if (now[exit]) break;
       }
-    return now;
+    return e.name === "for" ? now : collected;
   }
   if (e.name === "reduce") return all.reduce((state, it, at) => turn(it, at, state), starts[0]);
   return (all[e.name] as Callable)((it: unknown, at: number) => turn(it, at));

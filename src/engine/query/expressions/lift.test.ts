@@ -263,8 +263,27 @@ test.each([
     "(r) => { const o = []; r.all.forEach((it, i) => o.push(i)); return o; }",
     "all.collect(it => [index])",
   ],
-  // The optimizer may evaluate it for a record whose `n` is huge, and that the function never gets.
-  ["(r) => { let n = 0; for (let i = 0; i < r.n; i++) n++; return n; }", "opaque(n)"],
 ])("%s is %s", async (source, text) => {
   expect(print((await lifted("", source)).e)).toBe(text);
+});
+
+// The optimizer would evaluate it for a record whose `n` is huge, and that the function never gets.
+test.each([
+  "(r) => { let n = 0; for (let i = 0; i < r.n; i++) n++; return n; }",
+  "(r) => { let { n } = r; while (n > 1) n /= 2; return n; }",
+  "(r) => Array.from({ length: r.n }, (_, i) => i).includes(3)",
+  "(r) => { const d = new Date(r.d); do d.setDate(d.getDate() + 1); while (d < r.n); return d; }",
+])("%s is exact, but stays in its place", async (source) => {
+  const { e } = await lifted("", source);
+  expect([opaqueReasons(e), isMovable(e, ROW)]).toEqual([[], false]);
+});
+
+test.each([
+  "for (const d = new Date(0); d < r.d; d.setDate(d.getDate() + 1)) all.push(d);",
+  "for (let d = new Date(0), n = 0; n < 2; n++, d.setUTCDate(9)) all.push(d);",
+  "for (const d = new Date(0); d < r.d; d.setDate(d.getDate() + 1)) all.push(wrap(d));",
+])("a date that is kept and then set is the same object in %s", async (loop) => {
+  const source = `(r) => { const all = []; ${loop} return all; }`;
+  const { e } = await lifted("var wrap = (d) => ({ d });", source);
+  expect(opaqueReasons(e)).not.toEqual([]);
 });

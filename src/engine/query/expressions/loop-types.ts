@@ -43,7 +43,7 @@ export function typeOfLoop(
     result = visit(body);
     const before = types;
     types = before.map((it, at) =>
-      widened(it, e.name === "for" ? fieldType(result, String(at)) : result),
+      widened(it, e.name === "reduce" ? result : fieldType(result, String(at))),
     );
     if (types.every((it, at) => it === before[at])) break;
   }
@@ -60,7 +60,7 @@ export function typeOfLoop(
     case "for":
       return { kind: "tuple", items: types };
     case "collect":
-      return arrayOf(elementOf(result));
+      return arrayOf(elementOf(states.length > 0 ? fieldType(result, `${states.length}`) : result));
     case "filter":
       return isArray ? arrayOf(element) : DATA;
     default:

@@ -3,11 +3,18 @@
  * its body, and for each state its variable and its first value.
  *
  * What always holds: a body is evaluated anew for each item, but for what was evaluated before the
- * loop. It has no opaque part, and no new object from outside the loop.
+ * loop. It has no opaque part, and only reads the new objects from outside the loop.
  */
 
-import { type Expression, type ExpressionOf, resultOf } from "./expression.ts";
-import { childrenOf } from "./walk.ts";
+import {
+  call,
+  type Expression,
+  type ExpressionOf,
+  resultOf,
+  sequence,
+  stepsOf,
+} from "./expression.ts";
+import { childrenOf, nodesOf } from "./walk.ts";
 
 export type Loop = ExpressionOf<"loop">;
 export type Variable = ExpressionOf<"variable">;
@@ -34,6 +41,27 @@ export type Turn = Pick<LoopParts, "list" | "item" | "index">;
 
 export function turnOf(list: Expression, index: Variable["name"] = "index"): Turn {
   return { list, item: variable("item", list), index: variable(index) };
+}
+
+/** For a loop that only its exit ends. */
+export function endlessTurn(): Turn {
+  return turnOf(call("turns"));
+}
+
+export function isEndless(list: Expression): boolean {
+  return list.kind === "call" && list.name === "turns";
+}
+
+/** `length` in `Array.from({ length })`. */
+export function lengthOf(list: Expression): Expression | undefined {
+  const [items, more] = list.kind === "call" && list.name === "Array.from" ? list.args : [];
+  const [only, other] = items?.kind === "object" && !more ? items.parts : [];
+  return only?.name === "length" && !other ? only.value : undefined;
+}
+
+/** Whether a record's values may keep it busy for ever, or nearly so. */
+export function mayNotEnd(root: Expression): boolean {
+  return nodesOf(root).some((it) => isEndless(it) || lengthOf(it) !== undefined);
 }
 
 /** The method that gives the items of a "for" or a "collect"; undefined for the list's iterator. */
@@ -78,8 +106,16 @@ export function partsOf({ args }: Loop): LoopParts {
 
 /** The value of each state after the steps of a turn. */
 export function nextStatesOf(e: Loop): readonly Expression[] {
-  const { body } = partsOf(e);
-  return e.name === "for" ? childrenOf(resultOf(body)) : [resultOf(body)];
+  const { body, states } = partsOf(e);
+  return e.name === "reduce"
+    ? [resultOf(body)]
+    : childrenOf(resultOf(body)).slice(0, states.length);
+}
+
+/** The list that a turn of a "collect" adds. */
+export function addedBy(e: Loop): Expression {
+  const { body, states } = partsOf(e);
+  return states.length === 0 ? body : sequence(stepsOf(body), childrenOf(resultOf(body)).at(-1)!);
 }
 
 /** The nodes of a body, without those that only the lists of its items have. */

@@ -105,12 +105,35 @@ function range(first: number, bound: number, test: string, step: number): number
 }
 define(undefined, "range", arrayOf(NUMBER), printable);
 
+/** The list of a loop that only its exit ends. */
+function turns(): Iterable<number> {
+  return { [Symbol.iterator]: () => ({ next: () => ({ value: 0 }) }) };
+}
+define(undefined, "turns", arrayOf(NUMBER), never);
+
+/** `++value` or `--value`; with 0, the result of `value++`. */
+function stepped(given: number, amount: number): number {
+  let value = given;
+  return amount > 0 ? ++value : amount < 0 ? --value : value++;
+}
+define(undefined, "stepped", (it) => (isCoercible(it) ? NUMBER : DATA), printable);
+
 define(undefined, "urlPart", STRING, never);
 define(undefined, "urlParameter", orNull(STRING), never);
 
 /** Those, and the exports of Sheaf that functions call for each record. */
 export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
-  Object.entries({ timeAfter, range, urlPart, urlParameter, dayIn, weekIn, monthIn }),
+  Object.entries({
+    timeAfter,
+    range,
+    turns,
+    stepped,
+    urlPart,
+    urlParameter,
+    dayIn,
+    weekIn,
+    monthIn,
+  }),
 );
 define(undefined, "dayIn weekIn monthIn", STRING, ([, at, more], [zone]) => {
   const isDate = at?.kind === "date" && !at.isNullable && !at.mayBeInvalid;
@@ -147,7 +170,8 @@ define("bigint", "toString", STRING, (args) => args.length === 1);
 define("date", `getTime valueOf ${DATE_PARTS.replace(/\w+/g, "get$& getUTC$&")}`, NUMBER);
 define("date", "toISOString", STRING, ([it]) => it?.kind === "date" && !it.mayBeInvalid);
 define("date", "toJSON", orNull(STRING));
-define("date", "toDateString toUTCString toLocaleDateString toLocaleTimeString", STRING, upTo(-1));
+define("date", "toDateString toUTCString", STRING, upTo(-1));
+define("date", "toLocaleString toLocaleDateString toLocaleTimeString", STRING, upTo(-1));
 /** Packages have functions of these names too, so they count only on the values of a record. */
 export const DECIMAL_METHODS: readonly string[] =
   "plus minus times dividedBy round compare equals toNumber".split(" ");

@@ -4,6 +4,7 @@
  */
 
 import { type Expression, type ExpressionOf, operator, sequence, UNDEFINED } from "./expression.ts";
+import { mayNotEnd } from "./loops.ts";
 import { SELECTS } from "./standard.ts";
 import { infer, typeOf } from "./typing.ts";
 import { ANY, isSureField, type ValueType } from "./value-type.ts";
@@ -149,11 +150,12 @@ function negation(e: Expression, isBoolean: IsBoolean): Expression {
 }
 
 /**
- * Whether it is deterministic, and may be evaluated any number of times. Without `inputType`, the
- * caller vouches that records are plain data, and are arrays where they are destructured as such.
+ * Whether it is deterministic, and may be evaluated for any record, any number of times. Without
+ * `inputType`, the caller vouches that records are plain data, and are arrays where they are
+ * destructured as such.
  */
 export function isMovable(e: Expression, inputType?: ValueType): boolean {
-  if (has(e, "opaque", "count", "throw", "scope")) return false;
+  if (has(e, "opaque", "count", "throw", "scope") || mayNotEnd(e)) return false;
   return inputType === undefined || !infer(e, inputType).hasHiddenCode;
 }
 

@@ -127,6 +127,7 @@ export function isSureField(type: ValueType, name: string): boolean {
 
 /** The type of `value[name]`, if the value is not missing. */
 export function fieldType(type: ValueType, name: string): ValueType {
+  if (formOf(type) === "missing") return MISSING;
   if (name === "length" && /^(string|array)$/.test(formOf(type))) return NUMBER;
   if (type.kind === "object")
     return (

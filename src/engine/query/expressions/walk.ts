@@ -106,6 +106,13 @@ export function sourcesOf(e: Expression): readonly Expression[] {
   return SELECTS.test(e.name) ? e.args.slice(e.name === "?:" || e.name === "&&" ? 1 : 0) : [];
 }
 
+/** `e` itself, its sources, theirs, and so on. */
+export function allSourcesOf(e: Expression): Set<Expression> {
+  const reached = new Set([e]);
+  for (const each of reached) for (const source of sourcesOf(each)) reached.add(source);
+  return reached;
+}
+
 /** What tells a node from others with the same children, except for the value of a constant. */
 export function labelOf(e: Expression): string {
   if (e.kind === "object") return JSON.stringify(e.parts.map(({ name, except }) => [name, except]));
@@ -147,14 +154,16 @@ export function sharedObjects(root: Expression): Set<Expression> {
       : compares
         ? childrenOf(e)
         : sourcesOf(e)) {
-      const isNew =
-        it.kind === "call"
-          ? !givesPrimitive(it.name) && !/^(slice|get|at)$/.test(it.name)
-          : /^(array|object)$/.test(it.kind) || makesList(it);
-      if (isNew) (placed.has(it) ? shared : placed).add(it);
+      if (isNewObject(it)) (placed.has(it) ? shared : placed).add(it);
     }
   }
   return shared;
+}
+
+export function isNewObject(e: Expression): boolean {
+  return e.kind === "call"
+    ? !givesPrimitive(e.name) && !/^(slice|get|at|stepped|turns)$/.test(e.name)
+    : /^(array|object)$/.test(e.kind) || makesList(e);
 }
 
 /** Whether it is a loop that gives a new list. */

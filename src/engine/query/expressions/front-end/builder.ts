@@ -4,7 +4,14 @@
  */
 
 import type { Node } from "@babel/types";
-import { constant, type Expression, type ExpressionOf, isObject, sequence } from "../expression.ts";
+import {
+  constant,
+  type Expression,
+  type ExpressionOf,
+  isObject,
+  resultOf,
+  sequence,
+} from "../expression.ts";
 import { interpret } from "../interpret.ts";
 import { givesPrimitive } from "../standard.ts";
 import { partOf } from "../tree.ts";
@@ -114,6 +121,15 @@ export class Builder {
   }
 
   field(of: Expression, name: string): Expression {
+    // Such as `TIERS.find(test).name`, which then is a choice among texts.
+    if (of.kind !== "constant" && isChoiceOfConstants(of)) {
+      const all = childrenOf(of);
+      const first = of.kind === "sequence" ? all.length - 1 : 1;
+      return withChildren(
+        of,
+        all.map((it, at) => (at < first ? it : this.field(it, name))),
+      );
+    }
     if (of.kind !== "array" && of.kind !== "object")
       return this.make(urlPartOf(of, name) ?? field(of, name));
     const part =
@@ -166,6 +182,12 @@ export class Builder {
   known(e: Expression): { value: unknown } | undefined {
     return this.#isClosed(e) ? valueIfAny(e) : undefined;
   }
+}
+
+function isChoiceOfConstants(given: Expression): boolean {
+  const e = resultOf(given);
+  if (e.kind === "operator") return e.name === "?:" && e.args.slice(1).every(isChoiceOfConstants);
+  return e.kind === "constant";
 }
 
 function valueIfAny(e: Expression): { value: unknown } | undefined {

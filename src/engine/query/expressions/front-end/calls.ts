@@ -14,12 +14,13 @@ import {
   SIGNATURES,
 } from "../standard.ts";
 import { ANY_EFFECTS, NO_EFFECTS, READS_ACTIVE } from "../uses.ts";
-import { field, has, sourcesOf } from "../walk.ts";
+import { allSourcesOf, field, has } from "../walk.ts";
 import { propertyOf } from "./captured.ts";
 import { append } from "./list-drafts.ts";
 import { isOwnList, methodLoop } from "./list-loops.ts";
-import { type Frame, Inexact, type Machine, type Value } from "./machine.ts";
-import type { Name } from "./parsed.ts";
+import { setInPlace } from "./local-dates.ts";
+import { type Frame, Inexact, isExpression, type Machine, type Value } from "./machine.ts";
+import { receiverOf } from "./parsed.ts";
 import { urlParameterOf } from "./urls.ts";
 
 /** They change nothing, but give an iterator, or have no entry in the allow-list. */
@@ -58,6 +59,13 @@ export function callStandard(
   maker: Node,
 ): Value {
   const { build } = machine;
+  const [items, f, more] = name === "Array.from" ? values : [];
+  const takesTwo = f?.kind === "closure" && f.node.params.every(isAmongTwo);
+  if (items && takesTwo && !more && isNative(name) && isExpression(items) && isOwnList(items)) {
+    const all = build.make(call(name, items));
+    const mapped = methodLoop(machine, "map", all, [f], maker);
+    if (mapped && !isReplacedMethod("map")) return mapped;
+  }
   const takesCallback = /^(Array\.from|JSON\.(parse|stringify))$/.test(name);
   const args = values.map((it, at) =>
     takesCallback && at === 1 ? callback(machine, it, maker) : machine.settle(it),
@@ -75,6 +83,11 @@ export function callStandard(
   const made = build.make(call(name, ...args), maker);
   // Its parts are calls on the text, so only this step fails for an invalid URL that is not read.
   return name === "new URL" ? build.step(made) : made;
+}
+
+/** Unlike `map`, `Array.from` gives its callback no third argument. */
+function isAmongTwo({ type }: Node, at: number): boolean {
+  return at < 2 && type !== "RestElement";
 }
 
 function hasFlag(flags: Expression, flag: RegExp): boolean {
@@ -151,37 +164,6 @@ export function callMethod(
   return made;
 }
 
-/** Gives the variable of a date a changed copy, which nothing can tell from the changed date. */
-function setInPlace(
-  machine: Machine,
-  name: string,
-  values: readonly Value[],
-  maker: Node,
-  frame: Frame,
-): Expression | undefined {
-  const { build } = machine;
-  const local = receiverOf(maker);
-  if (!local?.isSetInPlace || !frame.isExact) return undefined;
-  const date = frame.locals.get(local.id);
-  if (date === undefined || !isNewDate(date)) return undefined;
-  const args = values.map((it) => machine.settle(it));
-  const time = build.step(build.make(call("timeAfter", date, constant(name), ...args)));
-  frame.locals.set(local.id, build.step(build.make(call("new Date", time), maker)));
-  return time;
-}
-
-/** The local variable whose method is called. */
-function receiverOf(call: Node): Name["local"] {
-  return "callee" in call && "object" in call.callee
-    ? (call.callee.object as Name).local
-    : undefined;
-}
-
-function isNewDate(e: Value): e is Expression {
-  if (e.kind === "operator") return e.name === "?:" && e.args.slice(1).every(isNewDate);
-  return e.kind === "call" && e.name === "new Date";
-}
-
 /** The calls of `split`, by their results. */
 const splits = new WeakMap<Value, Node>();
 
@@ -191,9 +173,7 @@ function isOnSplit(call: Node, receiver: Value): boolean {
 }
 
 function comesFrom(e: Expression, kind: Expression["kind"]): boolean {
-  const reached = new Set([e]);
-  for (const each of reached) for (const source of sourcesOf(each)) reached.add(source);
-  return [...reached].some((it) => it.kind === kind);
+  return [...allSourcesOf(e)].some((it) => it.kind === kind);
 }
 
 function isStateless(pattern: Expression): boolean {

@@ -1,7 +1,6 @@
 /**
  * Recognizes `for (let i = 0; i < list.length; i++)` and its kin, as a loop over the values of `i`.
- * The optimizer may evaluate an expression for records that never reach its function, so the
- * bounds must follow from constants and lengths.
+ * Its bounds follow from constants and lengths, so it soon ends for any record, and may move.
  */
 
 import type { ForStatement } from "@babel/types";
@@ -55,6 +54,24 @@ export function counterOf(
     if (frame.locals.get(id) !== turn.item) throw new Inexact(LOOP);
   };
   return { turn, around };
+}
+
+/** Whether the head of a loop whose variables are declared gives it few turns, for all records. */
+export function isShort(machine: Machine, frame: Frame, { test, update }: ForStatement): boolean {
+  if (!test || !update) return false;
+  const before = frame.locals;
+  frame.locals = new Map(before);
+  const [, ends] = machine.build.apart(() => {
+    for (let at = 0; at <= UNROLLED_MAX; at++) {
+      const goesOn = machine.expression(test, frame);
+      if (goesOn.kind !== "constant" || goesOn.source) return false;
+      if (!goesOn.value) return true;
+      machine.value(update, frame);
+    }
+    return false;
+  });
+  frame.locals = before;
+  return ends;
 }
 
 /** NaN for anything but a number that all threads have. */

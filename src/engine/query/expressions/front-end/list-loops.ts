@@ -8,17 +8,29 @@ import { type Expression, UNDEFINED } from "../expression.ts";
 import {
   type Loop,
   loop,
+  nextStatesOf,
   nodesInBody,
+  partsOf,
   type Turn,
   turnOf,
   type Variable,
   variable,
 } from "../loops.ts";
+import { givesPrimitive, isMethod } from "../standard.ts";
 import { typeOf } from "../typing.ts";
+import { NO_EFFECTS } from "../uses.ts";
 import { ANY } from "../value-type.ts";
-import { field, has, sizeOf } from "../walk.ts";
+import { allSourcesOf, childrenOf, field, has, isNewObject, sizeOf } from "../walk.ts";
 import { append, joined } from "./list-drafts.ts";
-import { type Frame, isExpression, isUnary, type Machine, type Value } from "./machine.ts";
+import {
+  type Frame,
+  isExpression,
+  isUnary,
+  type ListDraft,
+  LOOP,
+  type Machine,
+  type Value,
+} from "./machine.ts";
 
 const METHODS = /^(some|every|find|findIndex|filter|map|flatMap|reduce)$/;
 const TYPED_NODES_MAX = 1000;
@@ -37,8 +49,24 @@ export function isOwnList(list: Expression): boolean {
 function bodyOf({ build }: Machine, evaluate: () => Expression): Expression | undefined {
   const outer = build.newObjects();
   const body = build.region(evaluate);
-  const isRefused = (it: Expression) => it.kind === "opaque" || outer.has(it);
-  return [...nodesInBody(body)].some(isRefused) ? undefined : body;
+  const nodes = new Set([body]);
+  for (const e of nodes)
+    for (const [at, it] of (e.kind === "variable" ? [] : childrenOf(e)).entries())
+      if (!outer.has(it) || !onlyReads(e, at)) nodes.add(it);
+  return has(body, "opaque") || [...nodes].some((it) => outer.has(it)) ? undefined : body;
+}
+
+/** Whether `user` cannot tell this operand from a copy, which a turn may make of it. */
+function onlyReads(user: Expression, at: number): boolean {
+  const operand = childrenOf(user)[at]!;
+  if (operand.kind !== "call" || !/^(new Date|split)$/.test(operand.name)) return false;
+  if (user.kind === "sequence") return at < user.args.length - 1;
+  if (user.kind === "operator") return /^([<>]=?|[-+*/%`]|\[])$/.test(user.name);
+  if (user.kind !== "call") return user.kind === "field";
+  return (
+    /^(new Date|(day|week|month)In)$/.test(user.name) ||
+    (at === 0 && isMethod(user.name) && givesPrimitive(user.name))
+  );
 }
 
 export function methodLoop(
@@ -64,7 +92,7 @@ export function methodLoop(
 }
 
 /**
- * `run` evaluates the statements of one turn. The locals that it assigns become states, or what it
+ * `run` evaluates the statements of one turn. The locals that it assigns become states, and what it
  * appends to a draft is collected. The local `exit` is 0 for as long as the loop goes on.
  */
 export function statementLoop(
@@ -87,34 +115,55 @@ export function statementLoop(
     );
     frame.locals = new Map(given);
     let changed: [number, Value][] = [];
+    let drafts: [number, Value][] = [];
     const body = bodyOf(machine, () => {
       run();
-      changed = [...frame.locals].filter(
+      const all = [...frame.locals].filter(
         ([id, it]) => before.has(id) && (states.has(id) || it !== given.get(id)),
       );
-      const [, first] = changed[0] ?? [];
-      if (first?.kind === "draft") return joined(first.segments);
-      return { kind: "array", args: changed.map(([, it]) => (isExpression(it) ? it : UNDEFINED)) };
+      changed = all.filter(([, it]) => it.kind !== "draft");
+      drafts = all.filter(([, it]) => it.kind === "draft");
+      const added = drafts.map(([, it]) => joined((it as ListDraft).segments));
+      const next = changed.map(([, it]) => (isExpression(it) ? it : UNDEFINED));
+      return (next.length === 0 && added[0]) || { kind: "array", args: [...next, ...added] };
     });
     frame.locals = new Map(before);
-    const hasDraft = changed.some(([, it]) => it.kind === "draft");
-    if (body === undefined || (hasDraft && changed.length > 1)) return undefined;
-    if (hasDraft) {
-      const collected = loop("collect", { ...turn, body, states: [] });
-      append(frame, changed[0]![0], collected);
-      return collected;
-    }
     const starts = changed.map(([id]) => before.get(id)!);
+    if (body === undefined || drafts.length > 1) return undefined;
     if (!starts.every(isExpression) || starts.some((it) => has(it, "opaque"))) return undefined;
     if (revised(states, changed, before)) {
       if (states.has(exit!)) states.set(exit!, variable("exit"));
       continue;
     }
     const all = changed.map(([id], at) => ({ variable: states.get(id)!, start: starts[at]! }));
-    const e = machine.build.step(loop("for", { ...turn, body, states: all }));
-    for (const [at, [id]] of changed.entries()) frame.locals.set(id, field(e, String(at)));
-    return e;
+    const parts = { ...turn, body, states: all };
+    const last = loop("for", parts);
+    for (const [at, [id]] of changed.entries()) {
+      const value = field(last, String(at));
+      // A state that is read after a "collect" takes a second run of the loop.
+      const isExact = drafts.length === 0 || isRepeatable(last, at);
+      const opaque = { kind: "opaque", reason: LOOP, args: [value], effects: NO_EFFECTS } as const;
+      frame.locals.set(id, isExact ? value : opaque);
+    }
+    if (drafts.length === 0) return machine.build.step(last);
+    const collected = loop("collect", parts);
+    append(frame, drafts[0]![0], collected);
+    return collected;
   }
+}
+
+/** Whether a second run counts nothing, and leaves the same value in this state. */
+function isRepeatable(e: Loop, at: number): boolean {
+  const { list, body, states } = partsOf(e);
+  if (has(body, "count")) return false;
+  if (/^(number|exit)$/.test((states[at]!.variable as Variable).name)) return true;
+  const values = [list, ...nextStatesOf(e), ...states.map(({ start }) => start)];
+  const isCopied = (it: Expression) => isNewObject(it) && !(it === list && hasPrimitives(it));
+  return !values.some((it) => [...allSourcesOf(it)].some(isCopied));
+}
+
+function hasPrimitives(list: Expression): boolean {
+  return list.kind === "call" && /^(split|match|range)$/.test(list.name);
 }
 
 /** A state is taken for a number until a turn gives it another value. False if all were right. */

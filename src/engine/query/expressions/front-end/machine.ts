@@ -1,6 +1,6 @@
 /**
  * The state of symbolic evaluation, and what its parts ask of each other. A call is evaluated
- * *exactly* if it can be. If it has a `while` on the record's values, or a `try`, it is only
+ * *exactly* if it can be. If it has a `try`, or a loop with an opaque part, it is only
  * *surveyed*: each statement is visited once, to find the fields that it reads and its effects.
  */
 
@@ -90,7 +90,7 @@ export const UNROLLED_MAX = 64;
 export const UNKNOWN_CALL = "calls a function that is not known";
 /** The reason of an inner function that other code may call at any time. */
 export const CALLBACK = "passes on a function";
-export const LOOP = "has a loop whose length is not a small constant";
+export const LOOP = "has a loop that is not followed";
 export const LAZY = "is async or a generator";
 
 /** Whether it is a standard function that ignores all arguments but the first. */

@@ -9,7 +9,14 @@ import type {
   UnaryExpression,
 } from "@babel/types";
 import { COMPARISONS, DECIMAL } from "../../../../base/quick-names.ts";
-import { constant, type Expression, operator, type Property, UNDEFINED } from "../expression.ts";
+import {
+  call,
+  constant,
+  type Expression,
+  operator,
+  type Property,
+  UNDEFINED,
+} from "../expression.ts";
 import { BINARY, SELECTS } from "../standard.ts";
 import { ANY_EFFECTS, NO_EFFECTS } from "../uses.ts";
 import { isMissing } from "../walk.ts";
@@ -17,6 +24,7 @@ import { bind, keyOf, nameIn } from "./bindings.ts";
 import { callMethod, callStandard, extremeOf } from "./calls.ts";
 import { append, YIELDED } from "./list-drafts.ts";
 import { isNumber } from "./list-loops.ts";
+import { checkReturned } from "./local-dates.ts";
 import {
   type Frame,
   Inexact,
@@ -101,12 +109,11 @@ export class Operands {
         return this.#assignment(node);
       case "UpdateExpression": {
         const old = this.#expression(node.argument);
-        const isExact = isNumber(old);
-        const now = isExact
-          ? build.make(operator(node.operator[0]!, old, constant(1)))
-          : build.opaque(`uses ${node.operator}`, [old]);
+        const by = (amount: number) => build.make(call("stepped", old, constant(amount)));
+        const [isPlain, sign] = [isNumber(old), node.operator[0]!];
+        const now = isPlain ? build.make(operator(sign, old, constant(1))) : by(Number(`${sign}1`));
         bind(machine, node.argument, now, frame);
-        return node.prefix || !isExact ? now : old;
+        return node.prefix ? now : isPlain ? old : by(0);
       }
       case "MemberExpression":
       case "OptionalMemberExpression":
@@ -286,11 +293,12 @@ export class Operands {
       return this.#link(node, callee, (f) => {
         const invoke = () => {
           const { values, isKnown } = this.#list(given);
-          return next(
-            isKnown || f.kind === "standard"
-              ? machine.invoke(f, values, node)
-              : this.#unknown("", [f, ...values]),
-          );
+          const isPlain = isKnown || f.kind === "standard";
+          const result = isPlain
+            ? machine.invoke(f, values, node)
+            : this.#unknown("", [f, ...values]);
+          checkReturned(given, this.#frame, result);
+          return next(result);
         };
         return node.optional ? this.#ifPresent(f, invoke) : invoke();
       });

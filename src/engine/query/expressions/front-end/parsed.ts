@@ -44,6 +44,8 @@ export interface Name extends Identifier {
     readonly isListDraft: boolean;
     /** Set if it holds a new instance that nothing else refers to until its last setter has run. */
     readonly isSetInPlace: boolean;
+    /** Set where such an instance is an argument, before that. The callee must not keep it. */
+    readonly isLent: boolean;
   };
 }
 
@@ -62,4 +64,11 @@ export interface InlineCall extends CallExpression {
 
 export function isInlineCall(node: Node): node is InlineCall {
   return "arguments" in node && (node.arguments[0] as Inline | undefined)?.isInline === true;
+}
+
+/** The local variable whose method is called. */
+export function receiverOf(call: Node): Name["local"] {
+  return "callee" in call && "object" in call.callee
+    ? (call.callee.object as Name).local
+    : undefined;
 }

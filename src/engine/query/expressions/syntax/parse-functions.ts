@@ -2,11 +2,12 @@
 
 import type { Function as FunctionNode, Identifier, Node } from "@babel/types";
 import type { Inline, Name, ParsedFunction } from "../front-end/parsed.ts";
-import { DATE_SETTERS, STANDARD_GLOBALS } from "../standard.ts";
+import { STANDARD_GLOBALS } from "../standard.ts";
 import type { Path } from "../uses.ts";
 import { Escapes } from "./escapes.ts";
 import { functionTree, isCall, memberName, ownCodeOf } from "./function-code.ts";
 import { groupUsesOf } from "./group-uses.ts";
+import { lentMentionsOf } from "./set-dates.ts";
 import { type Variable, Variables } from "./variables.ts";
 import { mayVary } from "./varying.ts";
 
@@ -41,6 +42,7 @@ export class FunctionParser {
         const isAssigned = variable.writes.length > 0 || variable.keyword === "var";
         const isShared =
           isAssigned && variable.mentions.some((it) => frameOf(it, variables) !== owner);
+        const lent = lentMentionsOf(variable, variables);
         id.local = {
           id: variable.id.start!,
           isConstant: variable.keyword === "const",
@@ -48,7 +50,8 @@ export class FunctionParser {
           isShared,
           isDraft: isDraft(variable, variables),
           isListDraft: isListDraft(variable, variables),
-          isSetInPlace: isSetInPlace(variable, variables),
+          isSetInPlace: lent !== undefined,
+          isLent: lent?.includes(id) ?? false,
         };
       } else if (this.#isByName) {
         this.#module ??= new Module(this.#code);
@@ -153,26 +156,6 @@ function isListDraft({ id, scope, mentions, keyword }: Variable, variables: Vari
     others.every((it) => returns.includes(parents.get(it)!)) &&
     mentions.every((it) => frameOf(it, variables) === frameOf(owner, variables))
   );
-}
-
-function isSetInPlace({ id, scope, mentions }: Variable, variables: Variables): boolean {
-  const { parents } = variables;
-  if (variables.fixedValueOf(id)?.type !== "NewExpression") return false;
-  const runsInOrder = (node: Node): boolean =>
-    node === scope ||
-    (!/For|While|Pattern$|Switch/.test(node.type) && runsInOrder(parents.get(node)!));
-  let [lastSet, firstOther] = [0, Number.POSITIVE_INFINITY];
-  for (const mention of mentions) {
-    if (variables.ownerOf(mention) !== variables.ownerOf(scope) || !runsInOrder(mention))
-      return false;
-    const member = parents.get(mention)!;
-    const call = parents.get(member)!;
-    const name = isCall(call) && call.callee === member ? (memberName(member, mention) ?? "") : "";
-    if (DATE_SETTERS.test(name)) lastSet = Math.max(lastSet, call.end!);
-    else if (!/^(get|to)[A-Z]/.test(name) || !isCall(call) || call.arguments.length > 0)
-      firstOther = Math.min(firstOther, mention.start!);
-  }
-  return lastSet <= firstOther;
 }
 
 class Module {

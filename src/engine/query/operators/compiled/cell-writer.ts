@@ -11,10 +11,11 @@ import { dateAt } from "../../../../base/fine-date.ts";
 import { lacksLong, timeOfNanos, wordsOf } from "../../../../base/longs.ts";
 import { lacking } from "../../../../formats/rows/record-shapes.ts";
 import { CodeWriter } from "../../expressions/code-writer.ts";
-import type { Expression } from "../../expressions/expression.ts";
+import type { Expression, ExpressionOf } from "../../expressions/expression.ts";
 import type { Inference } from "../../expressions/typing.ts";
 import { ANY, isPrimitive, type ValueType } from "../../expressions/value-type.ts";
 import { knownFieldsOf, someOf } from "../batches/columns.ts";
+import { DateSetter } from "./date-setter.ts";
 import { indexAt, isOfRow, ownerOf, type Slot, slotOf } from "./layout.ts";
 import { isDateOfValue, timeAt, timeOfValue, WallClock } from "./time-functions.ts";
 
@@ -224,6 +225,16 @@ export class CellWriter extends CodeWriter {
     if (this.hasTime(given)) return this.time(given);
     if (this.slot(given)?.kind === "text") return this.timeOfText(given);
     return this.shared(`${this.constant(timeOfValue)}(${this.value(given)})`);
+  }
+
+  /** For the arguments of `timeAfter`. Undefined if the date is an object. */
+  protected timeAfter([date, setter, ...given]: readonly Expression[]): string | undefined {
+    if (!this.hasTime(date!) || given.length > 4) return undefined;
+    const name = (setter as ExpressionOf<"constant">).value as string;
+    const args = [this.time(date!), ...given.map((it) => this.value(it))];
+    if (name === "setTime" && given.length === 1)
+      return this.shared(`${this.constant(timeOfValue)}(+${args[1]})`);
+    return this.variable(`${this.constant(new DateSetter(name, given.length))}.after(${args})`);
   }
 
   /** `Date.parse` of a column's text. */

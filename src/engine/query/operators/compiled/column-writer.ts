@@ -22,7 +22,14 @@ import { childrenOf, isMissing, sharedObjects } from "../../expressions/walk.ts"
 import type { Bound } from "./cell-writer.ts";
 import { ItemWriter } from "./item-writer.ts";
 import { isAbsent } from "./layout.ts";
-import { type Dependency, dependenciesOf, EntryMemo, PERIODS, PeriodMemo } from "./memos.ts";
+import {
+  type Dependency,
+  dependenciesOf,
+  EntryMemo,
+  isLookup,
+  PERIODS,
+  PeriodMemo,
+} from "./memos.ts";
 import { splitOf, splitPart } from "./split-part.ts";
 import {
   compareTexts,
@@ -110,7 +117,8 @@ export class ColumnWriter extends ItemWriter {
       return "undefined";
     }
     const dependency = this.#dependencies.get(e);
-    if (dependency && isPrimitive(this.type(e))) return this.#byMemo(e, this.type(e), dependency);
+    if (dependency && (isPrimitive(this.type(e)) || isLookup(e)))
+      return this.#byMemo(e, this.type(e), dependency);
     if (e.kind === "check" && this.slot(e.args[0]!)) return this.require(e.args[0]!);
     if (e.kind === "count") return this.#count(e);
     const rounded = roundedBy(e);
@@ -234,13 +242,7 @@ export class ColumnWriter extends ItemWriter {
       const isTest = name === "test" && e.value instanceof RegExp && !e.value.sticky;
       return isTest ? this.#test(e.value, rest[0]!) : this.#search(name, e.value, rest[0]!);
     }
-    if (name === "timeAfter" && this.hasTime(e!)) {
-      const [date, [setter, ...given]] = [
-        this.constant(new Date(0)),
-        rest.map((it) => this.value(it)),
-      ];
-      return this.shared(`(${date}.setTime(${this.time(e!)}), ${date}[${setter}](${given}))`);
-    }
+    if (name === "timeAfter") return this.timeAfter(args);
     const kind = e && this.slot(e)?.kind;
     const values = rest.flatMap((it) => (it.kind === "constant" ? [it.value] : []));
     if (!e || values.length < rest.length) return undefined;

@@ -1,6 +1,7 @@
 /**
  * A `flatMap` as a guarded map (`flat-map-parts.ts`). If it may give several records for one, each
- * row is first repeated: for each item of its list, and for each record that is spelt out.
+ * row is first repeated: for each item of its list, and for each record that is spelt out. Where
+ * the list is no column, one loop computes it and stores the results (`flat-map-loops.ts`).
  */
 
 import { type Batch, type Column, type Items, itemsOf } from "../../../../api/batch.ts";
@@ -10,6 +11,7 @@ import type { ChangeBatch } from "../batches/batch-ways.ts";
 import { asColumn, columnNamed, knownFieldsOf } from "../batches/columns.ts";
 import { compiledFilter } from "./compiled-filter.ts";
 import { compiledMap } from "./compiled-map.ts";
+import { collectedOf } from "./flat-map-loops.ts";
 import { type FlatMapParts, flatMapParts } from "./flat-map-parts.ts";
 import { Repeater } from "./repeater.ts";
 import type { LoopHost } from "./row-loop.ts";
@@ -25,7 +27,10 @@ export interface Followers {
 const REFUSALS_MAX = 8;
 
 /** Compiled loops are kept by expression, so all tasks of a thread must get the same one. */
-const known = new WeakMap<Expression, FlatMapParts | undefined>();
+const known = new WeakMap<
+  Expression,
+  readonly [FlatMapParts | undefined, Expression | undefined]
+>();
 
 /**
  * Undefined for any other function. The results of a repeated row share no object, so no later
@@ -36,13 +41,26 @@ export function compiledFlatMap(
   host: LoopHost,
   { isLast, arePure }: Followers,
 ): ChangeBatch | undefined {
-  if (!known.has(e)) known.set(e, flatMapParts(e));
-  const parts = known.get(e);
-  if (parts === undefined) return undefined;
-  const { unnested, times, guarded } = parts;
-  if (!arePure && (unnested || times > 1)) return undefined;
-  const map = compiledMap(guarded, host, isLast, true);
-  if (!unnested && times === 1) return map;
+  if (!known.has(e)) known.set(e, [flatMapParts(e), collectedOf(e)]);
+  const [parts, collected] = known.get(e)!;
+  if (parts && !parts.unnested && parts.times === 1)
+    return compiledMap(parts.guarded, host, isLast, "guarded");
+  if (!arePure) return undefined;
+  if (parts) return repeating(parts, host, isLast);
+  const map = collected && compiledMap(collected, host, isLast, "listed");
+  if (map === undefined) return undefined;
+  let refusals = 0;
+  return (batch, base) => {
+    const result = refusals === REFUSALS_MAX ? undefined : map(batch, base);
+    refusals = result ? 0 : Math.min(REFUSALS_MAX, refusals + 1);
+    if (result) noteFastPath("listed rows", result.rows.length);
+    return result;
+  };
+}
+
+function repeating(parts: FlatMapParts, host: LoopHost, isLast: boolean): ChangeBatch {
+  const { unnested, guarded } = parts;
+  const map = compiledMap(guarded, host, isLast, "guarded");
   const filter = unnested && compiledFilter(unnested.test, host);
   const repeater = new Repeater(parts);
   let refusals = 0;

@@ -1,48 +1,18 @@
-/**
- * A map from its expression. Literals become nested columns, and a copied value stays the column
- * that it is. One loop computes all other values, and what they have in common only once.
- */
+/** Runs the plan of a map (`map-plan.ts`) on batches, and makes columns of what it computes. */
 
-import {
-  BATCH_ROWS_MAX,
-  type Column,
-  columnOfFlags,
-  NO_COLUMN,
-  type ValueColumn,
-} from "../../../../api/batch.ts";
-import {
-  type Expression,
-  type ExpressionOf,
-  type Property,
-  resultOf,
-  stepsOf,
-} from "../../expressions/expression.ts";
-import { DATA, isPrimitive, type ValueType } from "../../expressions/value-type.ts";
-import {
-  childrenOf,
-  field,
-  has,
-  isSame,
-  makesList,
-  nodesOf,
-  sourcesOf,
-} from "../../expressions/walk.ts";
+import { BATCH_ROWS_MAX, type Column, columnOfFlags, rowRange } from "../../../../api/batch.ts";
+import type { Expression } from "../../expressions/expression.ts";
 import { type ChangeBatch, mappedOf } from "../batches/batch-ways.ts";
-import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
-import { addNested, asBatch, columnOf, listOf, someOf } from "../batches/columns.ts";
+import { asBatch } from "../batches/columns.ts";
+import { gathered } from "../batches/gathered.ts";
 import { type HeldResults, ResultColumn } from "../batches/result-column.ts";
-import type { Bound } from "./cell-writer.ts";
-import { isAbsent, isOfRow, Layout, type Plans, slotOf } from "./layout.ts";
+import { ReusingBudget } from "../vectors/store.ts";
+import { Layout, type Plans } from "./layout.ts";
+import { ENCODINGS, type Encoding, MapPlan, type Results } from "./map-plan.ts";
 import { ResultDictionary } from "./result-dictionary.ts";
 import { ResultTexts } from "./result-texts.ts";
-import { ResultWriter } from "./result-writer.ts";
-import { bind, type LoopHost, RowLoop } from "./row-loop.ts";
-import { Spread } from "./spread-columns.ts";
+import { bind, type LoopHost } from "./row-loop.ts";
 
-/** Makes a column of the result from the flattened columns of the input, and the computed ones. */
-type Assemble = (input: readonly Column[], computed: readonly Column[]) => Column;
-const ENCODINGS = ["flags", "times", "texts", "dictionary", "labels", "dates", "any"] as const;
-type Encoding = (typeof ENCODINGS)[number];
 type Result = Int32Array | Float64Array | ResultTexts | ResultDictionary | ResultColumn;
 
 const plansByExpression = new WeakMap<Expression, Plans<MapPlan | undefined>>();
@@ -51,18 +21,18 @@ const variedByExpression = new WeakMap<Expression, number[]>();
 
 /**
  * `isLast` says that no function gets the results in this task, and could tell objects from copies.
- * With `isGuarded`, `e` is `test && value`, and a row that fails the test has no result.
  */
 export function compiledMap(
   e: Expression,
   host: LoopHost,
   isLast: boolean,
-  isGuarded = false,
+  gives: Results = "one",
 ): ChangeBatch {
   const plans = plansByExpression.get(e) ?? [];
   plansByExpression.set(e, plans);
   const held: HeldResults = { bytes: 0, hasChangeable: false };
-  const passed = isGuarded ? { count: 0, rows: new Int32Array(BATCH_ROWS_MAX) } : undefined;
+  const passed = gives === "one" ? undefined : { count: 0, rows: new Int32Array(BATCH_ROWS_MAX) };
+  const copies = new ReusingBudget();
   const buffers = new Map<number, Result>();
   const varied = variedByExpression.get(e) ?? [];
   variedByExpression.set(e, varied);
@@ -75,7 +45,7 @@ export function compiledMap(
     const layout = new Layout(batch, 2 * varied.length + Number(isLast));
     const plan = layout.planIn(plans, (input) => {
       const bound = bind(e, input);
-      return bound && new MapPlan(bound, { isLast, isGuarded, varied });
+      return bound && new MapPlan(bound, { isLast, gives, varied });
     });
     if (!plan?.isPossible) return undefined;
     const { columns } = layout;
@@ -104,12 +74,20 @@ export function compiledMap(
       varied.push(full);
       return change(batch, base);
     }
-    const rows = passed?.rows.subarray(0, passed.count) ?? batch.rows.subarray(0, count);
+    const origins = passed?.rows.subarray(0, passed.count) ?? batch.rows.subarray(0, count);
+    const rows = gives === "listed" ? rowRange(0, origins.length) : origins;
     const computed = results.map((it): Column => {
       if (it instanceof Float64Array) return { kind: "date", values: it, mayLack: true };
       return it instanceof Int32Array ? columnOfFlags(it) : it.take(rows);
     });
-    return mappedOf(asBatch(plan.assemble(columns, computed), rows), batch.rows, count);
+    if (gives !== "listed")
+      return mappedOf(asBatch(plan.assemble(columns, computed), rows), batch.rows, count);
+    copies.release();
+    const repeated = columns.map((it, at) =>
+      plan.copies(at) ? gathered(it, origins, copies) : it,
+    );
+    const listed = asBatch(plan.assemble(repeated, computed), rows);
+    return { ...mappedOf(listed, batch.rows, count)!, origins };
   };
   return change;
 }
@@ -121,216 +99,4 @@ function resultFor(encoding: Encoding, held: HeldResults): Result {
   return encoding === "dictionary" || encoding === "labels"
     ? new ResultDictionary()
     : new ResultColumn(encoding === "dates", held);
-}
-
-interface PlanOptions {
-  readonly isLast: boolean;
-  readonly isGuarded: boolean;
-  readonly varied: readonly number[];
-}
-
-class MapPlan {
-  readonly assemble: Assemble;
-  readonly loop: RowLoop | undefined;
-  /** For each computed value. */
-  readonly encodings: Encoding[] = [];
-  /** The input's columns whose objects may be in the result, once for each place. */
-  readonly #passedOn: number[] = [];
-  readonly #spreads: (readonly [Spread, column: number])[] = [];
-  isPossible: boolean;
-  readonly #bound: Bound;
-  readonly #writer: ResultWriter;
-  readonly #isLast: boolean;
-  readonly #varied: readonly number[];
-  readonly #computed: Expression[] = [];
-  /** The new objects that are in the result. */
-  readonly #placed = new Set<Expression>();
-
-  constructor(bound: Bound, { isLast, isGuarded, varied }: PlanOptions) {
-    const writer = new ResultWriter(bound);
-    this.#bound = bound;
-    this.#writer = writer;
-    this.#isLast = isLast;
-    this.#varied = varied;
-    this.isPossible = true;
-    const value = isGuarded ? childrenOf(bound.e)[1]! : bound.e;
-    if (isGuarded) {
-      writer.line(`if (!${writer.truth(childrenOf(bound.e)[0]!)}) { kept++; continue; }`);
-      writer.line("passed.rows[passed.count++] = row;");
-    }
-    this.assemble = this.#place(value);
-    // Whole records gain nothing from waiting in a column.
-    if (this.#computed.includes(resultOf(value)) && !isPrimitive(bound.inference.types.get(value)!))
-      this.isPossible = false;
-    if (writer.statements === "") return;
-    writer.line(`kept++; if (held.bytes > ${HELD_BYTES_MAX}) break;`);
-    const names = ["result", "out"].flatMap((stem) => this.encodings.map((_, at) => stem + at));
-    this.loop = new RowLoop(writer, ["held", "passed", ...names]);
-  }
-
-  /** Whether its spreads take these columns. */
-  takes(columns: readonly Column[]): boolean {
-    return this.#spreads.every(([spread, at]) => spread.takes(someOf(columns[at]!)!));
-  }
-
-  /** Whether two columns of the result would stand for the same objects. */
-  repeatsObjectOf(columns: readonly Column[]): boolean {
-    if (this.#passedOn.length < 2) return false;
-    const all: Column[] = [];
-    for (const at of this.#passedOn) addNested(columns[at]!, all);
-    return repeatsObject(all);
-  }
-
-  #place(whole: Expression): Assemble {
-    const [e, { input }] = [resultOf(whole), this.#bound];
-    for (const step of stepsOf(whole)) this.#writer.step(step);
-    const slot = slotOf(input, e);
-    if (isAbsent(input, e) || (e.kind === "constant" && e.value === undefined)) {
-      this.#writer.step(e);
-      return () => NO_COLUMN;
-    }
-    if (slot && isOfRow(input, e) && !this.#mayBeOrphan(e)) {
-      this.#writer.step(e);
-      this.#passedOn.push(slot.index);
-      return (columns) => columns[slot.index]!;
-    }
-    const parts =
-      e.kind === "array" ? { ...e.args } : e.kind === "object" ? this.#fieldsOf(e) : undefined;
-    const names = Object.keys(parts ?? {});
-    if (names.length === 0) return (e.kind === "object" && this.#around(e)) || this.#compute(e);
-    this.#noteObject(e);
-    const inner = (Object.values(parts!) as Expression[]).map((it) => this.#place(it));
-    return (given, computed) => {
-      const columns = inner.map((assemble) => assemble(given, computed));
-      return columnOf(e.kind === "array" ? listOf(columns) : { names, columns });
-    };
-  }
-
-  /** For a literal with one spread whose records have only `SomeFields`. */
-  #around(e: ExpressionOf<"object">): Assemble | undefined {
-    const { input } = this.#bound;
-    const parts = spliced(e);
-    const at = parts.findIndex((it) => it.name === undefined && !this.#spread(it.value));
-    const { value, except = [] } = parts[at] ?? {};
-    const slot = value && isOfRow(input, value) ? slotOf(input, value) : undefined;
-    if (slot?.kind !== "record" || slot.type.kind !== "object" || !slot.type.isOpen) return;
-    if (slot.type.isNullable || this.#mayBeOrphan(value!)) return undefined;
-    const [before, after] = [parts.slice(0, at), parts.slice(at + 1)].map((own) =>
-      this.#fieldsOf({ ...e, parts: own }),
-    );
-    if (before === undefined || after === undefined) return undefined;
-    if (this.#bound.inference.failing.has(e)) this.#writer.step(e);
-    this.#noteObject(e);
-    this.#passedOn.push(slot.index);
-    const spread = new Spread(Object.keys(before), except, Object.keys(after));
-    const own = [before, after].flatMap(Object.values<Expression>).map((it) => this.#place(it));
-    this.#spreads.push([spread, slot.index]);
-    return (given, computed) =>
-      spread.columnOf(
-        given[slot.index] as ValueColumn,
-        own.map((assemble) => assemble(given, computed)),
-      );
-  }
-
-  #mayBeOrphan(path: Expression): boolean {
-    if (path.kind !== "field" || !path.isOptional) return false;
-    return (
-      slotOf(this.#bound.input, path.of)!.type.isNullable === true || this.#mayBeOrphan(path.of)
-    );
-  }
-
-  /** In the order of an object's keys. Undefined if the fields of a spread are not known. */
-  #fieldsOf(e: ExpressionOf<"object">): Record<string, Expression> | undefined {
-    const all: (readonly [string, Expression])[] = [];
-    for (const { name, value, except } of e.parts) {
-      const spread = name === undefined ? this.#spread(value) : [[name, value] as const];
-      if (spread === undefined) return undefined;
-      all.push(...spread.filter(([each]) => !except?.includes(each)));
-    }
-    // A value that a later one replaces may still fail.
-    if (this.#bound.inference.failing.has(e)) this.#writer.step(e);
-    return Object.fromEntries(all);
-  }
-
-  #spread(e: Expression): (readonly [string, Expression])[] | undefined {
-    const literal = e.kind === "object" && this.#fieldsOf(e);
-    if (literal) return Object.entries(literal);
-    if (isAbsent(this.#bound.input, e)) return [];
-    const type = isOfRow(this.#bound.input, e) ? slotOf(this.#bound.input, e)?.type : undefined;
-    if (type?.kind !== "object" || type.isOpen || type.isNullable || this.#mayBeOrphan(e))
-      return undefined;
-    return Array.from(type.fields.keys(), (name) => [name, field(e, name)]);
-  }
-
-  /** Each column makes objects of its own, so one object cannot be in two. */
-  #noteObject(e: Expression): void {
-    if (this.#placed.has(e) && !this.#isLast) this.isPossible = false;
-    this.#placed.add(e);
-  }
-
-  #compute(e: Expression): Assemble {
-    const { input, inference } = this.#bound;
-    const type = inference.types.get(e)!;
-    const reached = new Set([e]);
-    for (const each of reached) {
-      const slot = slotOf(input, each);
-      if (isPrimitive(inference.types.get(each)!) || /^(constant|scope)$/.test(each.kind)) continue;
-      if (slot && isOfRow(input, each)) this.#passedOn.push(slot.index);
-      else for (const source of sourcesOf(each)) reached.add(source);
-      if (/^(array|object)$/.test(each.kind) || isNewDate(each) || makesList(each))
-        this.#noteObject(each);
-    }
-    const counts = nodesOf(e).some(({ kind }) => kind === "count");
-    const known =
-      isPrimitive(type) && !counts ? this.#computed.findIndex((it) => isSame(it, e)) : -1;
-    if (known >= 0) return (_, computed) => computed[known]!;
-    const at = this.#computed.push(e) - 1;
-    this.encodings.push(this.#encodingOf(e, type, at));
-    this.#store(e, this.encodings[at]!, `result${at}`, `out${at}`);
-    return (_, computed) => computed[at]!;
-  }
-
-  #encodingOf(e: Expression, type: ValueType, at: number): Encoding {
-    if (type.kind === "boolean" && !type.isNullable) return "flags";
-    if (type.kind === "date" && this.#writer.isTime(e)) return "times";
-    // What is looked up in a side mostly is one of a few strings.
-    const mayBeLabel = type.kind === DATA.kind && has(e, "scope");
-    if (mayBeLabel && !this.#varied.includes(at)) return "dictionary";
-    if (type.kind !== "string") return this.#isLast || isNewDate(e) ? "dates" : "any";
-    const isBuilt = this.#writer.isBuilt(e);
-    const tried: Encoding[] = isBuilt ? ["texts"] : [];
-    // Slices are mostly prefixes, of which few differ.
-    if (!isBuilt || (e.kind === "call" && e.name === "slice")) tried.unshift("dictionary");
-    else if (this.#writer.labelsOf(e)) tried.unshift("labels");
-    return tried[this.#varied.filter((it) => it === at).length] ?? "any";
-  }
-
-  #store(e: Expression, encoding: Encoding, result: string, out: string): void {
-    const writer = this.#writer;
-    if (encoding === "times") return writer.storeTime(e, out);
-    if (encoding === "texts") return writer.storeText(e, result, out);
-    if (encoding === "labels") return writer.storeLabels(e, result, out);
-    if (encoding === "dictionary") return writer.storeCode(e, result, out);
-    const value = writer.value(e);
-    if (encoding === "flags") writer.line(`${out}[row] = ${value} & 1;`);
-    else {
-      writer.line(
-        `if (typeof ${value} === "number" && ${value} === ${value}) ${out}[row] = ${value};`,
-      );
-      writer.line(`else ${result}.keep(row, ${value});`);
-    }
-  }
-}
-
-function isNewDate(e: Expression): boolean {
-  return e.kind === "call" && e.name === "new Date";
-}
-
-/** The parts of a literal, with those of the literals that it spreads. */
-function spliced({ parts }: ExpressionOf<"object">): Property[] {
-  return parts.flatMap((it) =>
-    it.name === undefined && it.value.kind === "object" && !it.except?.length
-      ? spliced(it.value)
-      : it,
-  );
 }

@@ -10,7 +10,7 @@ import {
   operator,
   sequence,
 } from "../../expressions/expression.ts";
-import { rangeOf, type Turn, withoutDefault } from "../../expressions/loops.ts";
+import { partsOf, rangeOf, type Turn, withoutDefault } from "../../expressions/loops.ts";
 import { simplify } from "../../expressions/tree.ts";
 import { DATA } from "../../expressions/value-type.ts";
 import {
@@ -28,7 +28,7 @@ import { feed, streamOf } from "./fused-loops.ts";
 
 /** A row compares its number with each. */
 const RECORDS_MAX = 32;
-const NO_RECORDS: Expression = { kind: "array", args: [] };
+export const NO_RECORDS: Expression = { kind: "array", args: [] };
 /** The fields of a repeated row. */
 export const REPEATED_NAMES: readonly string[] = ["record", "repetition", "item", "index"];
 const [RECORD, REPETITION, ITEM, INDEX] = REPEATED_NAMES.map((name) => field(INPUT, name)) as [
@@ -59,9 +59,8 @@ export function flatMapParts(whole: Expression): FlatMapParts | undefined {
   }
   if (other || endsOf(e).some((it) => it.kind === "array" && it.args.length > 0)) return undefined;
   const isFlattened = list.kind === "loop" && /^(collect|flatMap)$/.test(list.name);
-  const [stream, body] =
-    (isFlattened ? feed(list, () => true) : [streamOf(list, () => true)]) ?? [];
-  if (stream === undefined) return undefined;
+  if (isFlattened && partsOf(list).states.length > 0) return undefined;
+  const [stream, body] = isFlattened ? feed(list, () => true) : [streamOf(list, () => true)];
   const indexed = indexedBy(stream);
   const items = indexed?.list ?? stream.list;
   const path = pathOf(withoutDefault(items));
@@ -128,7 +127,7 @@ function branchesOf(e: Expression): readonly Expression[] | undefined {
 }
 
 /** `list ?? []` and `list?.map(f) ?? []` as choices. Only `testOf` shows that a path is a list. */
-function asChoice(e: Expression): Expression {
+export function asChoice(e: Expression): Expression {
   if (e.kind !== "operator" || !/^(\?\?|\|\|)$/.test(e.name)) return e;
   const [list, otherwise] = e.args as [Expression, Expression];
   if (pathOf(list)) return operator("?:", list, list, otherwise);
@@ -138,7 +137,7 @@ function asChoice(e: Expression): Expression {
 }
 
 /** The lists that are neither chosen nor concatenated, in order. */
-function endsOf(given: Expression): readonly Expression[] {
+export function endsOf(given: Expression): readonly Expression[] {
   const e = asChoice(given);
   return branchesOf(e)?.flatMap(endsOf) ?? [e];
 }
@@ -154,7 +153,10 @@ function testOf(given: Expression, ofEnd: (end: Expression) => Expression | fals
   return withChildren(e, [...others, ...tests]);
 }
 
-function speltOut(e: Expression): FlatMapParts | undefined {
+export function speltOut(
+  e: Expression,
+  repetition: Expression = REPETITION,
+): FlatMapParts | undefined {
   const ends = endsOf(e);
   const records = ends.flatMap(childrenOf);
   const times = records.length;
@@ -166,27 +168,30 @@ function speltOut(e: Expression): FlatMapParts | undefined {
     first += count;
     if (count === 0 || count === times) return constant(count > 0);
     const bounds = [
-      operator(">=", REPETITION, constant(from)),
-      operator("<", REPETITION, constant(first)),
+      operator(">=", repetition, constant(from)),
+      operator("<", repetition, constant(first)),
     ];
     return operator("&&", ...bounds);
   });
-  return { times, guarded: operator("&&", test, chosenOf(records)) };
+  return { times, guarded: operator("&&", test, chosenOf(records, repetition)) };
 }
 
 /** The record of a repetition. Literals with the same fields are chosen field by field. */
-function chosenOf(items: readonly Expression[]): Expression {
+function chosenOf(items: readonly Expression[], repetition: Expression): Expression {
   const first = items[0]!;
   if (items.every((it) => isSame(it, first))) return first;
   const names = fieldNamesOf(first);
   if (names !== undefined && items.every((it) => fieldNamesOf(it) === names)) {
     const parts = childrenOf(first).map((_, at) =>
-      chosenOf(items.map((it) => childrenOf(it)[at]!)),
+      chosenOf(
+        items.map((it) => childrenOf(it)[at]!),
+        repetition,
+      ),
     );
     return withChildren(first, parts);
   }
   return items.reduceRight((others, it, at) =>
-    operator("?:", operator("===", REPETITION, constant(at)), it, others),
+    operator("?:", operator("===", repetition, constant(at)), it, others),
   );
 }
 

@@ -34,12 +34,11 @@ export interface Stream extends Turn {
 /** Follows `filter` and `map` for as long as `mayJoin` allows. */
 export function streamOf(e: Expression, mayJoin: (link: Expression) => boolean): Stream {
   const isLink = e.kind === "loop" && /^(filter|map)$/.test(e.name) && mayJoin(e);
-  const fed = isLink ? feed(e, mayJoin) : undefined;
-  if (fed === undefined || e.kind !== "loop") {
+  if (!isLink) {
     const turn = turnOf(e);
     return { ...turn, test: undefined, value: turn.item };
   }
-  const [stream, body] = fed;
+  const [stream, body] = feed(e, mayJoin);
   if (e.name === "map") return { ...stream, value: body };
   return { ...stream, test: stream.test ? operator("&&", stream.test, body) : body };
 }
@@ -48,10 +47,11 @@ export function streamOf(e: Expression, mayJoin: (link: Expression) => boolean):
 export function feed(
   e: Loop,
   mayJoin: (link: Expression) => boolean,
-): [stream: Stream, body: Expression] | undefined {
+): [stream: Stream, body: Expression] {
   const { list, item, index, body } = partsOf(e);
-  const stream = streamOf(list, mayJoin);
-  if (stream.test && nodesInBody(body).has(index)) return undefined;
+  const joined = streamOf(list, mayJoin);
+  // The index counts the items that have passed, so these must become a list.
+  const stream = joined.test && nodesInBody(body).has(index) ? streamOf(list, () => false) : joined;
   const bound = transform(body, (it, original) =>
     original === item ? stream.value : original === index ? stream.index : it,
   );

@@ -3,10 +3,15 @@
  * neither the list nor its items.
  */
 
+import type { Turns } from "../../expressions/code-writer.ts";
 import type { Expression } from "../../expressions/expression.ts";
-import { type Loop, partsOf } from "../../expressions/loops.ts";
+import { isEndless, type Loop, lengthOf, partsOf, rangeOf } from "../../expressions/loops.ts";
+import { formOf } from "../../expressions/value-type.ts";
 import { CellWriter } from "./cell-writer.ts";
 import { isIndexed, ownerOf } from "./layout.ts";
+
+/** A longer loop goes to the user's function, where a watcher can name its record. */
+const TURNS_MAX = 2 ** 20;
 
 export class ItemWriter extends CellWriter {
   /** The variable with the row of each item, in the loop that is being written. */
@@ -31,7 +36,7 @@ export class ItemWriter extends CellWriter {
   protected override loop(e: Loop): string {
     const [list, { item, body }] = [ownerOf(e), partsOf(e)];
     if (this.slot(list)?.item === undefined) return super.loop(e);
-    if (/^(reduce|for|collect)$/.test(e.name)) return this.fold(e, ...this.#turns(e));
+    if (/^(reduce|for|collect)$/.test(e.name)) return this.fold(e);
     if (e.name === "some") return this.variable(`${this.#search(e, true)} >= 0`);
     if (e.name === "every") return this.variable(`${this.#search(e, false)} < 0`);
     if (e.name === "findIndex" || e.name === "find") {
@@ -39,7 +44,7 @@ export class ItemWriter extends CellWriter {
       const index = this.variable(`${found} < 0 ? -1 : ${found} - ${this.start(list)}`);
       return e.name === "find" ? this.variable(`${this.value(list)}?.[${index}]`) : index;
     }
-    const [head, enter] = this.#turns(e);
+    const { head, enter } = this.turns(e);
     const all = this.variable("[]");
     this.block(head, this.newName(), () => {
       enter();
@@ -52,7 +57,7 @@ export class ItemWriter extends CellWriter {
   /** The row of the first item for which the body has this truth, or -1. */
   #search(e: Loop, truth: boolean): string {
     const { item, body } = partsOf(e);
-    const [head, enter] = this.#turns(e);
+    const { head, enter } = this.turns(e);
     const found = this.variable("-1");
     this.block(head, this.newName(), () => {
       enter();
@@ -62,9 +67,9 @@ export class ItemWriter extends CellWriter {
     return found;
   }
 
-  /** The head of the statement, and what binds the variables in it. */
-  #turns(e: Loop): [head: string, enter: () => void] {
+  protected override turns(e: Loop): Turns {
     const [list, { list: given, item, index }] = [ownerOf(e), partsOf(e)];
+    if (this.slot(list)?.item === undefined) return this.#countedTurns(e) ?? super.turns(e);
     if (list === given) this.require(list);
     const [start, row] = [this.start(list), this.newName()];
     const end = this.shared(`${start} + ${this.length(list)}`);
@@ -72,6 +77,25 @@ export class ItemWriter extends CellWriter {
       this.#rows.set(item, row);
       this.once(index, () => `(${row} - ${start})`);
     };
-    return [`for (let ${row} = ${start}; ${row} < ${end}; ${row}++)`, enter];
+    return { head: `for (let ${row} = ${start}; ${row} < ${end}; ${row}++)`, enter };
+  }
+
+  /** For a list that need not be made, or whose iterator is known. Odd ones fail. */
+  #countedTurns(e: Loop): Turns | undefined {
+    const { list, item, index } = partsOf(e);
+    const length = lengthOf(list);
+    if (rangeOf(list) || formOf(this.type(list)) !== "array") return undefined;
+    const all = length || isEndless(list) ? undefined : this.value(list);
+    const [at, most] = [this.newName(), length && this.shared(`Math.trunc(${this.value(length)})`)];
+    if (most) this.line(`if (${most} > ${TURNS_MAX}) throw row;`);
+    const goesOn = all ? `${at} < ${all}.length` : most ? `${at} < ${most}` : "";
+    const enter = () => {
+      const each = all ? this.variable(`${all}[${at}]`) : "undefined";
+      const isOdd = all ? `${each} === undefined && !(${at} in ${all})` : `${at} > ${TURNS_MAX}`;
+      this.line(`if (${isOdd}) throw row;`);
+      this.once(item, () => each);
+      this.once(index, () => at);
+    };
+    return { head: `for (let ${at} = 0; ${goesOn}; ${at}++)`, enter };
   }
 }

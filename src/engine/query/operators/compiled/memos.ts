@@ -8,9 +8,15 @@ import type { TextColumn } from "../../../../api/batch.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
 import { DAY_MS } from "../../../../types/times.ts";
 import { functionOf } from "../../expressions/compile.ts";
-import { type Expression, type ExpressionOf, INPUT } from "../../expressions/expression.ts";
+import {
+  type Expression,
+  type ExpressionOf,
+  INPUT,
+  isObject,
+} from "../../expressions/expression.ts";
 import { isOpen, type Loop } from "../../expressions/loops.ts";
 import { periodOfFormat } from "../../expressions/quick/locales.ts";
+import { SELECTS } from "../../expressions/standard.ts";
 import { childrenOf, has, isSame, nodesOf, pathOf, transform } from "../../expressions/walk.ts";
 import { type Slot, slotOf } from "./layout.ts";
 import { interned } from "./result-dictionary.ts";
@@ -66,6 +72,14 @@ export function dependenciesOf(root: Expression, input: Slot): Map<Expression, D
     found.set(e, { ...first, key });
   }
   return found;
+}
+
+/** Whether it is such as `NAMES[code] ?? "other"`: all its values are constants, or parts of such. */
+export function isLookup(e: Expression): boolean {
+  if (e.kind !== "operator" && e.kind !== "call") return e.kind === "constant";
+  if (/^(\[]|get)$/.test(e.name))
+    return e.args[0]!.kind === "constant" && isObject(e.args[0]!.value);
+  return SELECTS.test(e.name) && e.args.slice(e.name === "?:" ? 1 : 0).every(isLookup);
 }
 
 /** What a loop reads besides its own variables; the loop itself if it does more than read. */

@@ -185,9 +185,11 @@ const seen = {
   flattened: 0,
   unpivoted: 0,
   unnested: 0,
+  listed: 0,
   loops: 0,
 };
 onFastPath("compiled loop", () => seen.loops++);
+onFastPath("listed rows", () => seen.listed++);
 onFastPath("unnested rows", () => seen.unnested++);
 
 function check(f: UserFunction, e: Expression, records: Column): void {
@@ -307,7 +309,9 @@ test("expressions, types, used fields and compiled loops agree with the function
     functions.pop()!();
     for (const [at, f] of functions.entries()) check(f, expressions[at]!, randomRecords(next));
   }
-  const { opaque, total, flattened, unnested, ...others } = seen;
-  expect(Math.min(opaque, total, flattened, unnested)).toBeGreaterThan(0.03 * ROUNDS * FUNCTIONS);
+  const { opaque, total, flattened, unnested, listed, ...others } = seen;
+  expect(Math.min(opaque, total, flattened, unnested, listed)).toBeGreaterThan(
+    0.03 * ROUNDS * FUNCTIONS,
+  );
   expect(Math.min(...Object.values(others))).toBeGreaterThan(0.35 * ROUNDS * FUNCTIONS);
 });

@@ -3,7 +3,7 @@
  * follows conditions, defaults and concatenations down to the columns, so no object is made.
  */
 
-import type { TextColumn } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, type TextColumn } from "../../../../api/batch.ts";
 import { viewOf } from "../../../../base/bytes/byte-views.ts";
 import {
   type Expression,
@@ -20,6 +20,27 @@ import { PARTS_MAX } from "./result-dictionary.ts";
 type Role = "result" | "part" | "receiver";
 
 export class ResultWriter extends ColumnWriter {
+  /** The row of the result that is being stored. */
+  place = "row";
+
+  /** Writes what gives each item of a `collectedOf` list the next place, where `store` puts it. */
+  storeItems(whole: Expression, store: (item: Expression) => void): void {
+    for (const step of stepsOf(whole)) this.step(step);
+    const e = resultOf(whole);
+    if (e.kind === "loop") this.fold(e, (list) => this.storeItems(list, store));
+    else if (e.kind === "operator") {
+      const test = this.truth(e.args[0]!);
+      this.block(`if (${test})`, test, () => this.storeItems(e.args[1]!, store));
+      this.block("else", `!${test}`, () => this.storeItems(e.args[2]!, store));
+    } else if (e.kind !== "array") this.step(e);
+    else if (e.args.length > 0) {
+      this.place = this.variable("passed.count++");
+      this.line(`if (${this.place} === ${BATCH_ROWS_MAX}) throw row;`);
+      this.line(`passed.rows[${this.place}] = row;`);
+      store(e.args[0]!);
+    }
+  }
+
   /** The values of which `e` gives one. */
   #outcomes(whole: Expression): readonly Expression[] {
     const e = resultOf(whole);
@@ -54,7 +75,7 @@ export class ResultWriter extends ColumnWriter {
       const time = this.slot(e) ? this.number(e) : this.hasTime(e) ? this.time(e) : "NaN";
       // A column has no invalid dates.
       if (e.kind === "call") this.line(`if (${time} !== ${time}) throw row;`);
-      this.line(`${out}[row] = ${time};`);
+      this.line(`${out}[${this.place}] = ${time};`);
     });
   }
 
@@ -66,7 +87,7 @@ export class ResultWriter extends ColumnWriter {
       const isCoded = this.slot(e)?.dictionary === "small";
       const key = e.kind === "constant" ? "-1" : isCoded ? this.code(e) : this.keyOf(e);
       const code = key ? `codeBy(${key} + ${1021 * outcomes++}, ${value})` : `codeOf(${value})`;
-      this.line(`${out}[row] = ${dictionary}.${code};`);
+      this.line(`${out}[${this.place}] = ${dictionary}.${code};`);
     });
   }
 
@@ -123,7 +144,7 @@ export class ResultWriter extends ColumnWriter {
     this.block(`if (${code} < 0)`, `${code} < 0`, () =>
       this.line(`${code} = ${dictionary}.noteParts(${this.value(e)}, ${key}, ${parts});`),
     );
-    this.line(`${out}[row] = ${code};`);
+    this.line(`${out}[${this.place}] = ${code};`);
   }
 
   /** `texts` names a `ResultTexts`, and `out` its places. */
@@ -131,7 +152,9 @@ export class ResultWriter extends ColumnWriter {
     const [start, isMissing] = [this.variable(`${texts}.to.position`), this.variable("false")];
     this.#append(e, "result", { texts, isMissing });
     const length = this.variable(`${texts}.to.position - ${start}`);
-    this.line(`${out}[2 * row] = ${start}; ${out}[2 * row + 1] = ${isMissing} ? -1 : ${length};`);
+    this.line(
+      `${out}[2 * ${this.place}] = ${start}; ${out}[2 * ${this.place} + 1] = ${isMissing} ? -1 : ${length};`,
+    );
     this.line(`held.bytes += ${length};`);
   }
 

@@ -89,16 +89,28 @@ export class WallClock {
   }
 
   at(time: number): number {
+    if (Number.isNaN(time)) return time;
+    const offset = this.#offsetOn(Math.floor(time / DAY_MS));
+    return time + (Number.isNaN(offset) ? this.#offsetAt(time) : offset);
+  }
+
+  /** The inverse. NaN near a change of the clocks, which may skip or repeat this time. */
+  timeAt(wall: number): number {
+    const day = Math.floor(wall / DAY_MS);
+    const offset = this.#offsetOn(day);
+    const isSteady = offset === this.#offsetOn(day - 1) && offset === this.#offsetOn(day + 1);
+    return isSteady ? wall - offset : Number.NaN;
+  }
+
+  #offsetOn(day: number): number {
     const days = this.#days;
-    const day = Math.floor(time / DAY_MS);
     const place = 2 * (day & (DAYS - 1));
     if (days[place] !== day) {
-      if (Number.isNaN(time)) return time;
       const offset = this.#offsetAt(day * DAY_MS);
       days[place + 1] = offset === this.#offsetAt((day + 1) * DAY_MS - 1) ? offset : Number.NaN;
       days[place] = day;
     }
-    return time + (Number.isNaN(days[place + 1]) ? this.#offsetAt(time) : days[place + 1]!);
+    return days[place + 1]!;
   }
 }
 

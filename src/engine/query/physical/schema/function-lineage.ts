@@ -3,7 +3,7 @@
 import { effectsOf } from "../../expressions/effects.ts";
 import { callOf, type Expression, resultOf } from "../../expressions/expression.ts";
 import { inputUse } from "../../expressions/field-uses.ts";
-import { partsOf } from "../../expressions/loops.ts";
+import { addedBy, partsOf } from "../../expressions/loops.ts";
 import { type FieldUse, NO_USES, type Path } from "../../expressions/uses.ts";
 import { field, has, isMissing, makesList, nodesOf, pathOf } from "../../expressions/walk.ts";
 import {
@@ -81,6 +81,7 @@ function itemsOf(whole: Expression): readonly Expression[] | undefined {
   if (e.kind === "loop") {
     const { list, body } = partsOf(e);
     if (e.name === "map") return [body];
+    if (e.name === "collect") return itemsOf(addedBy(e));
     return makesList(e) ? itemsOf(e.name === "filter" ? list : body) : undefined;
   }
   if (e.kind === "call" && e.name === "concat") {

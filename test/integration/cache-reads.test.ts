@@ -52,6 +52,11 @@ test.each([
     'lines.map(() => Intl.DateTimeFormat("en", { second: "numeric", fractionalSecondDigits: 3 }).format())',
     "format()",
   ],
+  [
+    'const clock = new Intl.DateTimeFormat("en", { second: "numeric", fractionalSecondDigits: 3 });',
+    "lines.map((line) => clock.format(line[9]))",
+    "format()",
+  ],
   ["", "lines.using({ at: s.resource(() => Date.now()) }).map((_, { at }) => at)", "Date.now()"],
   ["class A { at = Date.now(); f = () => this.at }", "lines.map(new A().f)", "an opaque value"],
   [

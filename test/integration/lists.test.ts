@@ -139,6 +139,31 @@ test.each(Object.entries(GENERATING))("flatMap generates %s", async (_, f) => {
   expect(taken).toBeGreaterThan(5000);
 });
 
+const BERLIN = new Intl.DateTimeFormat("de", { weekday: "long", timeZone: "Europe/Berlin" });
+const IDIOMS: Record<string, (order: Order) => unknown> = {
+  "a formatter": ({ at }) => ({ day: BERLIN.format(at) }),
+  "a formatter for each record": ({ id, at }) => {
+    const timeZone = id % 2 ? "Asia/Tokyo" : "UTC";
+    return { day: id < 500 && new Intl.DateTimeFormat("en", { timeZone }).format(at) };
+  },
+  "the clock": ({ at }) => ({ isPast: at < new Date(), isRecent: Date.now() - +at < 1000 }),
+  "a list of remarks": ({ id, tags }) => {
+    const remarks = [];
+    if (id % 3 === 0) remarks.push("third");
+    if (!tags) remarks.push("untagged");
+    return { remarks: remarks.join() || "none", count: remarks.length };
+  },
+};
+
+test.each(Object.entries(IDIOMS))("a map with %s is compiled", async (_, f) => {
+  let taken = 0;
+  onFastPath("compiled loop", (rows) => {
+    taken += rows;
+  });
+  expect(await linesOf(table.map(f))).toBe(asLines(orders.map(f)));
+  expect(taken).toBe(orders.length);
+});
+
 test("loops over a list give what the function does", async () => {
   const summary = ({ id, lines, tags }: Order) => {
     let [count, most] = [0, ""];

@@ -12,6 +12,9 @@ var between = (v, low = 0, high = LIMIT) => v >= low && v <= high;
 var above = (least) => (v) => v > least, isLarge = above(1), isLate = above(new Date(1e12));
 var net = ({ n, m = 1 }) => n * (1 - m), ignore = (v, w) => w, total = (...all) => all.reduce((a, b) => a + b, 0);
 function monday(v) { const d = new Date(v); d.setDate(d.getDate() - (d.getDay() + 6) % 7); d.setHours(0, 0); return d; }
+var HOUR = new Intl.DateTimeFormat("en", { day: "numeric", hour: "numeric" }), EUR = new Intl.NumberFormat("de");
+var pick = (o, keys) => Object.fromEntries(keys.map((k) => [k, o[k]]));
+function faults(a, b, c) { const all = []; if (a) all.push("a"); if (b) all.push(c, "b"); return all; }
 function dayOf(d) { return d.toISOString().slice(0, 10); }
 function plusDays(v, n) { const d = new Date(v); d.setUTCDate(d.getUTCDate() + n); return d; }
 function must(v) { if (!v) throw new Error("missing"); return v; }
@@ -42,7 +45,7 @@ const BRANCHES: Record<string, string> = {
     <D>.getHours() § <D>.getMinutes() § <D>.getSeconds() § <D>.getDate() - r.d.getUTCDate() §
     <D>.getUTCHours() § <D>.getUTCSeconds() § RATES[<S>] § tools.twice(<N>) § total(<N>, <N>) § ignore(<A>, <N>) §
     x = <N> § x ||= <N> § must(<N>) § ({ a: <A>, b: <N> }).b § [1, 2][<N>] § TIERS.findIndex((t) => t.from < r.m) §
-    <L>.length § <L>.reduce((v, it) => v + <N>, <N>) § <L>.findIndex((it, v) => <B>) § <L>.find((it) => <B>)?.n §
+    faults(<B>, <B>, <A>).length § Object.values({ b: <N>, 1: <N> }).reduce((a, v) => 2 * a + v, 0) § <L>.length § <L>.reduce((v, it) => v + <N>, <N>) § <L>.findIndex((it, v) => <B>) § <L>.find((it) => <B>)?.n §
     r.os.find((it) => (count("a"), <B>))?.n § r.ns.findIndex((v) => (count("b"), <B>)) §
     Math.max(...r.ns) § Math.min(...<L>.map((it) => <N>)) § r.ns[1] § r.ns[<N>] § r.ns[<S>] § r.os[r.os.length - 1]?.n § r.os[<N>].n § r.ns.at(-1) § r.ts?.length § r.os[0].n §
     r.ns.filter((v) => <B>).map((v) => <N>).reduce((a, v, i) => a + v * i, 0) § r.ns.reduce((a, v) => <A>, <A>)`,
@@ -51,7 +54,9 @@ const BRANCHES: Record<string, string> = {
     <S>?.trim().toLowerCase() § <S>.slice(-3) § <S>.slice(1, -1) § <S> + <S> § <S> + <N> § \`\${r.c}|\${<N>}\${<D>.getUTCDay()}\` § r.c + r.o?.c § <B> ? <S> : null §
     <D>.toLocaleDateString("en-US", { weekday: "long" }) § <D>.toLocaleDateString() § <S>.split("a").join(<S>) §
     <D>.toLocaleString("de", { day: "numeric", hour: "2-digit", timeZone: "Asia/Kathmandu" }) §
-    <D>.toLocaleTimeString("en", { hour: "numeric", minute: "numeric" }) § <D>.toJSON() § typeof <A> § String(<A>) § <N>.toFixed(1) § NAMES.get(<A>) § NAMES.get(r.c) ?? "none" § <D>.toLocaleString("en", { month: "long" }) § TIERS.find((t) => r.m >= t.from).name § tier(<N>) § <S>.replace(ALL, "b") §
+    <D>.toLocaleTimeString("en", { hour: "numeric", minute: "numeric" }) § <D>.toJSON() § typeof <A> § String(<A>) § <N>.toFixed(1) § NAMES.get(<A>) § HOUR.format(r.d) § HOUR.format(r.e ?? <N> ?? 0) § EUR.format(<A>) § faults(<B>, <B>, <A>).join() §
+    new Intl.DateTimeFormat("en", { timeZone: r.is ? "Asia/Tokyo" : r.c ? "UTC" : r.s }).format(r.d) § r.d.toLocaleString("en", { hour: r.is ? "numeric" : r.v }) §
+    JSON.stringify([r.c, <N>, <B>]) § JSON.stringify({ c: r.c, d: r.d.getDay() }) § [r.c, <B> ? "a" : null, <N>].join("|") § NAMES.get(r.c) ?? "none" § <D>.toLocaleString("en", { month: "long" }) § TIERS.find((t) => r.m >= t.from).name § tier(<N>) § <S>.replace(ALL, "b") §
     <S>.split("a")[1] § <S>.split("é😀")[0] § (([a, , b]) => b ?? a)(<S>.split(".")) §
     <S>[0] § <S>.match(/(a)|(b)/)?.[2] § ({ a: "x" })[<S>] § TIERS.find((t) => r.n >= t.from)?.name §
     r.ts?.[0] § r.ts[<N>] § r.os[v]?.c § r.ts.at(-2) § <L>.map((it) => <S>).join() § r.ts.find((t) => t > <S>) § r.os.at(1)?.c`,
@@ -66,10 +71,11 @@ const BRANCHES: Record<string, string> = {
     for (let v = 0; v < r.n % 4; v++) <P> § for (let v = 0; v < r.m % 4; v++) { <T> <P> } § { let v = 9; while (v > 1) { <P> v /= 3; } } §
     { let v = 0; do { if (<B>) continue; <P> } while (++v < 2); x = v; } § for (const c of <S>.split("a")) { if (y) ADD({ c, y }); y = c; } §
     for (const d = new Date(<D>), end = new Date(+d + 2e8); d < end; d.setDate(d.getDate() + 1)) ADD({ day: dayOf(d), d: new Date(d), n: <N> }); §
+    for (let d = <D>, v = 0; v < r.n % 4; v++, d = <B> ? d : plusDays(d, 1)) ADD({ day: dayOf(d), n: d - r.e }); §
     for (let d = r.d; d - r.d < 2e8; d = plusDays(d, 1)) { ADD({ d, s: <S> }); y = d; } §
     for (let v = 1; v < r.ns.length - 1; v++) ADD([v, r.ns[v], r.ns[v - 1], <N>]); §
     r.os?.forEach((it, v) => { if (<B>) return; out.push(<A>); }); § r.ts.forEach((c) => out.push({ c, n: <N> }));`,
-  B: `"m" in r § "c" in r.o § "x" in r § Object.hasOwn(r.os[0], "n") § <N> < <N> § <N> >= <N> § <N> === <N> § <S> === <S> § <S> != <S> § <S> < <S> § <D> <= <D> § <D> === <D> § <A> == <A> §
+  B: `<A> instanceof Date § "m" in r § "c" in r.o § "x" in r § Object.hasOwn(r.os[0], "n") § <N> < <N> § <N> >= <N> § <N> === <N> § <S> === <S> § <S> != <S> § <S> < <S> § <D> <= <D> § <D> === <D> § <A> == <A> §
     [1, 2, 3, 4, 5, "2", "é", "", "\\ud83d", void 0].includes(<S>) § r.s > "\uff21" § "a" <= r.s §
     r.s <= r.c § r.o?.c > r.s § <A> !== undefined § <A> === null § <A> != null § ! <B> § <B> && <B> § <B> && <B> && <B> § <B> || <B> § <S>.includes(<S>) §
     <S>?.startsWith(<S>) § <S>.endsWith(<S>) § WORDS.includes(<S>) § [0, 2.5].includes(<N>) § SET.has(<A>) § WORD.test(<S>) § /aé|b$|fine/.test(<S>) § <S>.includes("é😀") §
@@ -84,7 +90,7 @@ const BRANCHES: Record<string, string> = {
     ({ m: <A>, s: <A>, ...r }).m § ({ c: <S>, ...r, n: <N> }).c § ({ ...r.o, ...r }).c § ({ c: <N>, ...{ ...r.o } }).c + 1 §
     { x: <A>, ...r, e: <D> } § { m: <N>, ...r } § { ...{ ...r, s: <S> }, 1: r.s } §
     { a: { b: r.s, d: <D> } } § <A> && <A> § <A> ?? <A> § y ??= <A> § (({ n, ...rest }) => rest)(r) § r.big * 2n §
-    <L> § r.os[0] § r.ts.flatMap((t) => <A>) § new Set(r.ns.map(() => r.d)).size § r.ts.map(Number)`,
+    pick(r, ["s", "n"]) § Object.entries({ s: <S>, 0: <A>, s: <D> }) § Object.keys({ a: <A> }) § <L> § r.os[0] § r.ts.flatMap((t) => <A>) § new Set(r.ns.map(() => r.d)).size § r.ts.map(Number)`,
   T: `{ const o = { ...r.o, s: <S> }; if (<B>) o.n = <N>; o.s += <S>; y = o.n; if (<B>) return o; } §
     { const o = {}; y = [<B> ? o : 1].includes(o); } § x = <N>; § y = <A>; § if (<B>) <T> § if (<B>) { <T> <T> } else <T> § if (<B>) return <A>; § if (<B>) return false; §
     { const d = new Date(<D>); x = d.getDay(); if (<B>) x = d.setUTCMonth(<N>, d.setUTCHours(<A>) % 9); y = <B> ? d : d.getTime(); } §
@@ -92,6 +98,7 @@ const BRANCHES: Record<string, string> = {
     { let v = 0; do { <T> if (<B>) continue; x++; } while (v++ < r.m % 3); } § for (let v = 1; ; v *= 2) { if (v > 4) return <A>; <T> } §
     { const d = new Date(<D>); for (let v = 0; v < r.n % 3; v++) { if (<B>) d.setUTCMonth(d.getUTCMonth() + 1); x += d.getDay(); } y = d; } §
     { const d = new Date(<D>), end = new Date(+d + 3e8); while (d <= end) { y = dayOf(d); d.setHours(d.getHours() + 30); } } §
+    y = (() => { const out = []; if (<B>) out.push(<A>); r.ns.forEach((v) => out.push(<N>)); return <B> ? out.length : [out, out]; })(); §
     { const unused = <A>; } § { const [a, b = <S>] = r.pair; y = b; } § { const { n: x } = r.o ?? {}; y = x; } §
     switch (<S>) { case "a": <T> default: <T> break; case <S>: <T> } § for (let i = 0; i < 2; i++) { if (<B>) continue; <T> } §
     for (const w of WORDS) { if (w === r.s) break; x += w.length; } § { const o = [<N>]; y = (<B> ? o : []) === o; } §
@@ -110,7 +117,7 @@ const TRAPS: Record<string, string> = {
   N: "moving § seen.length § box.n § lazy.n § touch(r) § touch(r.o) § r.d.setTime(5) § ({ get a() { return r.m; } }).a",
   S: "[...<S>].reverse().join() § <S>.replace(/a/, () => r.c) § (([first]) => first)(<S>)",
   D: "clock",
-  B: '<D> instanceof Date § "s" in r § r.hasOwnProperty("m") § ((o) => [o, r.n].filter((it) => it === o).length > 0)({}) § r.pair.some((it) => it === r.n)',
+  B: '<D> instanceof Object § "s" in r § r.hasOwnProperty("m") § ((o) => [o, r.n].filter((it) => it === o).length > 0)({}) § r.pair.some((it) => it === r.n)',
   A: "r[<S>] § { [<S>]: <A> } § Object.keys(r) § JSON.stringify(r.o)",
   T: `{ const o = { a: {} }; if (<B>) o.b = { n: 1 }; o.c = 2; touch(o.b ?? o.a); return o; } §
     { const d = new Date(<D>); y = d; d.setDate(2); } § { const d = new Date(0); for (const n of [3, 4]) { d.setDate(n); y ??= d; } } §

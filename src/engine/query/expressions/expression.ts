@@ -64,6 +64,8 @@ export type Expression =
       readonly effects?: Effects;
       /** Set if it is its only argument: a new object that opaque code may change. */
       readonly isAlias?: boolean;
+      /** Set if it is `Date.now()`. */
+      readonly isClock?: boolean;
       /** Set if a generator yields its only argument. */
       readonly isYield?: boolean;
       /** Set if it is a generator that yields the items of its only argument, which is exact. */

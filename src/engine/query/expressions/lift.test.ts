@@ -60,6 +60,24 @@ test.each(
       "(r) => [...WORDS].some((word) => r.s.includes(word))",
       's.includes("a") || s.includes("b")',
     ],
+    ["", "(r) => r.d instanceof Date", "isDate(d)"],
+    ["", "(r) => Object.values({ b: r.n, 1: 2 }).reduce((sum, it) => sum - it, 0)", "-2 - n"],
+    [
+      "var pick = (r, keys) => Object.fromEntries(keys.map((key) => [key, r[key]]));",
+      "(r) => pick(r, ['s', 'n'])",
+      "{ s, n }",
+    ],
+    [
+      "",
+      "(r) => { const all = []; if (r.n > 1) all.push('a', r.s); all.push(1); return all.length; }",
+      "(n > 1 ? 2 : 0) + 1",
+    ],
+    ["", "(r) => JSON.stringify([r.n, r.o])", "JSON.stringify([n, o])"],
+    [
+      "var TIERS = [{ to: 5, name: 'a' }];",
+      "(r) => TIERS.find((it) => r.n < it.to)?.name",
+      '(n < 5 ? {...} : undefined) == null ? undefined : n < 5 ? "a" : undefined',
+    ],
     ["", "(r) => r.o?.trim()", "o == null ? undefined : o.trim()"],
     ["", "(r) => r.d.toISOString().slice(0, 7)", "d.toISOString().slice(0, 7)"],
     [

@@ -143,8 +143,3 @@ export function withoutDefault(e: Expression): Expression {
   const [list, otherwise] = e.kind === "operator" && /^(\?\?|\|\|)$/.test(e.name) ? e.args : [];
   return otherwise?.kind === "array" && otherwise.args.length === 0 ? list! : e;
 }
-
-/** To a `flatMap`, a generator is the list of what it yields. */
-export function exactOf(e: Expression, isFlatMap: boolean): Expression {
-  return isFlatMap && e.kind === "opaque" && e.isGenerator ? e.args[0]! : e;
-}

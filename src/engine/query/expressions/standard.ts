@@ -4,6 +4,7 @@
  */
 
 import { dayIn, monthIn, weekIn } from "../../../api/calendar.ts";
+import { formatted } from "./quick/locales.ts";
 import { urlParameter, urlPart } from "./quick/urls.ts";
 import {
   arrayOf,
@@ -18,6 +19,7 @@ import {
   nullable,
   orNull,
   STRING,
+  union,
   type ValueType,
 } from "./value-type.ts";
 
@@ -26,7 +28,7 @@ type Types = readonly ValueType[];
 export interface Signature {
   /** The form of a method's receiver. Undefined for a function. */
   readonly on: string | undefined;
-  readonly result: ValueType | ((receiver: ValueType) => ValueType);
+  readonly result: ValueType | ((...args: ValueType[]) => ValueType);
   /** Whether it cannot throw. `values` has those arguments that are constants. */
   readonly isTotal: (args: Types, values: readonly unknown[]) => boolean;
 }
@@ -79,7 +81,11 @@ define(
   (args) => args.length > 0 && !args[0]!.isNullable && afterReceiver(args),
 );
 define(undefined, "encodeURI decodeURI encodeURIComponent decodeURIComponent", STRING, never);
-define(undefined, "JSON.stringify", nullable(STRING), never);
+const isFlatLiteral = (it: ValueType | undefined) =>
+  it?.kind === "tuple"
+    ? it.items.every(isCoercible)
+    : it?.kind === "object" && !it.isOpen && [...it.fields.values()].every(isCoercible);
+define(undefined, "JSON.stringify", nullable(STRING), ([it, more]) => !more && isFlatLiteral(it));
 define(undefined, "JSON.parse Object.fromEntries", DATA, never);
 define(undefined, "Object.keys Object.values Object.entries Array.from", arrayOf(DATA), never);
 for (const name of ["Set", "Map", "URL", "RegExp", "Error", "TypeError", "RangeError"])
@@ -118,6 +124,20 @@ function stepped(given: number, amount: number): number {
 }
 define(undefined, "stepped", (it) => (isCoercible(it) ? NUMBER : DATA), printable);
 
+for (const name of ["Intl.DateTimeFormat", "Intl.NumberFormat"])
+  for (const spelt of [name, `new ${name}`])
+    signatures.set(spelt, [{ on: undefined, result: DATA, isTotal: never }]);
+define(undefined, "formatted", STRING, never);
+
+function isDate(value: unknown): boolean {
+  return value instanceof Date;
+}
+define(undefined, "isDate", BOOLEAN, always);
+
+/** Only `exactOf` gives it, so no plan moves it. */
+const now = () => Date.now();
+define(undefined, "now", NUMBER);
+
 define(undefined, "urlPart", STRING, never);
 define(undefined, "urlParameter", orNull(STRING), never);
 
@@ -128,6 +148,9 @@ export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
     range,
     turns,
     stepped,
+    formatted,
+    isDate,
+    now,
     urlPart,
     urlParameter,
     dayIn,
@@ -136,9 +159,9 @@ export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
   }),
 );
 define(undefined, "dayIn weekIn monthIn", STRING, ([, at, more], [zone]) => {
-  const isDate = at?.kind === "date" && !at.isNullable && !at.mayBeInvalid;
+  const isValid = at?.kind === "date" && !at.isNullable && !at.mayBeInvalid;
   try {
-    return isDate && !more && typeof zone === "string" && dayIn(zone, new Date(0)) !== "";
+    return isValid && !more && typeof zone === "string" && dayIn(zone, new Date(0)) !== "";
   } catch {
     return false;
   }
@@ -182,7 +205,14 @@ define("array", "includes", BOOLEAN, afterNeedle);
 define("array", "indexOf lastIndexOf", NUMBER, afterNeedle);
 define("array", "at", item, afterReceiver);
 define("array", "slice", (it) => arrayOf(elementOf(it)), afterReceiver);
-define("array", "concat flat toReversed", arrayOf(DATA), never);
+define("array", "flat toReversed", arrayOf(DATA), never);
+const concatenated = (...all: ValueType[]) => {
+  const lists = all.filter((it) => it.kind !== "tuple" || it.items.length > 0);
+  const areLists =
+    lists.length > 0 && lists.every((it) => formOf(it) === "array" && !it.isNullable);
+  return arrayOf(areLists ? lists.map(elementOf).reduce(union) : DATA);
+};
+define("array", "concat", concatenated, always);
 define("array", "join", STRING, ([it, ...rest]) => printable([elementOf(it!), ...rest]));
 define("set", "has", BOOLEAN, always);
 define("map", "has", BOOLEAN, always);

@@ -235,7 +235,7 @@ export class Inference {
     const on = isMethod(e.name) ? formOf(args[0]!) : undefined;
     const signature = SIGNATURES.get(e.name)?.find((it) => it.on === on);
     const { result = DATA } = signature ?? {};
-    const type = typeof result === "function" ? result(args[0]!) : result;
+    const type = typeof result === "function" ? result(...args) : result;
     if (!args.every(isPlain)) {
       this.#hidden(e.args);
       return on === undefined && isPrimitive(type) ? type : ANY;

@@ -114,8 +114,10 @@ function presentUnion(one: ValueType, other: ValueType): ValueType {
     }
   }
   if (!isPlain(one) || !isPlain(other)) return ANY;
-  if (formOf(one) === "array" && formOf(other) === "array")
-    return arrayOf(union(elementOf(one), elementOf(other)));
+  if (formOf(one) === "array" && formOf(other) === "array") {
+    const filled = [one, other].filter((it) => it.kind !== "tuple" || it.items.length > 0);
+    return arrayOf(filled.map(elementOf).reduce(union));
+  }
   return { kind: "data", isCoercible: isCoercible(one) && isCoercible(other) };
 }
 
@@ -127,7 +129,6 @@ export function isSureField(type: ValueType, name: string): boolean {
 
 /** The type of `value[name]`, if the value is not missing. */
 export function fieldType(type: ValueType, name: string): ValueType {
-  if (formOf(type) === "missing") return MISSING;
   if (name === "length" && /^(string|array)$/.test(formOf(type))) return NUMBER;
   if (type.kind === "object")
     return (

@@ -1,7 +1,7 @@
 /** The structure of expressions, without their types. */
 
 import type { Expression, ExpressionOf, Source } from "./expression.ts";
-import { givesPrimitive, SELECTS } from "./standard.ts";
+import { givesPrimitive, isMethod, SELECTS } from "./standard.ts";
 import type { Path } from "./uses.ts";
 
 export function childrenOf(e: Expression): readonly Expression[] {
@@ -169,4 +169,13 @@ export function isNewObject(e: Expression): boolean {
 /** Whether it is a loop that gives a new list. */
 export function makesList(e: Expression): e is ExpressionOf<"loop"> {
   return e.kind === "loop" && /^(filter|map|flatMap|collect)$/.test(e.name);
+}
+
+/** Whether `user` cannot tell this operand, a date or a list of primitives, from a copy of it. */
+export function onlyReads(user: Expression, at: number): boolean {
+  if (user.kind === "sequence") return at < user.args.length - 1;
+  if (user.kind === "operator") return /^([<>]=?|[-+*/%`]|\[])$/.test(user.name);
+  if (user.kind !== "call") return user.kind === "field";
+  if (/^(new Date|Number|formatted|(day|week|month)In)$/.test(user.name)) return true;
+  return at === 0 && isMethod(user.name) && givesPrimitive(user.name);
 }

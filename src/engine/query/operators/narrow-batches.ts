@@ -1,9 +1,10 @@
 /** What the operators of `narrow.ts` make of a batch: a filter drops rows, a map gives columns. */
 
+import { types } from "node:util";
 import { type Batch, type Column, NO_COLUMN } from "../../../api/batch.ts";
 import type { Picker } from "../../../api/dataset/nodes.ts";
 import { type Expression, INPUT, UNDEFINED } from "../expressions/expression.ts";
-import { exactOf } from "../expressions/loops.ts";
+import { exactOf } from "../expressions/tree.ts";
 import {
   bothUses,
   type FieldUse,
@@ -12,7 +13,7 @@ import {
   type Path,
   useAt,
 } from "../expressions/uses.ts";
-import { has, pathOf, transform } from "../expressions/walk.ts";
+import { has, nodesOf, pathOf, transform } from "../expressions/walk.ts";
 import { functionsAt, type Graph, type Operator, type OperatorOf } from "../physical/operators.ts";
 import { filterLoop } from "./batches/batch-loops.ts";
 import { type ChangeBatch, mappedOf } from "./batches/batch-ways.ts";
@@ -38,7 +39,9 @@ export function narrowBatches(
   const { isLast } = followers;
   const asWritten = callingBatches(task, operator, scope, isLast);
   const e = expressionOf(task.graph, operator);
-  if (task.graph.isOptimized === false) return asWritten;
+  // `--cache` and `--audit` wrap the clock, and must see the user's own call.
+  const isObserved = types.isProxy(Date.now) && readsClock(task.graph, operator);
+  if (task.graph.isOptimized === false || isObserved) return asWritten;
   const host = { progress: task.progress, scope, memoryBytes: task.spec.memoryBytes };
   if (e === undefined) {
     const split = isLast ? splitPickers(task.graph, operator) : undefined;
@@ -79,6 +82,11 @@ function isClear(graph: Graph, { kind }: Narrow, f: object): boolean {
   return e !== false && !has(exactOf(e, kind === "flatMap"), "opaque");
 }
 
+function readsClock({ expressions }: Graph, operator: Narrow): boolean {
+  const nodes = functionsAt(operator).flatMap((f) => nodesOf(expressions.get(f)!));
+  return nodes.some((it) => it.kind === "opaque" && it.isClock);
+}
+
 const splits = new WeakMap<Operator, SplitPickers | undefined>();
 
 /** Undefined unless some pickers are opaque, and others compute a value that can be compiled. */
@@ -111,10 +119,12 @@ function combined(
     isOptional: true,
   });
   if (field !== undefined)
-    return transform(expressions.get(f)!, (it) => (it.kind === "input" ? named(field) : it));
+    return transform(exactOf(expressions.get(f)!, false), (it) =>
+      it.kind === "input" ? named(field) : it,
+    );
   if (pickers === undefined) return exactOf(expressions.get(f)!, kind === "flatMap");
   const values = pickers.map((by) =>
-    typeof by === "string" ? named(by) : by ? expressions.get(by)! : UNDEFINED,
+    typeof by === "string" ? named(by) : by ? exactOf(expressions.get(by)!, false) : UNDEFINED,
   );
   const row: Expression = {
     kind: "array",

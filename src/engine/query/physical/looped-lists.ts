@@ -2,7 +2,8 @@
 
 import { ITEMS, type LookedAt } from "../../../api/batch.ts";
 import { type Expression, resultOf } from "../expressions/expression.ts";
-import { exactOf, withoutDefault } from "../expressions/loops.ts";
+import { withoutDefault } from "../expressions/loops.ts";
+import { exactOf } from "../expressions/tree.ts";
 import type { Path } from "../expressions/uses.ts";
 import { has, nodesOf, pathOf } from "../expressions/walk.ts";
 import { functionsAt, type Graph, type Operator } from "./operators.ts";

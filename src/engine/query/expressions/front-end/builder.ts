@@ -9,8 +9,10 @@ import {
   type Expression,
   type ExpressionOf,
   isObject,
+  operator,
   resultOf,
   sequence,
+  UNDEFINED,
 } from "../expression.ts";
 import { interpret } from "../interpret.ts";
 import { givesPrimitive } from "../standard.ts";
@@ -20,6 +22,7 @@ import { ANY } from "../value-type.ts";
 import {
   childrenOf,
   field,
+  isMissing,
   nodesOf,
   sharedObjects,
   sourcesOf,
@@ -122,20 +125,27 @@ export class Builder {
 
   field(of: Expression, name: string): Expression {
     // Such as `TIERS.find(test).name`, which then is a choice among texts.
-    if (of.kind !== "constant" && isChoiceOfConstants(of)) {
-      const all = childrenOf(of);
-      const first = of.kind === "sequence" ? all.length - 1 : 1;
-      return withChildren(
-        of,
-        all.map((it, at) => (at < first ? it : this.field(it, name))),
-      );
-    }
+    if (of.kind !== "constant" && isChoiceOfConstants(of)) return this.#ofEach(of, name, of);
+    const count = name === "length" && of.kind !== "array" ? lengthOfLiterals(of) : undefined;
+    if (count) return sequence([of], count);
     if (of.kind !== "array" && of.kind !== "object")
       return this.make(urlPartOf(of, name) ?? field(of, name));
     const part =
       of.kind === "array" && name === "length" ? constant(of.args.length) : partOf(of, name, ANY);
     if (part) this.step(of);
     return part ?? field(of, name);
+  }
+
+  #ofEach(choice: Expression, name: string, whole: Expression): Expression {
+    // It fails, unless a test of the whole has shown that it cannot be chosen.
+    if (isMissing(choice)) return sequence([field(whole, name)], UNDEFINED);
+    if (choice.kind === "constant") return this.field(choice, name);
+    const all = childrenOf(choice);
+    const first = choice.kind === "sequence" ? all.length - 1 : 1;
+    return withChildren(
+      choice,
+      all.map((it, at) => (at < first ? it : this.#ofEach(it, name, whole))),
+    );
   }
 
   /** For a literal, a field, a call, or an operator that evaluates all its operands. */
@@ -182,6 +192,18 @@ export class Builder {
   known(e: Expression): { value: unknown } | undefined {
     return this.#isClosed(e) ? valueIfAny(e) : undefined;
   }
+}
+
+/** That of a list which is chosen and concatenated from literals. */
+function lengthOfLiterals(list: Expression): Expression | undefined {
+  if (list.kind === "array") return constant(list.args.length);
+  const isChoice = list.kind === "operator" && list.name === "?:";
+  if (!isChoice && !(list.kind === "call" && list.name === "concat")) return undefined;
+  const all = list.args.slice(Number(isChoice)).map(lengthOfLiterals);
+  if (!all.every((it) => it !== undefined)) return undefined;
+  return isChoice
+    ? operator("?:", list.args[0]!, ...all)
+    : all.reduce((a, b) => operator("+", a, b));
 }
 
 function isChoiceOfConstants(given: Expression): boolean {

@@ -1,8 +1,10 @@
 /** Evaluates calls of standard functions and methods. */
 
 import type { Node } from "@babel/types";
+import { standIns } from "../../../../base/shipped-folder.ts";
 import { call, callOf, constant, type Expression, operator, UNDEFINED } from "../expression.ts";
 import { loop, type Turn, turnOf, variable } from "../loops.ts";
+import { FORMATTERS, isFormatter } from "../quick/locales.ts";
 import {
   DATE_SETTERS,
   DECIMAL_METHODS,
@@ -13,11 +15,12 @@ import {
   OWN_FUNCTIONS,
   SIGNATURES,
 } from "../standard.ts";
-import { ANY_EFFECTS, NO_EFFECTS, READS_ACTIVE } from "../uses.ts";
+import { ANY_EFFECTS, type Effects, NO_EFFECTS, READS_ACTIVE } from "../uses.ts";
 import { allSourcesOf, field, has } from "../walk.ts";
 import { propertyOf } from "./captured.ts";
 import { append } from "./list-drafts.ts";
 import { isOwnList, methodLoop } from "./list-loops.ts";
+import { ofLiteral } from "./literals.ts";
 import { setInPlace } from "./local-dates.ts";
 import { type Frame, Inexact, isExpression, type Machine, type Value } from "./machine.ts";
 import { receiverOf } from "./parsed.ts";
@@ -29,11 +32,16 @@ const PROTOTYPES = [String, Number, BigInt, Date, RegExp, Array, Set, Map].map(
   (it) => it.prototype,
 );
 
+/** No function can change the clock, but a second call gives another time. */
+const CLOCK: Effects = { isPure: false, changes: false, reads: false };
+
 /** Node has it as JavaScript, so its text does not show that it is the standard one. */
 const STANDARD_URL = URL;
 
+/** What `--cache` puts in the place of `Date` only watches the clock. */
 function isReplaced(f: unknown): boolean {
-  return typeof f === "function" && !Function.prototype.toString.call(f).includes("[native code]");
+  if (typeof f !== "function" || standIns.get(f) === "Date") return false;
+  return !Function.prototype.toString.call(f).includes("[native code]");
 }
 
 function isReplacedMethod(name: string): boolean {
@@ -75,9 +83,15 @@ export function callStandard(
     // A typed array may be a view of another's bytes.
     return args.some((it) => has(it, "opaque", "scope")) ? made : build.owned(made);
   }
-  const readsClock = name === "new Date" && args.length === 0;
+  const readsClock = /^(new Date|Date\.now)$/.test(name) && args.length === 0;
+  if (readsClock && isNative(name) && isNative("Date.now")) {
+    const time: Expression = { ...build.opaque(`calls ${name}()`, [], CLOCK), isClock: true };
+    return name === "new Date" ? build.make(call(name, time), maker) : time;
+  }
   if (!SIGNATURES.has(name) || readsClock || !(isNative(name) || OWN_FUNCTIONS.has(name)))
     return build.opaque(`calls ${name}()`, args, ANY_EFFECTS);
+  const literal = args.length === 1 ? ofLiteral(build, name, args[0]!, maker) : undefined;
+  if (literal) return literal;
   if (name === "new RegExp" && args[1] && hasFlag(args[1], /y/))
     return build.owned(build.opaque("has a sticky pattern", args));
   const made = build.make(call(name, ...args), maker);
@@ -88,6 +102,12 @@ export function callStandard(
 /** Unlike `map`, `Array.from` gives its callback no third argument. */
 function isAmongTwo({ type }: Node, at: number): boolean {
   return at < 2 && type !== "RestElement";
+}
+
+function givesFormatter(e: Expression): boolean {
+  return e.kind === "call"
+    ? FORMATTERS.test(e.name)
+    : e.kind === "constant" && isFormatter(e.value);
 }
 
 function hasFlag(flags: Expression, flag: RegExp): boolean {
@@ -139,6 +159,8 @@ export function callMethod(
   ];
   const parameter = urlParameterOf(receiver, name, args.slice(1));
   if (parameter) return parameter;
+  if (name === "format" && args.length === 2 && givesFormatter(receiver))
+    return build.make(call("formatted", ...args));
   const [reason, isNew] = [callOf(name), /^(split|map|flatMap|filter|concat|toSorted)$/.test(name)];
   if (MUTATES.test(name) && build.own.has(receiver)) {
     const changed = build.opaque(reason, args);

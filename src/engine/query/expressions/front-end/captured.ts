@@ -6,6 +6,7 @@
 import { types } from "node:util";
 import { contentsOf } from "../../../../base/contents.ts";
 import { isObject, type Source } from "../expression.ts";
+import { isFormatter } from "../quick/locales.ts";
 import { ANY_EFFECTS, type Effects, type Path, READS, READS_ACTIVE } from "../uses.ts";
 import { ANY_KEY, below, MAP_ENTRY, OWN_CLASS } from "./changeable.ts";
 
@@ -96,7 +97,7 @@ export function effectsOfReading(root: unknown, changeable: readonly Path[]): Ef
   const visit = (value: unknown, paths: readonly Path[], depth: number): void => {
     if (!isObject(value) || isActive || ++objects > OBJECTS_MAX) return;
     // The front end refuses the methods that use the state of a global pattern.
-    if (isPattern(value) && !value.sticky) return;
+    if ((isPattern(value) && !value.sticky) || isFormatter(value)) return;
     const contents = depth < DEPTH_MAX ? contentsOf(value) : undefined;
     isActive = contents === undefined;
     const isRecord = !isActive && Object.getPrototypeOf(value) === Object.prototype;
@@ -114,7 +115,10 @@ export function effectsOfReading(root: unknown, changeable: readonly Path[]): Ef
   return isActive ? READS_ACTIVE : mayChange || objects > OBJECTS_MAX ? READS : undefined;
 }
 
-/** Whether it is a date, a pattern, or a container of primitives. */
+/** Whether it is a date, a pattern, a formatter, or a container of primitives. */
 export function isFlat(value: unknown): boolean {
-  return isObject(value) && (isPattern(value) || contentsOf(value)?.some(isObject) === false);
+  return (
+    isObject(value) &&
+    (isPattern(value) || isFormatter(value) || contentsOf(value)?.some(isObject) === false)
+  );
 }

@@ -1,6 +1,6 @@
 /**
- * A list that a function only appends to, and then returns: `out.push(record)`, or the yields of a
- * generator. It is the concatenation of its segments, and is made once, at the end.
+ * A list that a function only appends to, and then returns or reads: `out.push(record)`, or the
+ * yields of a generator. It is the concatenation of its segments, and is made once, at the end.
  */
 
 import { call, type Expression, operator } from "../expression.ts";

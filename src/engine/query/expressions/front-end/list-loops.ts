@@ -16,11 +16,10 @@ import {
   type Variable,
   variable,
 } from "../loops.ts";
-import { givesPrimitive, isMethod } from "../standard.ts";
 import { typeOf } from "../typing.ts";
 import { NO_EFFECTS } from "../uses.ts";
 import { ANY } from "../value-type.ts";
-import { allSourcesOf, childrenOf, field, has, isNewObject, sizeOf } from "../walk.ts";
+import { allSourcesOf, childrenOf, field, has, isNewObject, onlyReads, sizeOf } from "../walk.ts";
 import { append, joined } from "./list-drafts.ts";
 import {
   type Frame,
@@ -52,21 +51,12 @@ function bodyOf({ build }: Machine, evaluate: () => Expression): Expression | un
   const nodes = new Set([body]);
   for (const e of nodes)
     for (const [at, it] of (e.kind === "variable" ? [] : childrenOf(e)).entries())
-      if (!outer.has(it) || !onlyReads(e, at)) nodes.add(it);
+      if (!outer.has(it) || !isDateOrSplit(it) || !onlyReads(e, at)) nodes.add(it);
   return has(body, "opaque") || [...nodes].some((it) => outer.has(it)) ? undefined : body;
 }
 
-/** Whether `user` cannot tell this operand from a copy, which a turn may make of it. */
-function onlyReads(user: Expression, at: number): boolean {
-  const operand = childrenOf(user)[at]!;
-  if (operand.kind !== "call" || !/^(new Date|split)$/.test(operand.name)) return false;
-  if (user.kind === "sequence") return at < user.args.length - 1;
-  if (user.kind === "operator") return /^([<>]=?|[-+*/%`]|\[])$/.test(user.name);
-  if (user.kind !== "call") return user.kind === "field";
-  return (
-    /^(new Date|(day|week|month)In)$/.test(user.name) ||
-    (at === 0 && isMethod(user.name) && givesPrimitive(user.name))
-  );
+function isDateOrSplit(e: Expression): boolean {
+  return e.kind === "call" && /^(new Date|split)$/.test(e.name);
 }
 
 export function methodLoop(

@@ -226,6 +226,7 @@ export class Operands {
     const { build } = this.#machine;
     if (name in BINARY) return build.make(operator(name, left, this.#expression(right)));
     const type = this.#value(right);
+    if (type.kind === "standard" && type.name === "Date") return build.make(call("isDate", left));
     return build.opaque(
       `uses ${name}`,
       type.kind === "standard" ? [left] : [left, this.#machine.settle(type)],

@@ -40,7 +40,7 @@ export interface Name extends Identifier {
     readonly isShared: boolean;
     /** Set if it holds an object literal that nothing else refers to until it is returned. */
     readonly isDraft: boolean;
-    /** Set if it holds a list that is only appended to, and is the function's result. */
+    /** Set if it holds a list that is only appended to before any other code sees it. */
     readonly isListDraft: boolean;
     /** Set if it holds a new instance that nothing else refers to until its last setter has run. */
     readonly isSetInPlace: boolean;
@@ -48,6 +48,9 @@ export interface Name extends Identifier {
     readonly isLent: boolean;
   };
 }
+
+/** A statement after which these lists are no longer drafts. */
+export type Finishing = Node & { finishes?: readonly number[] };
 
 /**
  * The callback of a statement `list.forEach(...)`, which counts as a block of the code around it.

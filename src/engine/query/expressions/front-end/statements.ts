@@ -5,7 +5,7 @@ import { childrenOf } from "../../../../base/syntax.ts";
 import { type Expression, operator, UNDEFINED } from "../expression.ts";
 import { END, type Jumps, LoopStatements } from "./loop-statements.ts";
 import { Inexact, Unreadable, type Value } from "./machine.ts";
-import { isInlineCall, type Name } from "./parsed.ts";
+import { type Finishing, isInlineCall, type Name } from "./parsed.ts";
 
 export class Body extends LoopStatements {
   /** @throws Inexact. */
@@ -43,9 +43,14 @@ export class Body extends LoopStatements {
 
   #runAll(statements: readonly Node[], jumps: Jumps, at = 0): Value {
     const node = statements[at];
-    return node
-      ? this.run(node, { ...jumps, next: () => this.#runAll(statements, jumps, at + 1) })
-      : jumps.next();
+    if (node === undefined) return jumps.next();
+    const next = () => {
+      const [{ machine }, { locals }] = [this, this.frame];
+      for (const id of (node as Finishing).finishes ?? [])
+        locals.set(id, machine.build.step(machine.settle(locals.get(id)!)));
+      return this.#runAll(statements, jumps, at + 1);
+    };
+    return this.run(node, { ...jumps, next });
   }
 
   protected run(node: Node, jumps: Jumps): Value {

@@ -1,9 +1,11 @@
 /**
  * The methods that take a locale and options, such as `toLocaleDateString`. V8 makes a new formatter
- * for each call with options, which takes up to 100 µs. With constant ones, one serves all.
+ * for each call with options, which takes up to 100 µs. Here one serves all calls with equal ones.
  */
 
+import { types } from "node:util";
 import { DAY_MS } from "../../../../types/times.ts";
+import { isObject } from "../expression.ts";
 
 type Options = Intl.DateTimeFormatOptions & Intl.NumberFormatOptions & Intl.CollatorOptions;
 type Locale = string | undefined;
@@ -46,6 +48,68 @@ export function withFormatter(name: string, [locale, options]: readonly unknown[
     ofDates ??= new Intl.DateTimeFormat(...given);
     return ofDates.format(value);
   };
+}
+
+/** What stands for a call whose locale or options differ between records. */
+export function withFormatters(name: string): unknown {
+  const of = remembering((...given) => withFormatter(name, given) as (...all: unknown[]) => string);
+  if (name === "localeCompare")
+    return (text: unknown, other: unknown, locale: unknown, options: unknown) =>
+      of(locale, options)(text, other);
+  return (value: unknown, locale: unknown, options: unknown) => of(locale, options)(value);
+}
+
+const REMEMBERED_MAX = 1024;
+
+/** Gives the same result for a locale and options that are spelt alike. */
+function remembering<T>(
+  make: (locale: Locale, options: Options) => T,
+): (locale?: unknown, options?: unknown) => T {
+  const known = new Map<string, T>();
+  return (locale, options) => {
+    const key = keyOf(locale, options);
+    const made = (key && known.get(key)) || make(locale as Locale, options as Options);
+    if (known.size === REMEMBERED_MAX) known.clear();
+    if (key) known.set(key, made);
+    return made;
+  };
+}
+
+/** Undefined unless all values are primitives. */
+function keyOf(locale: unknown, options: unknown): string | undefined {
+  if (typeof options !== "object" || options === null) return undefined;
+  let key = "";
+  for (const it of [locale, ...Object.keys(options), ...Object.values(options)]) {
+    if (isObject(it)) return undefined;
+    key += typeof it === "string" ? `${it.length}"${it}` : `<${typeof it} ${it}>`;
+  }
+  return key;
+}
+
+/** The constructors of formatters, which cannot change. */
+export const FORMATTERS = /^(new )?Intl\.(DateTime|Number)Format$/;
+type Formatter = Intl.DateTimeFormat | Intl.NumberFormat;
+
+export function isFormatter(value: unknown): value is Formatter {
+  const prototype: unknown =
+    isObject(value) && !types.isProxy(value) && Object.getPrototypeOf(value);
+  const isOwn =
+    prototype === Intl.DateTimeFormat.prototype || prototype === Intl.NumberFormat.prototype;
+  return isOwn && Reflect.ownKeys(value as object).length === 0;
+}
+
+/** What stands for such a constructor. */
+export function sharedFormatters(name: string): (locale?: unknown, options?: unknown) => Formatter {
+  return remembering((...given) =>
+    name.includes("Date") ? new Intl.DateTimeFormat(...given) : new Intl.NumberFormat(...given),
+  );
+}
+
+/** It fails where `format` would read the clock, so that the user's function runs and does that. */
+export function formatted(formatter: Formatter, value: number): string {
+  if (value === undefined && formatter instanceof Intl.DateTimeFormat)
+    throw new TypeError("There is no date to format.");
+  return formatter.format(value);
 }
 
 /** The period, on the clocks of its zone, within which the method gives one text; 0 for none. */

@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { call, constant, type ExpressionOf } from "../expression.ts";
+import { call, constant, type ExpressionOf, INPUT } from "../expression.ts";
 import { interpret } from "../interpret.ts";
+import { isFormatter } from "./locales.ts";
 import { quickCall } from "./quick-calls.ts";
 
 const other = fc.constantFrom(undefined, null, 7, -0, 2n, true, "", new Date(5), ["1"], {});
@@ -62,4 +63,20 @@ test.each([
     }),
     { numRuns: /locale/i.test(name) ? 400 : 2000 },
   );
+});
+
+test.each([
+  ["toLocaleDateString", [orOther(fc.date()), locale, ofDates]],
+  ["toLocaleString", [orOther(fc.double()), locale, ofNumbers]],
+  ["localeCompare", [orOther(text), orOther(text), locale, ofTexts]],
+  ["new Intl.DateTimeFormat", [locale, ofDates]],
+  ["Intl.NumberFormat", [locale, ofNumbers]],
+] as const)("%s remembers formatters for the options of each record", (name, args) => {
+  const quick = quickCall(call(name, ...args.map(() => INPUT)) as ExpressionOf<"call">);
+  const shown = (it: unknown) => (isFormatter(it) ? it.resolvedOptions() : it);
+  const all = fc.sample(fc.tuple(...(args as readonly fc.Arbitrary<unknown>[])), 300);
+  for (const values of [...all, ...all])
+    expect(outcome(() => shown((quick as (...all: unknown[]) => unknown)(...values)))).toEqual(
+      outcome(() => shown(interpret(call(name, ...values.map(constant))))),
+    );
 });

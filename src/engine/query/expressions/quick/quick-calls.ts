@@ -6,7 +6,7 @@
 import type { ExpressionOf } from "../expression.ts";
 import { fixedString } from "./fixed-string.ts";
 import { isoString } from "./iso-string.ts";
-import { withFormatter } from "./locales.ts";
+import { FORMATTERS, sharedFormatters, withFormatter, withFormatters } from "./locales.ts";
 import { quickDate, quickFloat, quickInteger, quickNumber, quickTime } from "./parsers.ts";
 import { quickJoin, quickSplit } from "./parts.ts";
 
@@ -27,8 +27,10 @@ const QUICK_CALLS = new Map<string, readonly [f: unknown, ...counts: number[]]>(
 export function quickCall({ name, args }: ExpressionOf<"call">): unknown {
   const [f, ...counts] = QUICK_CALLS.get(name) ?? [undefined, -1];
   if (counts.includes(args.length)) return f;
+  if (FORMATTERS.test(name) && args.length === 2) return sharedFormatters(name);
   if (!/^(toLocale(Date|Time)?String|localeCompare)$/.test(name)) return undefined;
   const given = args.slice(name === "localeCompare" ? 2 : 1);
   const values = given.flatMap((it) => (it.kind === "constant" ? [it.value] : []));
-  return given.length === 2 && values.length === 2 ? withFormatter(name, values) : undefined;
+  if (given.length !== 2) return undefined;
+  return values.length === 2 ? withFormatter(name, values) : withFormatters(name);
 }

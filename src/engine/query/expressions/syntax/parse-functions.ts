@@ -1,12 +1,13 @@
 /** Parses functions for the front end, and asks their module what may happen to their captures. */
 
-import type { Function as FunctionNode, Identifier, Node } from "@babel/types";
-import type { Inline, Name, ParsedFunction } from "../front-end/parsed.ts";
+import type { Identifier, Node } from "@babel/types";
+import type { Finishing, Inline, Name, ParsedFunction } from "../front-end/parsed.ts";
 import { STANDARD_GLOBALS } from "../standard.ts";
 import type { Path } from "../uses.ts";
 import { Escapes } from "./escapes.ts";
 import { functionTree, isCall, memberName, ownCodeOf } from "./function-code.ts";
 import { groupUsesOf } from "./group-uses.ts";
+import { endOfDraft, frameOf } from "./pushed-lists.ts";
 import { lentMentionsOf } from "./set-dates.ts";
 import { type Variable, Variables } from "./variables.ts";
 import { mayVary } from "./varying.ts";
@@ -42,6 +43,9 @@ export class FunctionParser {
         const isAssigned = variable.writes.length > 0 || variable.keyword === "var";
         const isShared =
           isAssigned && variable.mentions.some((it) => frameOf(it, variables) !== owner);
+        const end = endOfDraft(variable, variables) as Finishing | undefined;
+        if (id === variable.id && end && end.type !== "ReturnStatement")
+          end.finishes = [...(end.finishes ?? []), variable.id.start!];
         const lent = lentMentionsOf(variable, variables);
         id.local = {
           id: variable.id.start!,
@@ -49,7 +53,7 @@ export class FunctionParser {
           isAssigned,
           isShared,
           isDraft: isDraft(variable, variables),
-          isListDraft: isListDraft(variable, variables),
+          isListDraft: end !== undefined,
           isSetInPlace: lent !== undefined,
           isLent: lent?.includes(id) ?? false,
         };
@@ -102,12 +106,6 @@ function mayBeInline(node: Node, variables: Variables): boolean {
   );
 }
 
-/** The function that evaluates a node, with its inline callbacks. */
-function frameOf(node: Node, variables: Variables): Node {
-  const owner = variables.ownerOf(node);
-  return (owner as Inline).isInline ? frameOf(variables.parents.get(owner)!, variables) : owner;
-}
-
 function isDraft({ id, scope, mentions }: Variable, variables: Variables): boolean {
   const { parents } = variables;
   const staysHere = (mention: Node) => {
@@ -122,40 +120,6 @@ function isDraft({ id, scope, mentions }: Variable, variables: Variables): boole
     );
   };
   return variables.fixedValueOf(id)?.type === "ObjectExpression" && mentions.every(staysHere);
-}
-
-function isListDraft({ id, scope, mentions, keyword }: Variable, variables: Variables): boolean {
-  const { parents } = variables;
-  const [list, owner] = [variables.fixedValueOf(id), variables.ownerOf(scope)];
-  if (list?.type !== "ArrayExpression" || list.elements.length > 0 || keyword === "var")
-    return false;
-  const { body } = owner as FunctionNode;
-  const statements = body.type === "BlockStatement" ? body.body : [];
-  if (!statements.includes(parents.get(parents.get(id)!) as never)) return false;
-  const isPush = (mention: Node) => {
-    const member = parents.get(mention)!;
-    const call = parents.get(member)!;
-    return (
-      call.type === "CallExpression" &&
-      call.callee === member &&
-      memberName(member, mention) === "push" &&
-      call.arguments.every(({ type }) => type !== "SpreadElement") &&
-      (parents.get(call)!.type === "ExpressionStatement" ||
-        (parents.get(call) as Inline).isInline === true)
-    );
-  };
-  // Otherwise, what it has got might never be evaluated.
-  const returns = [...parents.keys()].filter(
-    (it) =>
-      it.type === "ReturnStatement" && it.start! > id.start! && variables.ownerOf(it) === owner,
-  );
-  const others = mentions.filter((it) => !isPush(it));
-  return (
-    statements.at(-1)!.type === "ReturnStatement" &&
-    others.length === returns.length &&
-    others.every((it) => returns.includes(parents.get(it)!)) &&
-    mentions.every((it) => frameOf(it, variables) === frameOf(owner, variables))
-  );
 }
 
 class Module {

@@ -12,6 +12,8 @@ import { isCall, isWritten, memberName, treeOf } from "./function-code.ts";
 import type { Variable, Variables } from "./variables.ts";
 
 const STABLE_GLOBALS = new Set([...STANDARD_GLOBALS, "Set", "Map", "Object", "Array", "Symbol"]);
+// It tells the zone and the locale of the machine.
+STABLE_GLOBALS.delete("Intl");
 
 export function mayVary(variable: Variable, variables: Variables): boolean {
   const { parents, named } = variables;

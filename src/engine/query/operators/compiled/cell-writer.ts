@@ -227,6 +227,12 @@ export class CellWriter extends CodeWriter {
     return this.shared(`${this.constant(timeOfValue)}(${this.value(given)})`);
   }
 
+  /** The clock is read once for each batch. */
+  protected now(): string {
+    this.cells.set("now", () => Date.now());
+    return "now";
+  }
+
   /** For the arguments of `timeAfter`. Undefined if the date is an object. */
   protected timeAfter([date, setter, ...given]: readonly Expression[]): string | undefined {
     if (!this.hasTime(date!) || given.length > 4) return undefined;

@@ -242,6 +242,8 @@ export class ColumnWriter extends ItemWriter {
       const isTest = name === "test" && e.value instanceof RegExp && !e.value.sticky;
       return isTest ? this.#test(e.value, rest[0]!) : this.#search(name, e.value, rest[0]!);
     }
+    if (name === "now") return this.now();
+    if (name === "isDate" && this.slot(e!)?.kind === "date") return this.truth(e!);
     if (name === "timeAfter") return this.timeAfter(args);
     const kind = e && this.slot(e)?.kind;
     const values = rest.flatMap((it) => (it.kind === "constant" ? [it.value] : []));

@@ -248,7 +248,7 @@ export class MapPlan {
     const tried: Encoding[] = isBuilt ? ["texts"] : [];
     // Slices are mostly prefixes, of which few differ.
     if (!isBuilt || (e.kind === "call" && e.name === "slice")) tried.unshift("dictionary");
-    else if (this.#writer.labelsOf(e)) tried.unshift("labels");
+    if (this.#writer.labelsOf(e)) tried.unshift("labels");
     return tried[this.#varied.filter((it) => it === at).length] ?? "any";
   }
 

@@ -99,6 +99,12 @@ function periodOfCall(e: Expression, path: Expression): Dependency | undefined {
     typeof first.value === "string"
   )
     return { path, key: DAY_MS, zone: first.value };
+  const formatter = name === "formatted" && first?.kind === "constant" ? first.value : undefined;
+  if (formatter instanceof Intl.DateTimeFormat) {
+    const options = formatter.resolvedOptions() as Intl.DateTimeFormatOptions;
+    const key = periodOfFormat("toLocaleString", options);
+    return { path, key, zone: key > 0 ? options.timeZone : undefined };
+  }
   if (first !== path || !/^(get|to)[A-Z]/.test(name) || name === "getTime" || clockOf(name))
     return undefined;
   if (name.startsWith("toLocale") && e.args.slice(1).every((it) => it.kind === "constant")) {

@@ -6,8 +6,10 @@
 import { BATCH_ROWS_MAX, type TextColumn } from "../../../../api/batch.ts";
 import { viewOf } from "../../../../base/bytes/byte-views.ts";
 import {
+  constant,
   type Expression,
   type ExpressionOf,
+  operator,
   resultOf,
   stepsOf,
 } from "../../expressions/expression.ts";
@@ -18,6 +20,9 @@ import { PARTS_MAX } from "./result-dictionary.ts";
 
 /** What becomes of a missing value: it stays missing, a template spells it out, or a call fails. */
 type Role = "result" | "part" | "receiver";
+
+/** The truths of so many tests are the bits of one label. */
+const TESTS_MAX = 12;
 
 export class ResultWriter extends ColumnWriter {
   /** The row of the result that is being stored. */
@@ -114,19 +119,39 @@ export class ResultWriter extends ColumnWriter {
   }
 
   /**
-   * The variable parts of a text such as `${day}|${currency}`, if each probably has few values.
-   * Undefined for any other.
+   * The variable parts of a text such as `${day}|${currency}` or `[day, currency].join()`, if each
+   * probably has few values. Undefined for any other.
    */
   labelsOf(e: Expression): readonly Expression[] | undefined {
-    const leavesOf = (it: Expression): readonly Expression[] =>
-      this.#isJoined(it) ? childrenOf(it).flatMap(leavesOf) : it.kind === "constant" ? [] : [it];
-    const parts = this.#isJoined(e) ? leavesOf(e) : [];
+    const [text, otherwise] = e.kind === "operator" && e.name === "||" ? e.args : [e];
+    const isText =
+      (this.#isJoined(text!) || isSpeltList(text!)) && (!otherwise || isFixed(otherwise));
+    if (!isText || this.hasMemo(e)) return undefined;
+    const [values, tests] = [new Set<Expression>(), new Set<Expression>()];
+    this.#addLeaves(text!, values, tests);
     const isLabel = (it: Expression) =>
-      this.hasMemo(it) ||
+      (this.hasMemo(it) && isPrimitive(this.type(it))) ||
       this.slot(it)?.dictionary === "small" ||
       /^(number|boolean)$/.test(this.type(it).kind);
-    const areLabels = parts.length > 0 && parts.length <= PARTS_MAX && parts.every(isLabel);
-    return areLabels ? parts : undefined;
+    const bits = Array.from(tests, (it, at) => operator("<<", operator("!", it), constant(at)));
+    const parts = [
+      ...values,
+      ...(bits.length > 0 ? [bits.reduce((a, b) => operator("|", a, b))] : []),
+    ];
+    const areFew = parts.length > 0 && parts.length <= PARTS_MAX && bits.length <= TESTS_MAX;
+    return areFew && [...values].every(isLabel) ? parts : undefined;
+  }
+
+  /** `tests` choose between constants. */
+  #addLeaves(e: Expression, values: Set<Expression>, tests: Set<Expression>): void {
+    const isLiteral = e.kind === "array" || (e.kind === "object" && e.parts.every((it) => it.name));
+    const isList = isSpeltList(e) || (e.kind === "call" && e.name === "concat");
+    if (isFixed(e)) return;
+    if (e.kind === "operator" && e.name === "?:" && e.args.slice(1).every(isFixed))
+      tests.add(e.args[0]!);
+    else if (!this.hasMemo(e) && (isLiteral || isList || this.#isJoined(e)))
+      for (const it of childrenOf(e)) this.#addLeaves(it, values, tests);
+    else values.add(e);
   }
 
   /** Makes a text that has `labelsOf` only when `dictionary` does not remember its parts. */
@@ -182,4 +207,13 @@ export class ResultWriter extends ColumnWriter {
       }
     });
   }
+}
+
+function isSpeltList(e: Expression): boolean {
+  return e.kind === "call" && /^(join|JSON\.stringify)$/.test(e.name);
+}
+
+/** Whether it is a constant, or a list of such. */
+function isFixed(e: Expression): boolean {
+  return e.kind === "constant" || (e.kind === "array" && e.args.every(isFixed));
 }

@@ -18,6 +18,7 @@ import { childrenOf, nodesOf, transform } from "../../expressions/walk.ts";
 import { CALL_ROWS } from "../batches/batch-loops.ts";
 import type { Bound } from "./cell-writer.ts";
 import type { ColumnWriter } from "./column-writer.ts";
+import { withTimeStates } from "./date-states.ts";
 import { fusedLoops } from "./fused-loops.ts";
 import type { Slot } from "./layout.ts";
 
@@ -29,7 +30,8 @@ export interface LoopHost {
 
 /** Undefined if the values of this layout may run code of the user's. */
 export function bind(given: Expression, input: Slot): Bound | undefined {
-  const e = withIndices(fusedLoops(simplify(given, input.type, DATA), input), input);
+  const fused = fusedLoops(simplify(given, input.type, DATA), input);
+  const e = withIndices(withTimeStates(fused, input), input);
   const inference = infer(e, input.type, DATA);
   const isFixed = ([name, , more]: readonly Expression[]) =>
     name?.kind === "constant" && typeof name.value === "string" && !more;

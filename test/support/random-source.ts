@@ -45,6 +45,7 @@ const BRANCHES: Record<string, string> = {
     <D>.getHours() § <D>.getMinutes() § <D>.getSeconds() § <D>.getDate() - r.d.getUTCDate() §
     <D>.getUTCHours() § <D>.getUTCSeconds() § RATES[<S>] § tools.twice(<N>) § total(<N>, <N>) § ignore(<A>, <N>) §
     x = <N> § x ||= <N> § must(<N>) § ({ a: <A>, b: <N> }).b § [1, 2][<N>] § TIERS.findIndex((t) => t.from < r.m) §
+    <D>.getTimezoneOffset() § [0, 1, 2].findLastIndex((v) => <B>) § ["m", "s", "e"].filter((k) => r[k] == null).length §
     faults(<B>, <B>, <A>).length § Object.values({ b: <N>, 1: <N> }).reduce((a, v) => 2 * a + v, 0) § <L>.length § <L>.reduce((v, it) => v + <N>, <N>) § <L>.findIndex((it, v) => <B>) § <L>.find((it) => <B>)?.n §
     r.os.find((it) => (count("a"), <B>))?.n § r.ns.findIndex((v) => (count("b"), <B>)) §
     Math.max(...r.ns) § Math.min(...<L>.map((it) => <N>)) § r.ns[1] § r.ns[<N>] § r.ns[<S>] § r.os[r.os.length - 1]?.n § r.os[<N>].n § r.ns.at(-1) § r.ts?.length § r.os[0].n §
@@ -54,7 +55,9 @@ const BRANCHES: Record<string, string> = {
     <S>?.trim().toLowerCase() § <S>.slice(-3) § <S>.slice(1, -1) § <S> + <S> § <S> + <N> § \`\${r.c}|\${<N>}\${<D>.getUTCDay()}\` § r.c + r.o?.c § <B> ? <S> : null §
     <D>.toLocaleDateString("en-US", { weekday: "long" }) § <D>.toLocaleDateString() § <S>.split("a").join(<S>) §
     <D>.toLocaleString("de", { day: "numeric", hour: "2-digit", timeZone: "Asia/Kathmandu" }) §
-    <D>.toLocaleTimeString("en", { hour: "numeric", minute: "numeric" }) § <D>.toJSON() § typeof <A> § String(<A>) § <N>.toFixed(1) § NAMES.get(<A>) § HOUR.format(r.d) § HOUR.format(r.e ?? <N> ?? 0) § EUR.format(<A>) § faults(<B>, <B>, <A>).join() §
+    <D>.toLocaleTimeString("en", { hour: "numeric", minute: "numeric" }) § <D>.toJSON() § typeof <A> § String(<A>) § <N>.toFixed(1) § NAMES.get(<A>) § HOUR.format(r.d) § HOUR.formatToParts(r.d).find((p) => p.type === "hour").value § WORDS.findLast((w) => w < <S>) §
+    /(?<a>a)|(?<constructor>b)/.exec(<S>)?.groups.constructor § r.c.match(/(?<é>é)|b/)?.groups?.é § r.s.match(WORD).groups?.a § WORDS.filter((w, v) => <B>).join() § ({ ...TIERS })[r.c]?.name §
+    HOUR.format(r.e ?? <N> ?? 0) § EUR.format(<A>) § faults(<B>, <B>, <A>).join() §
     new Intl.DateTimeFormat("en", { timeZone: r.is ? "Asia/Tokyo" : r.c ? "UTC" : r.s }).format(r.d) § r.d.toLocaleString("en", { hour: r.is ? "numeric" : r.v }) §
     JSON.stringify([r.c, <N>, <B>]) § JSON.stringify({ c: r.c, d: r.d.getDay() }) § [r.c, <B> ? "a" : null, <N>].join("|") § NAMES.get(r.c) ?? "none" § <D>.toLocaleString("en", { month: "long" }) § TIERS.find((t) => r.m >= t.from).name § tier(<N>) § <S>.replace(ALL, "b") §
     <S>.split("a")[1] § <S>.split("é😀")[0] § (([a, , b]) => b ?? a)(<S>.split(".")) §
@@ -99,6 +102,7 @@ const BRANCHES: Record<string, string> = {
     { const d = new Date(<D>); for (let v = 0; v < r.n % 3; v++) { if (<B>) d.setUTCMonth(d.getUTCMonth() + 1); x += d.getDay(); } y = d; } §
     { const d = new Date(<D>), end = new Date(+d + 3e8); while (d <= end) { y = dayOf(d); d.setHours(d.getHours() + 30); } } §
     y = (() => { const out = []; if (<B>) out.push(<A>); r.ns.forEach((v) => out.push(<N>)); return <B> ? out.length : [out, out]; })(); §
+    for (const k in RATES) { if (<B>) break; x += RATES[k]; y = r[k]; } §
     { const unused = <A>; } § { const [a, b = <S>] = r.pair; y = b; } § { const { n: x } = r.o ?? {}; y = x; } §
     switch (<S>) { case "a": <T> default: <T> break; case <S>: <T> } § for (let i = 0; i < 2; i++) { if (<B>) continue; <T> } §
     for (const w of WORDS) { if (w === r.s) break; x += w.length; } § { const o = [<N>]; y = (<B> ? o : []) === o; } §

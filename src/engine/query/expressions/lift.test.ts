@@ -60,6 +60,13 @@ test.each(
       "(r) => [...WORDS].some((word) => r.s.includes(word))",
       's.includes("a") || s.includes("b")',
     ],
+    [
+      "var WEIGHTS = { n: 2 };",
+      "(r) => { let sum = 1; for (const key in WEIGHTS) sum += WEIGHTS[key] * r[key]; return sum; }",
+      "1 + 2 * n",
+    ],
+    ["", "(r) => ['o', 's'].filter((key) => !r[key]).length", "(!o ? 1 : 0) + (!s ? 1 : 0)"],
+    ["", "(r) => [1, 5].findLast((it) => it < r.n)", "5 < n ? 5 : 1 < n ? 1 : undefined"],
     ["", "(r) => r.d instanceof Date", "isDate(d)"],
     ["", "(r) => Object.values({ b: r.n, 1: 2 }).reduce((sum, it) => sum - it, 0)", "-2 - n"],
     [

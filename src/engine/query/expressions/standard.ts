@@ -4,7 +4,7 @@
  */
 
 import { dayIn, monthIn, weekIn } from "../../../api/calendar.ts";
-import { formatted } from "./quick/locales.ts";
+import { formatted, formattedParts } from "./quick/locales.ts";
 import { urlParameter, urlPart } from "./quick/urls.ts";
 import {
   arrayOf,
@@ -46,7 +46,7 @@ const upTo =
     coercible(args) &&
     (args.length === 1 || (typeof count === "number" && count >= 0 && count <= most));
 const item = (receiver: ValueType) => nullable(elementOf(receiver));
-const MATCH = orNull(arrayOf(nullable(STRING)));
+const MATCH = orNull({ kind: "data", form: "array", element: nullable(STRING), isMatch: true });
 
 const signatures = new Map<string, Signature[]>();
 
@@ -128,6 +128,8 @@ for (const name of ["Intl.DateTimeFormat", "Intl.NumberFormat"])
   for (const spelt of [name, `new ${name}`])
     signatures.set(spelt, [{ on: undefined, result: DATA, isTotal: never }]);
 define(undefined, "formatted", STRING, never);
+const PART = new Map(Object.entries({ type: STRING, value: STRING }));
+define(undefined, "formattedParts", arrayOf({ kind: "object", fields: PART }), never);
 
 function isDate(value: unknown): boolean {
   return value instanceof Date;
@@ -149,6 +151,7 @@ export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
     turns,
     stepped,
     formatted,
+    formattedParts,
     isDate,
     now,
     urlPart,
@@ -190,7 +193,11 @@ define("string", "search", NUMBER, withPattern);
 define("number", "toFixed", STRING, upTo(100));
 define("number", "toString toPrecision toLocaleString", STRING, upTo(-1));
 define("bigint", "toString", STRING, (args) => args.length === 1);
-define("date", `getTime valueOf ${DATE_PARTS.replace(/\w+/g, "get$& getUTC$&")}`, NUMBER);
+define(
+  "date",
+  `getTime getTimezoneOffset valueOf ${DATE_PARTS.replace(/\w+/g, "get$& getUTC$&")}`,
+  NUMBER,
+);
 define("date", "toISOString", STRING, ([it]) => it?.kind === "date" && !it.mayBeInvalid);
 define("date", "toJSON", orNull(STRING));
 define("date", "toDateString toUTCString", STRING, upTo(-1));

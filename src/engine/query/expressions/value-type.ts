@@ -32,6 +32,8 @@ export type ValueType = {
       readonly form?: "array" | "set" | "map" | "table" | "regexp" | "missing";
       /** The type of the values in an array, a set, a map or a lookup table. */
       readonly element?: ValueType;
+      /** Set for the result of a regular expression. */
+      readonly isMatch?: boolean;
       /** Set if it converts to a number and to a string without an error. */
       readonly isCoercible?: boolean;
     }
@@ -130,6 +132,8 @@ export function isSureField(type: ValueType, name: string): boolean {
 /** The type of `value[name]`, if the value is not missing. */
 export function fieldType(type: ValueType, name: string): ValueType {
   if (name === "length" && /^(string|array)$/.test(formOf(type))) return NUMBER;
+  if (name === "groups" && type.kind === "data" && type.isMatch)
+    return nullable({ kind: "object", fields: new Map(), isOpen: true, others: nullable(STRING) });
   if (type.kind === "object")
     return (
       type.fields.get(name) ??

@@ -2,7 +2,7 @@
 
 import type { Node } from "@babel/types";
 import { standIns } from "../../../../base/shipped-folder.ts";
-import { call, callOf, constant, type Expression, operator, UNDEFINED } from "../expression.ts";
+import { call, callOf, constant, type Expression, UNDEFINED } from "../expression.ts";
 import { loop, type Turn, turnOf, variable } from "../loops.ts";
 import { FORMATTERS, isFormatter } from "../quick/locales.ts";
 import {
@@ -24,6 +24,7 @@ import { ofLiteral } from "./literals.ts";
 import { setInPlace } from "./local-dates.ts";
 import { type Frame, Inexact, isExpression, type Machine, type Value } from "./machine.ts";
 import { receiverOf } from "./parsed.ts";
+import { unrolled } from "./unrolled-methods.ts";
 import { urlParameterOf } from "./urls.ts";
 
 /** They change nothing, but give an iterator, or have no entry in the allow-list. */
@@ -159,8 +160,8 @@ export function callMethod(
   ];
   const parameter = urlParameterOf(receiver, name, args.slice(1));
   if (parameter) return parameter;
-  if (name === "format" && args.length === 2 && givesFormatter(receiver))
-    return build.make(call("formatted", ...args));
+  if (/^format(ToParts)?$/.test(name) && args.length === 2 && givesFormatter(receiver))
+    return build.make(call(name === "format" ? "formatted" : "formattedParts", ...args), maker);
   const [reason, isNew] = [callOf(name), /^(split|map|flatMap|filter|concat|toSorted)$/.test(name)];
   if (MUTATES.test(name) && build.own.has(receiver)) {
     const changed = build.opaque(reason, args);
@@ -220,56 +221,6 @@ function callback(machine: Machine, f: Value, maker: Node): Expression {
   if (!mayBeFunction) return f;
   const unknown = Array.from({ length: 4 }, () => build.opaque("", []));
   return build.opaque("", [build.region(() => machine.settle(machine.invoke(f, unknown, maker)))]);
-}
-
-interface Iteration {
-  readonly of: Value;
-  readonly items: readonly Value[];
-  readonly values: readonly Value[];
-  readonly maker: Node;
-  readonly frame: Frame;
-}
-
-function unrolled(
-  machine: Machine,
-  name: string,
-  { of, items, values, maker, frame }: Iteration,
-): Value | undefined {
-  const { build } = machine;
-  const [f, start] = values;
-  const isFunction =
-    f?.kind === "closure" ||
-    f?.kind === "standard" ||
-    (f?.kind === "captured" && typeof f.value === "function");
-  if (!isFunction || values.length !== (name === "reduce" ? 2 : 1)) return undefined;
-  const at = (index: number, ...before: Value[]) =>
-    machine.invoke(f, [...before, items[index]!, constant(index), of], maker);
-  const first = (index: number): Value => {
-    if (index === items.length) return name === "find" ? UNDEFINED : constant(-1);
-    return machine.branch(
-      at(index),
-      frame,
-      () => (name === "find" ? items[index]! : constant(index)),
-      () => first(index + 1),
-    );
-  };
-  const truth = (index: number): Value => {
-    const e = machine.settle(at(index));
-    return build.make(operator("!", build.make(operator("!", e))));
-  };
-  if (name === "find" || name === "findIndex") return first(0);
-  if (name === "reduce") return items.reduce((sum, _, index) => at(index, sum), start!);
-  if (name === "map")
-    return build.make(
-      { kind: "array", args: items.map((_, index) => machine.settle(at(index))) },
-      maker,
-    );
-  if (name !== "some" && name !== "every") return undefined;
-  return items.reduce(
-    (before, _, index) =>
-      machine.logical(name === "some" ? "||" : "&&", before, frame, () => truth(index)),
-    constant(name === "every"),
-  );
 }
 
 /** `Math.max(...list)` and `Math.min(...list)`. */

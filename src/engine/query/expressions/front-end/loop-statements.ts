@@ -2,14 +2,16 @@
 
 import type {
   DoWhileStatement,
+  ForInStatement,
   ForOfStatement,
   ForStatement,
+  ForXStatement,
   Node,
   VariableDeclaration,
   WhileStatement,
 } from "@babel/types";
 import { childrenOf } from "../../../../base/syntax.ts";
-import { constant, type Expression, operator, UNDEFINED } from "../expression.ts";
+import { constant, type Expression, isObject, operator, UNDEFINED } from "../expression.ts";
 import { endlessTurn, type Turn, turnOf } from "../loops.ts";
 import { bind } from "./bindings.ts";
 import { turnBy } from "./calls.ts";
@@ -103,6 +105,21 @@ export abstract class LoopStatements {
         this.#whole(this.run(body, inner));
       });
     }
+    return this.#each(node, items, jumps);
+  }
+
+  /** Only for a plain object that is a constant. */
+  protected forIn(node: ForInStatement, jumps: Jumps): Value {
+    const of = this.machine.expression(node.right, this.frame);
+    const value = of.kind === "constant" && !of.source ? of.value : undefined;
+    const isPlain = isObject(value) && Object.getPrototypeOf(value) === Object.prototype;
+    const keys =
+      isPlain && Object.keys(Object.prototype).length === 0 ? Object.keys(value) : undefined;
+    if (keys === undefined || keys.length > UNROLLED_MAX) throw new Inexact(LOOP);
+    return this.#each(node, keys.map(constant), jumps);
+  }
+
+  #each({ left, body }: ForXStatement, items: readonly Value[], jumps: Jumps): Value {
     const turn = (at: number): Value => {
       if (at === items.length) return jumps.next();
       this.bind(left, items[at]!);

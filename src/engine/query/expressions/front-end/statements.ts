@@ -86,6 +86,8 @@ export class Body extends LoopStatements {
         );
       case "ForOfStatement":
         return this.joining(node, /^Return/, jumps, (inner) => this.forOf(node, inner));
+      case "ForInStatement":
+        return this.joining(node, /^Return/, jumps, (inner) => this.forIn(node, inner));
       case "ForStatement":
         return this.joining(node, /^Return/, jumps, (inner) => this.for(node, inner));
       case "WhileStatement":

@@ -105,11 +105,19 @@ export function sharedFormatters(name: string): (locale?: unknown, options?: unk
   );
 }
 
-/** It fails where `format` would read the clock, so that the user's function runs and does that. */
 export function formatted(formatter: Formatter, value: number): string {
+  return formatter.format(checked(formatter, value));
+}
+
+export function formattedParts(formatter: Formatter, value: number): readonly object[] {
+  return formatter.formatToParts(checked(formatter, value));
+}
+
+/** It fails where a formatter would read the clock, so that the user's function runs and does that. */
+function checked(formatter: Formatter, value: number): number {
   if (value === undefined && formatter instanceof Intl.DateTimeFormat)
     throw new TypeError("There is no date to format.");
-  return formatter.format(value);
+  return value;
 }
 
 /** The period, on the clocks of its zone, within which the method gives one text; 0 for none. */

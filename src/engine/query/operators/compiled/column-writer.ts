@@ -252,6 +252,12 @@ export class ColumnWriter extends ItemWriter {
     const decimal = name === "Number" || name === "toNumber" ? this.decimal(e) : undefined;
     if (decimal && name === "toNumber") this.line(`if (${decimal} !== ${decimal}) throw row;`);
     if (decimal) return decimal;
+    if (name === "getTimezoneOffset" && this.hasTime(e)) {
+      if (kind) this.require(e);
+      return this.shared(
+        `Math.trunc((${this.time(e)} - ${this.wallTime(e, zoneOfGetter(name))}) / 60000)`,
+      );
+    }
     const clock = clockOf(name);
     if (!this.hasTime(e) || !(clock || name === "getTime" || name === "valueOf")) return undefined;
     if (kind) this.require(e);

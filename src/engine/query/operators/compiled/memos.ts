@@ -55,7 +55,7 @@ export function dependenciesOf(root: Expression, input: Slot): Map<Expression, D
   };
   for (const e of nodesOf(root)) {
     if (e.kind === "variable") continue;
-    const all = (e.kind === "loop" ? inputsOf(e) : childrenOf(e))
+    const all = (e.kind === "loop" ? inputsOf(e, found) : childrenOf(e))
       .filter(({ kind }) => kind !== "constant")
       .map((it) => ofChild(e, it));
     const [first] = all;
@@ -76,6 +76,7 @@ export function dependenciesOf(root: Expression, input: Slot): Map<Expression, D
 
 /** Whether it is such as `NAMES[code] ?? "other"`: all its values are constants, or parts of such. */
 export function isLookup(e: Expression): boolean {
+  if (e.kind === "field") return isLookup(e.of);
   if (e.kind !== "operator" && e.kind !== "call") return e.kind === "constant";
   if (/^(\[]|get)$/.test(e.name))
     return e.args[0]!.kind === "constant" && isObject(e.args[0]!.value);
@@ -83,11 +84,12 @@ export function isLookup(e: Expression): boolean {
 }
 
 /** What a loop reads besides its own variables; the loop itself if it does more than read. */
-function inputsOf(e: Loop): readonly Expression[] {
+function inputsOf(e: Loop, found: ReadonlyMap<Expression, Dependency>): readonly Expression[] {
   if (isOpen(e) || has(e, "count", "scope")) return [e];
   const inputs = new Set<Expression>([e]);
-  for (const it of inputs) if (!pathOf(it)) for (const child of childrenOf(it)) inputs.add(child);
-  return [...inputs].filter(pathOf);
+  const isInput = (it: Expression) => pathOf(it) !== undefined || (found.has(it) && !isOpen(it));
+  for (const it of inputs) if (!isInput(it)) for (const child of childrenOf(it)) inputs.add(child);
+  return [...inputs].filter(isInput);
 }
 
 function periodOfCall(e: Expression, path: Expression): Dependency | undefined {
@@ -99,13 +101,14 @@ function periodOfCall(e: Expression, path: Expression): Dependency | undefined {
     typeof first.value === "string"
   )
     return { path, key: DAY_MS, zone: first.value };
-  const formatter = name === "formatted" && first?.kind === "constant" ? first.value : undefined;
+  const formatter =
+    name.startsWith("formatted") && first?.kind === "constant" ? first.value : undefined;
   if (formatter instanceof Intl.DateTimeFormat) {
     const options = formatter.resolvedOptions() as Intl.DateTimeFormatOptions;
     const key = periodOfFormat("toLocaleString", options);
     return { path, key, zone: key > 0 ? options.timeZone : undefined };
   }
-  if (first !== path || !/^(get|to)[A-Z]/.test(name) || name === "getTime" || clockOf(name))
+  if (first !== path || !/^(get|to)[A-Z]/.test(name) || name.startsWith("getTime") || clockOf(name))
     return undefined;
   if (name.startsWith("toLocale") && e.args.slice(1).every((it) => it.kind === "constant")) {
     const options = (e.args[2] as ExpressionOf<"constant"> | undefined)?.value;

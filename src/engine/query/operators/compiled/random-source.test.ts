@@ -145,7 +145,9 @@ function outcome(run: (scope: object) => unknown) {
       },
     });
     return { value, text: shown([value, counts.a, counts.b]), fails: false };
-  } catch {
+  } catch (error) {
+    // A loop may refuse a batch, but writing its code must not fail.
+    if (/-writer\.ts|RowLoop/.test(String((error as Error | undefined)?.stack))) throw error;
     return { value: undefined, text: "fails", fails: true };
   }
 }

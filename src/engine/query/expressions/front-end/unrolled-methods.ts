@@ -1,0 +1,76 @@
+/** Evaluates a method with a callback for a short list whose items are known, without a loop. */
+
+import type { Node } from "@babel/types";
+import { constant, type Expression, operator, UNDEFINED } from "../expression.ts";
+import { joined } from "./list-drafts.ts";
+import type { Frame, Machine, Value } from "./machine.ts";
+
+interface Iteration {
+  readonly of: Value;
+  readonly items: readonly Value[];
+  readonly values: readonly Value[];
+  readonly maker: Node;
+  readonly frame: Frame;
+}
+
+/** Undefined for any other method. */
+export function unrolled(
+  machine: Machine,
+  name: string,
+  { of, items, values, maker, frame }: Iteration,
+): Value | undefined {
+  const { build } = machine;
+  const [f, start] = values;
+  const isFunction =
+    f?.kind === "closure" ||
+    f?.kind === "standard" ||
+    (f?.kind === "captured" && typeof f.value === "function");
+  if (!isFunction || values.length !== (name === "reduce" ? 2 : 1)) return undefined;
+  const at = (index: number, ...before: Value[]) =>
+    machine.invoke(f, [...before, items[index]!, constant(index), of], maker);
+  const first = (index: number, step: number): Value => {
+    const isIndex = name.endsWith("Index");
+    if (items[index] === undefined) return isIndex ? constant(-1) : UNDEFINED;
+    return machine.branch(
+      at(index),
+      frame,
+      () => (isIndex ? constant(index) : items[index]!),
+      () => first(index + step, step),
+    );
+  };
+  const kept = (item: Value, index: number): Expression => {
+    const test = at(index);
+    const [one, none] = [[machine.settle(item)], []].map(
+      (args): Expression => ({ kind: "array", args }),
+    );
+    return machine.settle(
+      machine.branch(
+        test,
+        frame,
+        () => one!,
+        () => none!,
+      ),
+    );
+  };
+  const truth = (index: number): Value => {
+    const e = machine.settle(at(index));
+    return build.make(operator("!", build.make(operator("!", e))));
+  };
+  if (name.startsWith("findLast")) return first(items.length - 1, -1);
+  if (name.startsWith("find")) return first(0, 1);
+  // An item that is a constant may be the name of a field.
+  if (name === "filter" && items.every(({ kind }) => kind === "constant"))
+    return build.make(joined(items.map((it, index) => build.step(kept(it, index)))), maker);
+  if (name === "reduce") return items.reduce((sum, _, index) => at(index, sum), start!);
+  if (name === "map")
+    return build.make(
+      { kind: "array", args: items.map((_, index) => machine.settle(at(index))) },
+      maker,
+    );
+  if (name !== "some" && name !== "every") return undefined;
+  return items.reduce(
+    (before, _, index) =>
+      machine.logical(name === "some" ? "||" : "&&", before, frame, () => truth(index)),
+    constant(name === "every"),
+  );
+}

@@ -25,7 +25,6 @@ export type FastPath =
   | "merged states"
   | "padded decimals"
   | "projected columns"
-  | "repeated rows"
   | "scanned keys"
   | "side lookups"
   | "sort ranges"
@@ -37,7 +36,6 @@ export type FastPath =
   | "decoded lists"
   | "shredded columns"
   | "split pickers"
-  | "unnested rows"
   | "listed rows"
   | "window rows"
   | "written shapes";

@@ -88,7 +88,7 @@ const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
     (rows) =>
       rows
         .flatMap((it) =>
-          [...(it.items ?? [])].map((item) => ({
+          [...(it.items ?? []).values()].map((item) => ({
             sku: it.id < 8500 ? (item?.sku ?? undefined) : `${it.id}`,
           })),
         )
@@ -208,7 +208,7 @@ const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
         .map(([{ id }, other]) => ({ id, last: other?.items?.at(-1) })),
   ],
   [
-    "repeated rows",
+    "listed rows",
     "in order, before a join",
     (rows) =>
       rows
@@ -482,7 +482,7 @@ test("an error in a repeated row names the record that it stems from", async () 
   const lines = sales.map(({ id }) => `${id},${id === 6000 ? "" : "x"}\n`);
   using folder = new RunFolder({ "a.csv": `id,name\n${lines.join("")}` });
   let taken = 0;
-  onFastPath("repeated rows", () => taken++);
+  onFastPath("listed rows", () => taken++);
   const lengths = from(csv({ columns: { id: "int", name: "string?" } }), {
     path: folder.at("a.csv"),
   })
@@ -502,7 +502,7 @@ test("an error after a join names the line that a collected record stems from", 
   onFastPath("collected probes", () => taken++);
   const lengths = from(text(), { path: folder.at("a.log") })
     .flatMap(function* (line) {
-      for (const key of line.split(" ").slice(1)) yield { key };
+      for (const key of line.split(" ").splice(1)) yield { key };
     })
     .leftJoin(from([0, 1, 2, 3, 4].map((n) => ({ key: `${n}`, name: "x" }))), "key", "key")
     .map(([, found]) => ({ length: found!.name.length }));

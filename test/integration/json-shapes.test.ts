@@ -73,7 +73,7 @@ test.each([
   ["declared", ndjson({ columns: { id: "int", items: "json?", tags: "json?" } })],
 ])("the items of %s lists are unnested, whatever some of them are", async (_, format) => {
   let taken = 0;
-  onFastPath("unnested rows", (rows) => {
+  onFastPath("listed rows", (rows) => {
     taken += rows;
   });
   const lists = (items: string[]) =>
@@ -150,7 +150,7 @@ test.each<[FastPath, string, (sales: Dataset<Sale>) => unknown]>([
         .map((it) => ({ id: it.id, before: it.before, buyer: it.buyer.id })),
   ],
   [
-    "unnested rows",
+    "listed rows",
     "the items of lists",
     (sales) =>
       sales

@@ -90,7 +90,7 @@ const UNNESTING: Record<string, (order: Order) => Iterable<unknown>> = {
 
 test.each(Object.entries(UNNESTING))("flatMap unnests %s", async (_, f) => {
   let taken = 0;
-  onFastPath("unnested rows", (rows) => {
+  onFastPath("listed rows", (rows) => {
     taken += rows;
   });
   expect(await linesOf(table.flatMap(f))).toBe(asLines(orders.flatMap((it) => [...f(it)])));
@@ -120,6 +120,11 @@ const GENERATING: Record<string, (order: Order) => Iterable<unknown>> = {
       .map((part, n) => ({ id, part, n })),
   pairs: ({ id, lines }) =>
     id === 8800 ? [] : lines.flatMap((a) => lines.map((b) => [a.sku, b.sku, a.units < b.units])),
+  "a head and two lists": ({ id, tags, lines }) => [
+    { id, text: "order", share: 1 },
+    ...(tags ?? []).map((text, _, all) => ({ id, text, share: 1 / all.length })),
+    ...lines.slice(0, 3).map(({ sku, units }) => ({ id, text: sku, share: units })),
+  ],
   "what a while loop leaves": function* ({ id }) {
     let left = id;
     while (left > 0) {
@@ -203,7 +208,7 @@ test.each([
   onFastPath("stored lists", (rows) => {
     taken.stored += rows;
   });
-  onFastPath("unnested rows", (rows) => {
+  onFastPath("listed rows", (rows) => {
     taken.unnested += rows;
   });
   const keyOf = ({ id }: Order) => id % (600 / times);

@@ -34,7 +34,7 @@ const LEAVES: Record<string, string> = {
   B: "r.o § r.s § r.n § r.e § r.v § r.is § r.is § true § false",
   A: "r.v § r.is § r.paid § r.big § r.none § r.o § y § null § void 0 § 2n § r.s § r.m § r.e § r.c § it § r.ts",
   L: "r.os",
-  P: "ADD({ n: <N>, s: <S> }); § ADD(<A>);",
+  P: "ADD({ n: <N>, s: <S> }); § ADD({ n: <N>, s: <S> }); § ADD({ n: <D>, s: <A> }); § ADD(<A>);",
   T: 'x++; § x += r.n; § y = r.s; § count("a"); § ;',
 };
 const BRANCHES: Record<string, string> = {
@@ -66,6 +66,8 @@ const BRANCHES: Record<string, string> = {
   D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D> § <B> ? <D> : void 0 § <D> || <D> § new Date(r.e.getFullYear(), r.e.getMonth()) § new Date(r.c) § new Date(r.s) § new Date(<A>) § new Date(<D>) § new Date(<D> - <N> * 4e7) § monday(<D>) § plusDays(<D>, <N>) § r.os[1]?.d § <L>.find((it) => <B>).d",
   L: `<L>.filter((it) => <B>) § <L>.filter((it, v) => <B>) § <L>.map((it, v) => ({ ...it, n: <N> })) § r.os ?? [] § r.os ?? [] § (r.ts || []).map((c) => ({ c, n: v })) § <B> ? <L> : [] §
     Array.from({ length: <N> % 4 }, (_, v) => ({ n: <N>, c: <S>, d: <D> })) § Array.from(r.ts, (c, v) => ({ c, n: v })) §
+    [{ n: <N>, c: <S>, d: <D> }, ...<L>] § [...r.os.map((it) => ({ n: it.n, c: it.c })), ...r.ns.map((n, v, all) => ({ n: all[v - 1], c: <S> }))] §
+    [...new Set(r.ts)].map((c) => ({ c })) § [...<S>].map((c) => ({ c, n: v })) § r.os.map((it) => ({ c: r.c, ...it })).concat(<L>) § r.os.flatMap((it) => r.ns.map((n) => ({ it, n, c: it?.c }))) §
     <S>.split("a").map((c, v) => ({ c, n: <N>, d: r.d })) § <S>.match(ALL)?.flatMap((c) => r.ns.map((n) => ({ c, n }))) ?? [] §
     r.ns.map((v) => ({ n: v, c: <S>, d: <D> })) § r.ts?.map((c) => ({ c, n: <N> })) ?? [] § <L>.flatMap((it) => <B> ? [it, it] : [])`,
   P: `if (<B>) <P> § if (<B>) { <T> <P> } else <P> § { <P> <P> } § for (const it of <L>) <P> § for (const it of r.os) <P> §

@@ -274,7 +274,9 @@ test.each([
     "(r) => { const o = []; for (const it of r.all) if (it) o.push(it); return o; }",
     "all.collect(it => it ? [it] : [])",
   ],
-  ["(r) => r.all.map((it, _, all) => all[it])", "opaque(all)"],
+  ["(r) => r.all.map((it, _, all) => all[it])", "all.map(it => all[it])"],
+  ["(r) => r.all.slice(1).map((it, _, all) => all[it])", "opaque(all)"],
+  ["(r) => [r.n, ...r.all]", "[n].concat(spread(all))"],
   ["(r) => { const o = {}; return r.all.map(() => o); }", "opaque(all)"],
   [
     "(r) => { let n; for (const it of r.all) { n = it; break; } return n; }",

@@ -140,6 +140,12 @@ define(undefined, "isDate", BOOLEAN, always);
 const now = () => Date.now();
 define(undefined, "now", NUMBER);
 
+const spread = (items: Iterable<unknown>) => [...items];
+const isIterable = (it: ValueType) => /^(array|set|string)$/.test(formOf(it)) && !it.isNullable;
+const itemsOf = (it: ValueType) =>
+  arrayOf(it.kind === "string" ? STRING : formOf(it) === "map" ? DATA : elementOf(it));
+define(undefined, "spread", itemsOf, (args) => args.every(isIterable));
+
 define(undefined, "urlPart", STRING, never);
 define(undefined, "urlParameter", orNull(STRING), never);
 
@@ -150,6 +156,7 @@ export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
     range,
     turns,
     stepped,
+    spread,
     formatted,
     formattedParts,
     isDate,

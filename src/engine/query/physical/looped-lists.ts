@@ -32,7 +32,7 @@ function loopedPaths(parent: Operator, graph: Graph): Path[] {
 
 function listOf(e: Expression): readonly Expression[] {
   const isIndexed = e.kind === "operator" && e.name === "[]" && has(e.args[1]!, "variable");
-  return e.kind === "loop" || isIndexed || (e.kind === "call" && e.name === "includes")
+  return e.kind === "loop" || isIndexed || (e.kind === "call" && /^(includes|spread)$/.test(e.name))
     ? e.args.slice(0, 1)
     : [];
 }

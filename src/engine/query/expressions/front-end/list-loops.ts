@@ -15,11 +15,21 @@ import {
   turnOf,
   type Variable,
   variable,
+  withoutDefault,
 } from "../loops.ts";
 import { typeOf } from "../typing.ts";
 import { NO_EFFECTS } from "../uses.ts";
 import { ANY } from "../value-type.ts";
-import { allSourcesOf, childrenOf, field, has, isNewObject, onlyReads, sizeOf } from "../walk.ts";
+import {
+  allSourcesOf,
+  childrenOf,
+  field,
+  has,
+  isNewObject,
+  onlyReads,
+  pathOf,
+  sizeOf,
+} from "../walk.ts";
 import { append, joined } from "./list-drafts.ts";
 import {
   type Frame,
@@ -72,11 +82,13 @@ export function methodLoop(
   const list = machine.settle(of);
   const states = others.map((it) => ({ variable: variable("state"), start: machine.settle(it) }));
   if (!isOwnList(list) || states.some(({ start }) => has(start, "opaque"))) return undefined;
-  const [turn, whole] = [turnOf(list), variable("state")];
+  // In a turn, the list is not its default.
+  const [turn, unknown] = [turnOf(list), variable("state")];
+  const whole = pathOf(withoutDefault(list)) ? withoutDefault(list) : unknown;
   const all = [...states.map((it) => it.variable), turn.item, turn.index, whole];
   const args = isUnary(f) ? all.slice(0, 1) : all;
   const body = bodyOf(machine, () => machine.settle(machine.invoke(f, args, maker)));
-  if (body === undefined || nodesInBody(body).has(whole)) return undefined;
+  if (body === undefined || nodesInBody(body).has(unknown)) return undefined;
   const e = loop(name as Loop["name"], { ...turn, body, states });
   return machine.build.make(e, /^(filter|map|flatMap)$/.test(name) ? maker : undefined);
 }

@@ -1,9 +1,28 @@
-/** Evaluates `Object.entries` and its kin for literals, whose properties are known. */
+/** Evaluates the spreads in a list, and `Object.entries` and its kin for literals. */
 
 import type { Node } from "@babel/types";
 import { constant, type Expression, type Property } from "../expression.ts";
+import { childrenOf } from "../walk.ts";
 import { nameIn } from "./bindings.ts";
 import type { Builder } from "./builder.ts";
+import { joined } from "./list-drafts.ts";
+import { isOwnList } from "./list-loops.ts";
+
+export const SPREADS = "spreads a list";
+
+/** Each segment is a literal, or a call of `spread`. */
+export function listOfSegments(
+  build: Builder,
+  segments: readonly Expression[],
+  maker: Node,
+): Expression {
+  if (segments.every((it) => it.kind === "array" || (it.kind === "call" && isOwnList(it))))
+    return build.make(joined(segments), maker);
+  const values = segments.flatMap((it) =>
+    it.kind === "array" ? it.args : build.opaque(SPREADS, childrenOf(it)),
+  );
+  return build.owned(build.opaque(SPREADS, values));
+}
 
 /** Undefined for any other function or argument. */
 export function ofLiteral(

@@ -24,6 +24,7 @@ import { bind, keyOf, nameIn } from "./bindings.ts";
 import { callMethod, callStandard, extremeOf } from "./calls.ts";
 import { append, YIELDED } from "./list-drafts.ts";
 import { isNumber } from "./list-loops.ts";
+import { listOfSegments, SPREADS } from "./literals.ts";
 import { checkReturned } from "./local-dates.ts";
 import {
   type Frame,
@@ -75,11 +76,15 @@ export class Operands {
         );
       }
       case "ArrayExpression": {
-        const { values, isKnown } = this.#list(node.elements);
-        const args = values.map((it) => machine.settle(it));
-        return isKnown
-          ? build.make({ kind: "array", args }, node)
-          : build.owned(build.opaque("spreads a list", args));
+        const segments = node.elements.map((it): Expression => {
+          const value = it
+            ? this.#value(it.type === "SpreadElement" ? it.argument : it)
+            : UNDEFINED;
+          const items = it && it.type !== "SpreadElement" ? [value] : machine.iterated(value);
+          if (items) return { kind: "array", args: items.map((item) => machine.settle(item)) };
+          return it ? call("spread", machine.settle(value)) : build.opaque(SPREADS, []);
+        });
+        return listOfSegments(build, segments, node);
       }
       case "ObjectExpression":
         return this.#object(node);
@@ -168,16 +173,16 @@ export class Operands {
     );
   }
 
-  /** A hole, or a spread of unknown length, stands as one opaque value. */
-  #list(nodes: readonly (Node | null)[]): { values: Value[]; isKnown: boolean } {
+  /** A spread of unknown length stands as one opaque value. */
+  #list(nodes: readonly Node[]): { values: Value[]; isKnown: boolean } {
     const machine = this.#machine;
     let isKnown = true;
     const values = nodes.flatMap((it) => {
-      if (it && it.type !== "SpreadElement") return [this.#value(it)];
-      const list = it ? this.#value(it.argument) : UNDEFINED;
+      if (it.type !== "SpreadElement") return [this.#value(it)];
+      const list = this.#value(it.argument);
       const items = machine.iterated(list);
       isKnown &&= items !== undefined;
-      return items ?? [machine.build.opaque("spreads a list", [machine.settle(list)])];
+      return items ?? [machine.build.opaque(SPREADS, [machine.settle(list)])];
     });
     return { values, isKnown };
   }

@@ -1,6 +1,12 @@
 /** Runs the plan of a map (`map-plan.ts`) on batches, and makes columns of what it computes. */
 
-import { BATCH_ROWS_MAX, type Column, columnOfFlags, rowRange } from "../../../../api/batch.ts";
+import {
+  BATCH_ROWS_MAX,
+  type Column,
+  columnOfFlags,
+  NO_COLUMN,
+  rowRange,
+} from "../../../../api/batch.ts";
 import type { Expression } from "../../expressions/expression.ts";
 import { type ChangeBatch, mappedOf } from "../batches/batch-ways.ts";
 import { asBatch } from "../batches/columns.ts";
@@ -76,24 +82,27 @@ export function compiledMap(
     }
     const origins = passed?.rows.subarray(0, passed.count) ?? batch.rows.subarray(0, count);
     const rows = gives === "listed" ? rowRange(0, origins.length) : origins;
-    const computed = results.map((it): Column => {
+    const computed = results.map((it, at): Column => {
       if (it instanceof Float64Array) return { kind: "date", values: it, mayLack: true };
+      if (plan.encodings[at] === "rows") return NO_COLUMN;
       return it instanceof Int32Array ? columnOfFlags(it) : it.take(rows);
     });
-    if (gives !== "listed")
-      return mappedOf(asBatch(plan.assemble(columns, computed), rows), batch.rows, count);
+    const copy = (index: number, at?: number): Column => {
+      if (gives !== "listed") return columns[index]!;
+      const from =
+        at === undefined ? origins : (results[at] as Int32Array).subarray(0, rows.length);
+      return gathered(columns[index]!, from, copies);
+    };
     copies.release();
-    const repeated = columns.map((it, at) =>
-      plan.copies(at) ? gathered(it, origins, copies) : it,
-    );
-    const listed = asBatch(plan.assemble(repeated, computed), rows);
-    return { ...mappedOf(listed, batch.rows, count)!, origins };
+    const result = asBatch(plan.assemble({ copy, computed: (at) => computed[at]! }), rows);
+    const mapped = mappedOf(result, batch.rows, count)!;
+    return gives === "listed" ? { ...mapped, origins } : mapped;
   };
   return change;
 }
 
 function resultFor(encoding: Encoding, held: HeldResults): Result {
-  if (encoding === "flags") return new Int32Array(BATCH_ROWS_MAX);
+  if (encoding === "flags" || encoding === "rows") return new Int32Array(BATCH_ROWS_MAX);
   if (encoding === "texts") return new ResultTexts();
   if (encoding === "times") return new Float64Array(BATCH_ROWS_MAX);
   return encoding === "dictionary" || encoding === "labels"

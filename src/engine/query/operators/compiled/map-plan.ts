@@ -24,14 +24,22 @@ import {
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
 import { addNested, columnOf, listOf, someOf } from "../batches/columns.ts";
 import type { Bound } from "./cell-writer.ts";
-import { isAbsent, isOfRow, slotOf } from "./layout.ts";
+import { type FlatMapParts, sitesOf } from "./flat-map-parts.ts";
+import { isAbsent, isOfRow, type Slot, slotOf } from "./layout.ts";
 import { isLookup } from "./memos.ts";
+import { merged } from "./merged-sites.ts";
 import { ResultWriter } from "./result-writer.ts";
 import { RowLoop } from "./row-loop.ts";
 import { Spread } from "./spread-columns.ts";
 
-/** Makes a column of the result from the flattened columns of the input, and the computed ones. */
-type Assemble = (input: readonly Column[], computed: readonly Column[]) => Column;
+/** What the columns of the result are made of. */
+export interface Made {
+  /** A flattened column of the input; for an item's, at the rows that the loop has stored. */
+  copy(index: number, rows?: number): Column;
+  computed(at: number): Column;
+}
+
+type Assemble = (made: Made) => Column;
 export const ENCODINGS = [
   "flags",
   "times",
@@ -40,14 +48,12 @@ export const ENCODINGS = [
   "labels",
   "dates",
   "any",
+  "rows",
 ] as const;
 export type Encoding = (typeof ENCODINGS)[number];
 
-/**
- * What an expression gives for a row: its result; `test && result`, where a row may have none; or a
- * list of results, as `collectedOf` gives it.
- */
-export type Results = "one" | "guarded" | "listed";
+/** What an expression gives for a row. */
+export type Results = "one" | FlatMapParts["gives"];
 
 /** No further row begins after so many results, so that most have room for all of theirs. */
 const LISTED_MAX = BATCH_ROWS_MAX / 2;
@@ -65,14 +71,17 @@ export class MapPlan {
   readonly encodings: Encoding[] = [];
   /** The input's columns whose objects may be in the result, once for each place. */
   readonly #passedOn: number[] = [];
-  readonly #copied = new Set<number>();
   readonly #spreads: (readonly [Spread, column: number])[] = [];
   isPossible: boolean;
   readonly #bound: Bound;
   readonly #writer: ResultWriter;
   readonly #isLast: boolean;
+  readonly #copiesItems: boolean;
   readonly #varied: readonly number[];
-  readonly #computed: Expression[] = [];
+  /** For each encoding: its value, or for "rows" none. */
+  readonly #computed: (Expression | undefined)[] = [];
+  /** The items whose rows are stored, each with the place of that among the encodings. */
+  readonly #items = new Map<Expression, number>();
   /** The new objects that are in the result. */
   readonly #placed = new Set<Expression>();
 
@@ -81,9 +90,15 @@ export class MapPlan {
     this.#bound = bound;
     this.#writer = writer;
     this.#isLast = isLast;
+    this.#copiesItems = gives === "listed";
     this.#varied = varied;
     this.isPossible = true;
     const store = (value: Expression) => {
+      // Each place that makes a record comes to the same plan.
+      for (const all of [this.encodings, this.#computed, this.#passedOn, this.#spreads])
+        all.length = 0;
+      this.#placed.clear();
+      this.#items.clear();
       this.assemble = this.#place(value);
       // Whole records gain nothing from waiting in a column.
       if (
@@ -96,8 +111,10 @@ export class MapPlan {
       writer.line(`if (!${writer.truth(childrenOf(bound.e)[0]!)}) { kept++; continue; }`);
       writer.line("passed.rows[passed.count++] = row;");
     }
-    if (gives === "listed") writer.storeItems(bound.e, store);
-    else store(gives === "one" ? bound.e : childrenOf(bound.e)[1]!);
+    if (gives === "listed") {
+      const record = merged(sitesOf(bound.e).map(resultOf), bound.inference);
+      writer.storeItems(bound.e, () => store(record));
+    } else store(gives === "one" ? bound.e : childrenOf(bound.e)[1]!);
     if (writer.statements === "") return;
     const isFull = gives === "listed" ? ` || passed.count > ${LISTED_MAX}` : "";
     writer.line(`kept++; if (held.bytes > ${HELD_BYTES_MAX}${isFull}) break;`);
@@ -108,16 +125,6 @@ export class MapPlan {
   /** Whether its spreads take these columns. */
   takes(columns: readonly Column[]): boolean {
     return this.#spreads.every(([spread, at]) => spread.takes(someOf(columns[at]!)!));
-  }
-
-  /** Whether `assemble` takes this column of the input. */
-  copies(index: number): boolean {
-    return this.#copied.has(index);
-  }
-
-  #copy(index: number): void {
-    this.#passedOn.push(index);
-    this.#copied.add(index);
   }
 
   /** Whether two columns of the result would stand for the same objects. */
@@ -131,59 +138,79 @@ export class MapPlan {
   #place(whole: Expression): Assemble {
     const [e, { input }] = [resultOf(whole), this.#bound];
     for (const step of stepsOf(whole)) this.#writer.step(step);
-    const slot = slotOf(input, e);
     if (isAbsent(input, e) || (e.kind === "constant" && e.value === undefined)) {
       this.#writer.step(e);
       return () => NO_COLUMN;
     }
-    if (slot && isOfRow(input, e) && !this.#mayBeOrphan(e)) {
-      this.#writer.step(e);
-      this.#copy(slot.index);
-      return (columns) => columns[slot.index]!;
-    }
+    if (this.#copied(e)) return this.#copy(e);
     const parts =
       e.kind === "array" ? { ...e.args } : e.kind === "object" ? this.#fieldsOf(e) : undefined;
     const names = Object.keys(parts ?? {});
     if (names.length === 0) return (e.kind === "object" && this.#around(e)) || this.#compute(e);
     this.#noteObject(e);
     const inner = (Object.values(parts!) as Expression[]).map((it) => this.#place(it));
-    return (given, computed) => {
-      const columns = inner.map((assemble) => assemble(given, computed));
+    return (made) => {
+      const columns = inner.map((assemble) => assemble(made));
       return columnOf(e.kind === "array" ? listOf(columns) : { names, columns });
     };
   }
 
   /** For a literal with one spread whose records have only `SomeFields`. */
   #around(e: ExpressionOf<"object">): Assemble | undefined {
-    const { input } = this.#bound;
     const parts = spliced(e);
     const at = parts.findIndex((it) => it.name === undefined && !this.#spread(it.value));
     const { value, except = [] } = parts[at] ?? {};
-    const slot = value && isOfRow(input, value) ? slotOf(input, value) : undefined;
+    const slot = value && this.#copied(value);
     if (slot?.kind !== "record" || slot.type.kind !== "object" || !slot.type.isOpen) return;
-    if (slot.type.isNullable || this.#mayBeOrphan(value!)) return undefined;
+    if (slot.type.isNullable) return undefined;
     const [before, after] = [parts.slice(0, at), parts.slice(at + 1)].map((own) =>
       this.#fieldsOf({ ...e, parts: own }),
     );
     if (before === undefined || after === undefined) return undefined;
     if (this.#bound.inference.failing.has(e)) this.#writer.step(e);
     this.#noteObject(e);
-    this.#copy(slot.index);
+    const copy = this.#copy(value!);
     const spread = new Spread(Object.keys(before), except, Object.keys(after));
     const own = [before, after].flatMap(Object.values<Expression>).map((it) => this.#place(it));
     this.#spreads.push([spread, slot.index]);
-    return (given, computed) =>
+    return (made) =>
       spread.columnOf(
-        given[slot.index] as ValueColumn,
-        own.map((assemble) => assemble(given, computed)),
+        copy(made) as ValueColumn,
+        own.map((assemble) => assemble(made)),
       );
   }
 
+  /** The slot of a value that stays the column that it is. */
+  #copied(e: Expression): Slot | undefined {
+    const { input } = this.#bound;
+    const slot = slotOf(input, e);
+    const isReached = slot && (this.#copiesItems || isOfRow(input, e));
+    return isReached && !this.#mayBeOrphan(e) ? slot : undefined;
+  }
+
   #mayBeOrphan(path: Expression): boolean {
-    if (path.kind !== "field" || !path.isOptional) return false;
+    if (path.kind !== "field") return path.kind !== "input" && path.kind !== "variable";
+    const owner = slotOf(this.#bound.input, path.of)!;
+    if (owner.item) return true;
     return (
-      slotOf(this.#bound.input, path.of)!.type.isNullable === true || this.#mayBeOrphan(path.of)
+      path.isOptional === true && (owner.type.isNullable === true || this.#mayBeOrphan(path.of))
     );
+  }
+
+  #copy(e: Expression): Assemble {
+    const { input } = this.#bound;
+    const { index } = slotOf(input, e)!;
+    this.#writer.step(e);
+    this.#passedOn.push(index);
+    if (isOfRow(input, e)) return (made) => made.copy(index);
+    let item = e;
+    while (item.kind === "field" && !slotOf(input, item.of)!.item) item = item.of;
+    if (!this.#items.has(item)) {
+      this.#items.set(item, this.#computed.push(undefined) - 1);
+      this.#writer.storeRow(item, `out${this.encodings.push("rows") - 1}`);
+    }
+    const rows = this.#items.get(item)!;
+    return (made) => made.copy(index, rows);
   }
 
   /** In the order of an object's keys. Undefined if the fields of a spread are not known. */
@@ -203,9 +230,8 @@ export class MapPlan {
     const literal = e.kind === "object" && this.#fieldsOf(e);
     if (literal) return Object.entries(literal);
     if (isAbsent(this.#bound.input, e)) return [];
-    const type = isOfRow(this.#bound.input, e) ? slotOf(this.#bound.input, e)?.type : undefined;
-    if (type?.kind !== "object" || type.isOpen || type.isNullable || this.#mayBeOrphan(e))
-      return undefined;
+    const type = this.#copied(e)?.type;
+    if (type?.kind !== "object" || type.isOpen || type.isNullable) return undefined;
     return Array.from(type.fields.keys(), (name) => [name, field(e, name)]);
   }
 
@@ -229,12 +255,12 @@ export class MapPlan {
     }
     const counts = nodesOf(e).some(({ kind }) => kind === "count");
     const known =
-      isPrimitive(type) && !counts ? this.#computed.findIndex((it) => isSame(it, e)) : -1;
-    if (known >= 0) return (_, computed) => computed[known]!;
+      isPrimitive(type) && !counts ? this.#computed.findIndex((it) => it && isSame(it, e)) : -1;
+    if (known >= 0) return (made) => made.computed(known);
     const at = this.#computed.push(e) - 1;
     this.encodings.push(this.#encodingOf(e, type, at));
     this.#store(e, this.encodings[at]!, `result${at}`, `out${at}`);
-    return (_, computed) => computed[at]!;
+    return (made) => made.computed(at);
   }
 
   #encodingOf(e: Expression, type: ValueType, at: number): Encoding {

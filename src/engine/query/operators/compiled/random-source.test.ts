@@ -186,13 +186,11 @@ const seen = {
   mapped: 0,
   flattened: 0,
   unpivoted: 0,
-  unnested: 0,
   listed: 0,
   loops: 0,
 };
 onFastPath("compiled loop", () => seen.loops++);
 onFastPath("listed rows", () => seen.listed++);
-onFastPath("unnested rows", () => seen.unnested++);
 
 function check(f: UserFunction, e: Expression, records: Column): void {
   const same = (what: string, actual: unknown, expected: unknown) => {
@@ -311,9 +309,7 @@ test("expressions, types, used fields and compiled loops agree with the function
     functions.pop()!();
     for (const [at, f] of functions.entries()) check(f, expressions[at]!, randomRecords(next));
   }
-  const { opaque, total, flattened, unnested, listed, ...others } = seen;
-  expect(Math.min(opaque, total, flattened, unnested, listed)).toBeGreaterThan(
-    0.03 * ROUNDS * FUNCTIONS,
-  );
+  const { opaque, total, flattened, listed, ...others } = seen;
+  expect(Math.min(opaque, total, flattened, listed)).toBeGreaterThan(0.03 * ROUNDS * FUNCTIONS);
   expect(Math.min(...Object.values(others))).toBeGreaterThan(0.35 * ROUNDS * FUNCTIONS);
 });

@@ -14,8 +14,9 @@ import {
   stepsOf,
 } from "../../expressions/expression.ts";
 import { isPrimitive } from "../../expressions/value-type.ts";
-import { childrenOf, isConstant } from "../../expressions/walk.ts";
+import { childrenOf, isConstant, nodesOf } from "../../expressions/walk.ts";
 import { ColumnWriter } from "./column-writer.ts";
+import { isBySite } from "./merged-sites.ts";
 import { PARTS_MAX } from "./result-dictionary.ts";
 
 /** What becomes of a missing value: it stays missing, a template spells it out, or a call fails. */
@@ -28,27 +29,52 @@ export class ResultWriter extends ColumnWriter {
   /** The row of the result that is being stored. */
   place = "row";
 
-  /** Writes what gives each item of a `collectedOf` list the next place, where `store` puts it. */
-  storeItems(whole: Expression, store: (item: Expression) => void): void {
+  /** The index in `sitesOf` of the record that is being stored. */
+  #site = -1;
+  #coded = 0;
+
+  /** Writes what gives each record of a "listed" expression the next place, for `store` to fill. */
+  storeItems(whole: Expression, store: () => void): void {
     for (const step of stepsOf(whole)) this.step(step);
     const e = resultOf(whole);
     if (e.kind === "loop") this.fold(e, (list) => this.storeItems(list, store));
+    else if (e.kind === "call") for (const list of e.args) this.storeItems(list, store);
     else if (e.kind === "operator") {
       const test = this.truth(e.args[0]!);
       this.block(`if (${test})`, test, () => this.storeItems(e.args[1]!, store));
       this.block("else", `!${test}`, () => this.storeItems(e.args[2]!, store));
     } else if (e.kind !== "array") this.step(e);
-    else if (e.args.length > 0) {
-      this.place = this.variable("passed.count++");
-      this.line(`if (${this.place} === ${BATCH_ROWS_MAX}) throw row;`);
-      this.line(`passed.rows[${this.place}] = row;`);
-      store(e.args[0]!);
-    }
+    else for (const record of e.args) this.#storeItem(record, store);
+  }
+
+  #storeItem(record: Expression, store: () => void): void {
+    for (const step of stepsOf(record)) this.step(step);
+    this.#site++;
+    this.place = this.variable("passed.count++");
+    this.line(`if (${this.place} === ${BATCH_ROWS_MAX}) throw row;`);
+    this.line(`passed.rows[${this.place}] = row;`);
+    store();
+  }
+
+  /** Stores the row of an item's value in its column. */
+  storeRow(e: Expression, out: string): void {
+    this.line(`${out}[${this.place}] = ${this.row(e)};`);
+  }
+
+  override step(e: Expression): void {
+    super.step(isBySite(e) ? e.args[this.#site]! : e);
+  }
+
+  override value(e: Expression): string {
+    if (isBySite(e)) return this.value(e.args[this.#site]!);
+    // A merged literal has another value in each place.
+    return this.#site >= 0 && nodesOf(e).some(isBySite) ? this.write(e) : super.value(e);
   }
 
   /** The values of which `e` gives one. */
   #outcomes(whole: Expression): readonly Expression[] {
     const e = resultOf(whole);
+    if (isBySite(e)) return e.args.flatMap((it) => this.#outcomes(it));
     return this.#isChoice(e) ? e.args.slice(-2).flatMap((it) => this.#outcomes(it)) : [e];
   }
 
@@ -61,6 +87,7 @@ export class ResultWriter extends ColumnWriter {
   #choose(whole: Expression, write: (outcome: Expression) => void): void {
     for (const step of stepsOf(whole)) this.step(step);
     const e = resultOf(whole);
+    if (isBySite(e)) return this.#choose(e.args[this.#site]!, write);
     if (!this.#isChoice(e)) return write(e);
     const test =
       e.name === "??" ? this.shared(`!${this.isMissing(e.args[0]!)}`) : this.truth(e.args[0]!);
@@ -86,12 +113,11 @@ export class ResultWriter extends ColumnWriter {
 
   /** Stores the code of a text in `dictionary`. Each outcome has places of its own there. */
   storeCode(whole: Expression, dictionary: string, out: string): void {
-    let outcomes = 0;
     this.#choose(whole, (e) => {
       const value = this.value(e);
       const isCoded = this.slot(e)?.dictionary === "small";
       const key = e.kind === "constant" ? "-1" : isCoded ? this.code(e) : this.keyOf(e);
-      const code = key ? `codeBy(${key} + ${1021 * outcomes++}, ${value})` : `codeOf(${value})`;
+      const code = key ? `codeBy(${key} + ${1021 * this.#coded++}, ${value})` : `codeOf(${value})`;
       this.line(`${out}[${this.place}] = ${dictionary}.${code};`);
     });
   }

@@ -84,7 +84,7 @@ function itemsOf(whole: Expression): readonly Expression[] | undefined {
     if (e.name === "collect") return itemsOf(addedBy(e));
     return makesList(e) ? itemsOf(e.name === "filter" ? list : body) : undefined;
   }
-  if (e.kind === "call" && e.name === "concat") {
+  if (e.kind === "call" && /^(concat|spread)$/.test(e.name)) {
     const all = e.args.map(itemsOf);
     return all.every((it) => it !== undefined) ? all.flat() : undefined;
   }

@@ -5,8 +5,8 @@ import { partsIn } from "../../spark/support/spark-run.ts";
 import { sheaf } from "./command.ts";
 import type { RunFolder } from "./run-folder.ts";
 
-/** Gives its file, and the parts of a local run that stores its records. */
-export async function guessedOutput(folder: RunFolder, isWrong: boolean) {
+/** Gives its file, and the parts of a local run that stores its records. `turns` slow it down. */
+export async function guessedOutput(folder: RunFolder, isWrong: boolean, turns = 0) {
   const lines = Array.from({ length: 18_000 }, (_, id) =>
     JSON.stringify({ id, text: "x".repeat(999), ...(isWrong && id === 1500 && { rare: 1 }) }),
   );
@@ -16,6 +16,7 @@ export async function guessedOutput(folder: RunFolder, isWrong: boolean) {
     `import { from, ndjson } from "sheaf";
 export default from(ndjson(), { path: ${JSON.stringify(folder.at("guessed.ndjson"))} })
   .map(({ text, ...others }) => others)
+  .filter(({ id }) => { let n = id; for (let i = 0; i < ${turns}; i++) n = (n * 31 + i) % 1009; return n >= 0; })
   .write({ format: "csv" });`,
   );
   const output = folder.freshOutput();

@@ -276,7 +276,8 @@ test.each([
   ],
   ["(r) => r.all.map((it, _, all) => all[it])", "all.map(it => all[it])"],
   ["(r) => r.all.slice(1).map((it, _, all) => all[it])", "opaque(all)"],
-  ["(r) => [r.n, ...r.all]", "[n].concat(spread(all))"],
+  ["(r) => [r.n, ...r.all]", "[n].concat([...all])"],
+  ["(r) => { let { n } = r; while (n > r.m) n /= 2; return n; }", "loop(n, m)[0]"],
   ["(r) => { const o = {}; return r.all.map(() => o); }", "opaque(all)"],
   [
     "(r) => { let n; for (const it of r.all) { n = it; break; } return n; }",

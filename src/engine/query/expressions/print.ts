@@ -1,7 +1,7 @@
 /** Shows expressions in plans. The text is short, and is not meant to be parsed. */
 
 import { type Expression, type ExpressionOf, INPUT, isObject } from "./expression.ts";
-import { partsOf } from "./loops.ts";
+import { isEndless, partsOf } from "./loops.ts";
 import { isMethod } from "./standard.ts";
 import { field, has, nodesOf, pathsOf } from "./walk.ts";
 
@@ -79,21 +79,21 @@ function wholeText(e: Expression, outer: number): string {
       ];
       return shown.length === 1 ? textOf(shown[0]!, outer) : `(${list(shown)})`;
     }
-    case "opaque": {
-      const paths = pathsOf(e).map((path) => path.reduce(field, INPUT));
-      return `opaque(${list(paths)})`;
-    }
+    case "opaque":
+      return e.isClock ? "Date.now()" : `opaque(${pathsText(e)})`;
     case "orTrue":
       return textOf(e.args[0]!, outer);
     case "operator":
       return operatorText(e, outer);
     case "call":
+      if (e.name === "spread") return `[...${list(e.args)}]`;
       if (!isMethod(e.name)) return `${e.name}(${list(e.args)})`;
       return `${textOf(e.args[0]!, TIGHT + 1)}.${e.name}(${list(e.args.slice(1))})`;
     case "variable":
       return VARIABLES[e.name] ?? e.name;
     case "loop": {
       const { list: of, body, states } = partsOf(e);
+      if (isEndless(of)) return `loop(${pathsText(e)})`;
       const f = `${states.length > 0 ? "(state, it)" : "it"} => ${print(body)}`;
       const args = [f, ...states.map(({ start }) => print(start))];
       return `${textOf(of, TIGHT + 1)}.${e.name}(${args.join(", ")})`;
@@ -101,6 +101,12 @@ function wholeText(e: Expression, outer: number): string {
     default:
       return `${e.kind}(${list(e.args)})`;
   }
+}
+
+function pathsText(e: Expression): string {
+  return pathsOf(e)
+    .map((path) => print(path.reduce(field, INPUT)))
+    .join(", ");
 }
 
 function operatorText({ name, args }: ExpressionOf<"operator">, outer: number): string {

@@ -14,6 +14,8 @@ import { isIndexed, ownerOf } from "./layout.ts";
 const TURNS_MAX = 2 ** 20;
 
 export class ItemWriter extends CellWriter {
+  /** Set if the values of a record decide how many turns a loop has. */
+  mayTakeLong = false;
   /** The variable with the row of each item, in the loop that is being written. */
   readonly #rows = new Map<Expression, string>();
 
@@ -87,6 +89,7 @@ export class ItemWriter extends CellWriter {
     if (rangeOf(list) || formOf(this.type(list)) !== "array") return undefined;
     const all = length || isEndless(list) ? undefined : this.value(list);
     const [at, most] = [this.newName(), length && this.shared(`Math.trunc(${this.value(length)})`)];
+    this.mayTakeLong ||= all === undefined;
     if (most) this.line(`if (${most} > ${TURNS_MAX}) throw row;`);
     const goesOn = all ? `${at} < ${all}.length` : most ? `${at} < ${most}` : "";
     const enter = () => {

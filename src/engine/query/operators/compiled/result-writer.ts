@@ -15,6 +15,7 @@ import {
 } from "../../expressions/expression.ts";
 import { isPrimitive } from "../../expressions/value-type.ts";
 import { childrenOf, isConstant, nodesOf } from "../../expressions/walk.ts";
+import { HELD_BYTES_MAX } from "../batches/batched-map.ts";
 import { ColumnWriter } from "./column-writer.ts";
 import { isBySite } from "./merged-sites.ts";
 import { PARTS_MAX } from "./result-dictionary.ts";
@@ -51,7 +52,9 @@ export class ResultWriter extends ColumnWriter {
     for (const step of stepsOf(record)) this.step(step);
     this.#site++;
     this.place = this.variable("passed.count++");
-    this.line(`if (${this.place} === ${BATCH_ROWS_MAX}) throw row;`);
+    // A loop ends only between rows, so one with too many results goes to the user's function.
+    const isFull = `${this.place} === ${BATCH_ROWS_MAX} || held.bytes > ${4 * HELD_BYTES_MAX}`;
+    this.line(`if (${isFull}) throw row;`);
     this.line(`passed.rows[${this.place}] = row;`);
     store();
   }

@@ -64,8 +64,9 @@ export class RowLoop {
     this.#cells = [...writer.cells.values()];
     this.#counters = writer.counters;
     this.#counts = new Float64Array(2 * writer.counters.length);
-    // A watcher names the record at which a regular expression hangs.
+    // A watcher names the record at which a regular expression or a loop hangs.
     const mayHang =
+      writer.mayTakeLong ||
       /\.(test|exec|match|search|replace|replaceAll|split|fill)\(/.test(writer.statements) ||
       writer.constants.includes(quickSplit);
     const make = compiled<(...constants: unknown[]) => Run>(

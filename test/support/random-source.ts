@@ -15,6 +15,9 @@ function monday(v) { const d = new Date(v); d.setDate(d.getDate() - (d.getDay() 
 var HOUR = new Intl.DateTimeFormat("en", { day: "numeric", hour: "numeric" }), EUR = new Intl.NumberFormat("de");
 var pick = (o, keys) => Object.fromEntries(keys.map((k) => [k, o[k]]));
 function faults(a, b, c) { const all = []; if (a) all.push("a"); if (b) all.push(c, "b"); return all; }
+var Line = class _Line { unit = LIMIT; note; constructor(r, n = 2) { if (n === 1) throw new Error("one"); this.r = r; this.n = n * this.unit; }
+  static of(r) { return new _Line(r); } get sum() { return this.n + this.r.n; } above(v) { return this.sum > v ? this.r.s : this.note; } grow() { return this.n++; } };
+var Odd = class { constructor(v) { if (v) this.v = v; this.all = [v]; } };
 function dayOf(d) { return d.toISOString().slice(0, 10); }
 function plusDays(v, n) { const d = new Date(v); d.setUTCDate(d.getUTCDate() + n); return d; }
 function must(v) { if (!v) throw new Error("missing"); return v; }
@@ -46,7 +49,7 @@ const BRANCHES: Record<string, string> = {
     <D>.getUTCHours() § <D>.getUTCSeconds() § RATES[<S>] § tools.twice(<N>) § total(<N>, <N>) § ignore(<A>, <N>) §
     x = <N> § x ||= <N> § must(<N>) § ({ a: <A>, b: <N> }).b § [1, 2][<N>] § TIERS.findIndex((t) => t.from < r.m) §
     <D>.getTimezoneOffset() § [0, 1, 2].findLastIndex((v) => <B>) § ["m", "s", "e"].filter((k) => r[k] == null).length §
-    faults(<B>, <B>, <A>).length § Object.values({ b: <N>, 1: <N> }).reduce((a, v) => 2 * a + v, 0) § <L>.length § <L>.reduce((v, it) => v + <N>, <N>) § <L>.findIndex((it, v) => <B>) § <L>.find((it) => <B>)?.n §
+    new Line(r, <N>).sum § Line.of(<A>).sum § new Line(r.o).none § faults(<B>, <B>, <A>).length § Object.values({ b: <N>, 1: <N> }).reduce((a, v) => 2 * a + v, 0) § <L>.length § <L>.reduce((v, it) => v + <N>, <N>) § <L>.findIndex((it, v) => <B>) § <L>.find((it) => <B>)?.n §
     r.os.find((it) => (count("a"), <B>))?.n § r.ns.findIndex((v) => (count("b"), <B>)) §
     Math.max(...r.ns) § Math.min(...<L>.map((it) => <N>)) § r.ns[1] § r.ns[<N>] § r.ns[<S>] § r.os[r.os.length - 1]?.n § r.os[<N>].n § r.ns.at(-1) § r.ts?.length § r.os[0].n §
     r.ns.filter((v) => <B>).map((v) => <N>).reduce((a, v, i) => a + v * i, 0) § r.ns.reduce((a, v) => <A>, <A>)`,
@@ -55,7 +58,7 @@ const BRANCHES: Record<string, string> = {
     <S>?.trim().toLowerCase() § <S>.slice(-3) § <S>.slice(1, -1) § <S> + <S> § <S> + <N> § \`\${r.c}|\${<N>}\${<D>.getUTCDay()}\` § r.c + r.o?.c § <B> ? <S> : null §
     <D>.toLocaleDateString("en-US", { weekday: "long" }) § <D>.toLocaleDateString() § <S>.split("a").join(<S>) §
     <D>.toLocaleString("de", { day: "numeric", hour: "2-digit", timeZone: "Asia/Kathmandu" }) §
-    <D>.toLocaleTimeString("en", { hour: "numeric", minute: "numeric" }) § <D>.toJSON() § typeof <A> § String(<A>) § <N>.toFixed(1) § NAMES.get(<A>) § HOUR.format(r.d) § HOUR.formatToParts(r.d).find((p) => p.type === "hour").value § WORDS.findLast((w) => w < <S>) §
+    <D>.toLocaleTimeString("en", { hour: "numeric", minute: "numeric" }) § <D>.toJSON() § typeof <A> § String(<A>) § <N>.toFixed(1) § NAMES.get(<A>) § HOUR.format(r.d) § new Line(r).above(<N>) § HOUR.formatToParts(r.d).find((p) => p.type === "hour").value § WORDS.findLast((w) => w < <S>) §
     /(?<a>a)|(?<constructor>b)/.exec(<S>)?.groups.constructor § r.c.match(/(?<é>é)|b/)?.groups?.é § r.s.match(WORD).groups?.a § WORDS.filter((w, v) => <B>).join() § ({ ...TIERS })[r.c]?.name §
     HOUR.format(r.e ?? <N> ?? 0) § EUR.format(<A>) § faults(<B>, <B>, <A>).join() §
     new Intl.DateTimeFormat("en", { timeZone: r.is ? "Asia/Tokyo" : r.c ? "UTC" : r.s }).format(r.d) § r.d.toLocaleString("en", { hour: r.is ? "numeric" : r.v }) §
@@ -129,6 +132,7 @@ const TRAPS: Record<string, string> = {
     { const d = new Date(<D>); y = d; d.setDate(2); } § { const d = new Date(0); for (const n of [3, 4]) { d.setDate(n); y ??= d; } } §
     for (let d = new Date(0), n = 0; n < 2; n++, d.setUTCDate(9)) y ??= d; § { const d = new Date(0); y = must(d); d.setDate(2); } §
     { const d = new Date(0); while (d < 2e8) { y ??= ignore(0, [d]); d.setTime(+d + 1e8); } } § { const d = new Date(0); x = d - (d.setTime(5), 1); } §
+    { const l = new Line(r); l.grow(); y = l.sum; } § y = new Odd(<A>).v; § y = new Line(r.o); § { const l = new Line({ n: 1 }); touch(l.r); y = l.sum; } § Line(r); §
     r.n = <S>; § delete r.m; § { const o = { n: r.n }; touch(o); y = o.n; } § { const all = [1]; all.pop(); y = all[0]; } §
     try { <T> } catch { <T> } § for (const it of r.pair) <T> § r.pair.forEach(() => x++); § { const o = { r }; touch(o.r); }`,
 };

@@ -224,6 +224,12 @@ const SPACE = `var S; ((S2) => { S2.MIN = 3; function big(r) { return r.n > S2.M
 test.each([
   [`${MONEY} };`, "M.gross(r)", "n * 2 + 2"],
   [`${RANGE} }, low = new R(5);`, "low.has(r.n)", "n < 5"],
+  [`${RANGE} };`, "new R(r.n).has(1)", "1 < n"],
+  [
+    "var L = class { by = 2; constructor(r) { this.r = r; } get n() { return this.r.n * this.by; } };",
+    "new L(r).n",
+    "n * 2",
+  ],
   [ENUM, "E[r.n] + E.A", "{...}[n] + 0"],
   [SPACE, "S.big(r)", "n > 3"],
 ])("with %s, %s is inlined", async (module, body, expected) => {
@@ -241,6 +247,9 @@ test.each([
   [`${RANGE} leak(all) { all.push(this); } }, low = new R(5);`, "low.has(r.n)"],
   [`${RANGE} }, low = new R(5), f = () => { low.hi = 1; };`, "low.has(r.n)"],
   [`${RANGE} }, low = new R(5), f = () => { R.prototype.has = f; };`, "low.has(r.n)"],
+  [`${RANGE} }, f = () => { R.prototype.has = f; };`, "new R(r.n).has(1)"],
+  [`${RANGE} grow() { return this.hi++; } };`, "new R(r.n).grow()"],
+  [`${RANGE} set hi(n) {} };`, "new R(r.n).has(1)"],
   [`${ENUM} var f = () => { E.A = 1; };`, "E[r.n]"],
   [`${SPACE} var f = () => { S.MIN++; };`, "S.big(r)"],
   [SPACE.replace("S2.big =", "S2.f = () => S2.MIN++; S2.big ="), "S.big(r)"],

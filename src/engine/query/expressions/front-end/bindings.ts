@@ -20,7 +20,7 @@ import {
   Unreadable,
   type Value,
 } from "./machine.ts";
-import type { Name } from "./parsed.ts";
+import type { FieldTarget, Name } from "./parsed.ts";
 
 export function read(
   { build }: Machine,
@@ -122,6 +122,12 @@ export function bind(machine: Machine, target: Node, value: Value, frame: Frame)
       return bindProperties(machine, target, value, frame);
     case "MemberExpression":
     case "OptionalMemberExpression": {
+      const { self } = frame;
+      if ((target as FieldTarget).isField && frame.isExact && self?.kind === "instance")
+        return void self.fields.set(
+          nameIn(keyOf(machine, target.property, target.computed, frame))!,
+          value,
+        );
       const owner = machine.expression(target.object, frame);
       const [key, stored] = [
         keyOf(machine, target.property, target.computed, frame),
@@ -143,6 +149,29 @@ export function bind(machine: Machine, target: Node, value: Value, frame: Frame)
     }
     default:
       throw new Unreadable("has syntax that is not followed");
+  }
+}
+
+/** With `knowsCount`, the function gets no more than `args`. */
+export function bindParameters(
+  machine: Machine,
+  params: readonly Node[],
+  args: readonly Value[],
+  frame: Frame,
+  knowsCount: boolean,
+): void {
+  const { build } = machine;
+  for (const arg of args) if (isExpression(arg)) build.step(arg);
+  for (const [at, param] of params.entries()) {
+    if (param.type !== "RestElement") {
+      bind(machine, param, args[at] ?? UNDEFINED, frame);
+      continue;
+    }
+    const rest = args.slice(at).map((it) => machine.settle(it));
+    const list = knowsCount
+      ? build.make({ kind: "array", args: rest }, param)
+      : build.opaque("", rest);
+    bind(machine, param.argument, list, frame);
   }
 }
 

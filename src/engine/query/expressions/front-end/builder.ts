@@ -113,6 +113,14 @@ export class Builder {
     }
   }
 
+  escapes(maker: Node): boolean {
+    return this.#escaping.has(maker);
+  }
+
+  letEscape(maker: Node): void {
+    this.#escaping.add(maker);
+  }
+
   /** Those that have been made so far. */
   newObjects(): ReadonlySet<Expression> {
     return new Set(this.#makers.keys());

@@ -125,7 +125,7 @@ export function callMethod(
 ): Value {
   const { build } = machine;
   const isOwn = of.kind === "captured" && typeof propertyOf(of, name)?.value === "function";
-  if (isOwn || of.kind === "standard" || of.kind === "scope")
+  if (isOwn || /^(standard|scope|instance)$/.test(of.kind))
     return machine.invoke(machine.member(of, constant(name)), values, maker, of);
   if (isReplacedMethod(name))
     return build.opaque(
@@ -212,7 +212,7 @@ function isStateless(pattern: Expression): boolean {
 /** An argument that is called with unknown values, any number of times, if it is a function. */
 function callback(machine: Machine, f: Value, maker: Node): Expression {
   const { build } = machine;
-  if (f.kind === "closure" || f.kind === "draft") return machine.settle(f);
+  if (f.kind === "closure" || f.kind === "draft" || f.kind === "instance") return machine.settle(f);
   const mayBeFunction =
     f.kind === "captured" ||
     f.kind === "standard" ||

@@ -61,6 +61,13 @@ function membersOf({ value, changeable }: Captured): PropertyDescriptorMap | und
   return text && areSeen && keys.every(isOwn) ? members : undefined;
 }
 
+/** Those of its prototype, if it is such a class, and they stay as they are. */
+export function instanceMembersOf(of: Captured): PropertyDescriptorMap | undefined {
+  const mayChange = of.changeable.some(([key]) => key === ANY_KEY || key === "prototype");
+  if (of.source || mayChange || !isClass(of.value) || membersOf(of) === undefined) return undefined;
+  return Object.getOwnPropertyDescriptors<object>(Reflect.get(of.value, "prototype"));
+}
+
 export function isClass(value: unknown): boolean {
   return (
     typeof value === "function" &&

@@ -15,16 +15,18 @@ import {
 import { globalNamed } from "../standard.ts";
 import { ANY_EFFECTS, NO_EFFECTS, READS } from "../uses.ts";
 import { has, sizeOf } from "../walk.ts";
-import { bind, captured, nameIn, read } from "./bindings.ts";
+import { bind, bindParameters, captured, nameIn, read } from "./bindings.ts";
 import { Builder } from "./builder.ts";
 import { callStandard } from "./calls.ts";
-import { type Captured, effectsOfReading, isFlat, propertyOf } from "./captured.ts";
+import { type Captured, effectsOfReading, isClass, isFlat, propertyOf } from "./captured.ts";
+import { escaped, memberOfInstance } from "./instances.ts";
 import { eitherDraft, generatorOf, joined } from "./list-drafts.ts";
 import {
   CALLBACK,
   type Closure,
   type Frame,
   Inexact,
+  type Instance,
   isExpression,
   isUnary,
   LAZY,
@@ -119,6 +121,7 @@ class Evaluator implements Machine {
     const { build } = this;
     if (isExpression(value)) return value;
     if (value.kind === "draft") return build.make(joined(value.segments), value.maker);
+    if (value.kind === "instance") return escaped(this, value);
     if (value.kind === "standard") return build.opaque(`uses ${value.name}`, [], READS);
     if (value.kind === "captured") {
       const effects = effectsOfReading(value.value, value.changeable);
@@ -135,6 +138,7 @@ class Evaluator implements Machine {
   member(of: Value, key: Expression): Value {
     const name = nameIn(key);
     if (name === undefined) return this.build.make(operator("[]", this.settle(of), key));
+    if (of.kind === "instance") return memberOfInstance(this, of, name);
     if (of.kind === "standard") {
       const path = `${of.name}.${name}`;
       if (/^(Math|Number)\.[A-Z][A-Z\d_a]*$/.test(path)) return constant(globalNamed(path));
@@ -184,8 +188,9 @@ class Evaluator implements Machine {
   invoke(callee: Value, args: readonly Value[], maker: Node, self?: Value): Value {
     if (callee.kind === "standard") return callStandard(this, callee.name, args, maker);
     if (callee.kind === "closure") return this.#apply(callee, args, callee.node);
-    if (callee.kind === "captured") return this.#inline(callee, args, self);
-    if (callee.kind === "draft") return this.invoke(this.settle(callee), args, maker);
+    if (callee.kind === "captured" && !isClass(callee.value))
+      return this.#inline(callee, args, self);
+    if (!isExpression(callee)) return this.invoke(this.settle(callee), args, maker);
     const given = args.map((it) => this.settle(it));
     if (callee.kind !== "field" || callee.of.kind !== "scope" || callee.name !== "count")
       return this.build.opaque(
@@ -195,6 +200,14 @@ class Evaluator implements Machine {
       );
     this.build.step({ kind: "count", args: given });
     return UNDEFINED;
+  }
+
+  construct(instance: Instance, args: readonly Value[]): boolean {
+    if (this.#program.parsed(instance.of.value) === undefined) return false;
+    const result = this.settle(this.#inline(instance.of, args, instance));
+    // An opaque part may have got it, or a part of it.
+    if (has(this.build.step(result), "opaque")) escaped(this, instance);
+    return true;
   }
 
   #inline({ name, value: f }: Captured, args: readonly Value[], owner?: Value): Value {
@@ -246,7 +259,7 @@ class Evaluator implements Machine {
     const evaluate = () => {
       if (reason) build.step(build.opaque(reason, []));
       if (node.type === "FunctionExpression" && node.id) bind(this, node.id, closure, frame);
-      this.#bindParameters(node.params, args, frame, knowsCount && this.#stack.length > 1);
+      bindParameters(this, node.params, args, frame, knowsCount && this.#stack.length > 1);
       const result = new Body(this, frame).evaluate(node.body);
       return result.kind === "draft" ? this.settle(result) : result;
     };
@@ -262,29 +275,6 @@ class Evaluator implements Machine {
       this.#stack.pop();
     }
     return this.#apply(closure, args, identity, knowsCount);
-  }
-
-  #bindParameters(
-    params: readonly Node[],
-    args: readonly Value[],
-    frame: Frame,
-    knowsCount: boolean,
-  ): void {
-    const { build } = this;
-    for (const arg of args) if (isExpression(arg)) build.step(arg);
-    for (const [at, param] of params.entries()) {
-      if (param.type !== "RestElement") {
-        bind(this, param, args[at] ?? UNDEFINED, frame);
-        continue;
-      }
-      const rest = args.slice(at).map((it) => this.settle(it));
-      bind(
-        this,
-        param.argument,
-        knowsCount ? build.make({ kind: "array", args: rest }, param) : build.opaque("", rest),
-        frame,
-      );
-    }
   }
 
   branch(test: Value, frame: Frame, yes: () => Value, no: () => Value): Value {

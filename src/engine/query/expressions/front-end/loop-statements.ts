@@ -65,7 +65,7 @@ export abstract class LoopStatements {
 
   protected abstract run(node: Node, jumps: Jumps): Value;
 
-  protected abstract declare(node: VariableDeclaration): void;
+  protected abstract declareVariables(node: VariableDeclaration): void;
 
   protected value(node: Node): Value {
     return this.machine.value(node, this.frame);
@@ -130,7 +130,7 @@ export abstract class LoopStatements {
 
   protected for(node: ForStatement, jumps: Jumps): Value {
     const { init, test, update, body } = node;
-    if (init?.type === "VariableDeclaration") this.declare(init);
+    if (init?.type === "VariableDeclaration") this.declareVariables(init);
     else this.step(init);
     const counter = counterOf(this.machine, this.frame, node);
     if (counter)

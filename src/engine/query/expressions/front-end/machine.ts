@@ -11,7 +11,7 @@ import type { Captured } from "./captured.ts";
 import type { ParsedFunction } from "./parsed.ts";
 
 /** What syntax evaluates to. Only an expression can be part of another. */
-export type Value = Expression | Captured | Closure | Standard | ListDraft;
+export type Value = Expression | Captured | Closure | Standard | ListDraft | Instance;
 
 export interface Closure {
   readonly kind: "closure";
@@ -32,8 +32,16 @@ export interface ListDraft {
   readonly maker?: Node;
 }
 
+/** See `instances.ts`. */
+export interface Instance {
+  readonly kind: "instance";
+  readonly of: Captured;
+  readonly fields: Map<string, Value>;
+  readonly maker: Node;
+}
+
 export function isExpression(value: Value): value is Expression {
-  return !/^(captured|closure|standard|draft)$/.test(value.kind);
+  return !/^(captured|closure|standard|draft|instance)$/.test(value.kind);
 }
 
 /** The variables of one call. */
@@ -78,6 +86,8 @@ export interface Machine {
   iterated(value: Value): Value[] | undefined;
   /** `maker` is the call, for a function that makes an object. */
   invoke(callee: Value, args: readonly Value[], maker: Node, self?: Value): Value;
+  /** Runs the constructor of a class. False if its code is not followed. */
+  construct(instance: Instance, args: readonly Value[]): boolean;
   /** `test ? yes() : no()`. Variables that a branch assigns become conditional too. */
   branch(test: Value, frame: Frame, yes: () => Value, no: () => Value): Value;
   logical(name: string, left: Value, frame: Frame, right: () => Value): Value;

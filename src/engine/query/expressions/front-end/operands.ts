@@ -22,6 +22,7 @@ import { ANY_EFFECTS, NO_EFFECTS } from "../uses.ts";
 import { isMissing } from "../walk.ts";
 import { bind, keyOf, nameIn } from "./bindings.ts";
 import { callMethod, callStandard, extremeOf } from "./calls.ts";
+import { instanceOf } from "./instances.ts";
 import { append, YIELDED } from "./list-drafts.ts";
 import { isNumber } from "./list-loops.ts";
 import { listOfSegments, SPREADS } from "./literals.ts";
@@ -126,10 +127,13 @@ export class Operands {
       case "OptionalCallExpression":
         return this.#chain(node);
       case "NewExpression": {
-        const [callee, { values }] = [this.#value(node.callee), this.#list(node.arguments)];
+        const [callee, { values, isKnown }] = [
+          this.#value(node.callee),
+          this.#list(node.arguments),
+        ];
         if (callee.kind === "standard")
           return callStandard(machine, `new ${callee.name}`, values, node);
-        return this.#unknown("makes an instance of a class", [callee, ...values]);
+        return instanceOf(machine, isKnown ? callee : machine.settle(callee), values, node);
       }
       case "TaggedTemplateExpression": {
         const owner = "object" in node.tag ? [node.tag.object] : [];

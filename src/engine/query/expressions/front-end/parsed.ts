@@ -49,6 +49,9 @@ export interface Name extends Identifier {
   };
 }
 
+/** `this.name`, where a constructor assigns it whatever its arguments are. */
+export type FieldTarget = Node & { isField?: true };
+
 /** A statement after which these lists are no longer drafts. */
 export type Finishing = Node & { finishes?: readonly number[] };
 

@@ -23,7 +23,7 @@ export class Body extends LoopStatements {
     );
   }
 
-  protected declare({ kind, declarations }: VariableDeclaration): void {
+  protected declareVariables({ kind, declarations }: VariableDeclaration): void {
     if (kind.endsWith("using")) throw new Unreadable("has a using declaration");
     for (const { id, init } of declarations) {
       const keepsValue = kind === "var" && !init;
@@ -94,7 +94,7 @@ export class Body extends LoopStatements {
       case "DoWhileStatement":
         return this.joining(node, /^Return/, jumps, (inner) => this.while(node, inner));
       case "VariableDeclaration":
-        this.declare(node);
+        this.declareVariables(node);
         return jumps.next();
       case "ExpressionStatement":
         if (isInlineCall(node.expression)) this.forEach(node.expression);
@@ -136,7 +136,7 @@ export class Body extends LoopStatements {
 
   #survey(node: Node, returned: Expression[]): void {
     const { build } = this.machine;
-    if (node.type === "VariableDeclaration") this.declare(node);
+    if (node.type === "VariableDeclaration") this.declareVariables(node);
     else if (node.type === "ReturnStatement") returned.push(this.step(node.argument));
     else if (node.type === "ThrowStatement")
       build.step(build.opaque("", [this.step(node.argument)]));

@@ -62,10 +62,10 @@ export function treeOf(root: Node): CodeTree {
   return { root, parents, variables };
 }
 
-/** Undefined for a class or a native function. */
+/** Undefined for a native function. */
 function functionIn(text: string): Node | undefined {
   const node = parsed(text) ?? parsed(`{${text}}`);
-  if (node?.type === "ArrowFunctionExpression" || node?.type === "FunctionExpression") return node;
+  if (/^(ArrowFunction|Function|Class)Expression$/.test(node?.type ?? "")) return node;
   const [method] = node?.type === "ObjectExpression" ? node.properties : [];
   return method?.type === "ObjectMethod" ? method : undefined;
 }

@@ -1,9 +1,10 @@
 /** Parses functions for the front end, and asks their module what may happen to their captures. */
 
 import type { Identifier, Node } from "@babel/types";
-import type { Finishing, Inline, Name, ParsedFunction } from "../front-end/parsed.ts";
+import type { Finishing, GroupUses, Inline, Name, ParsedFunction } from "../front-end/parsed.ts";
 import { STANDARD_GLOBALS } from "../standard.ts";
 import type { Path } from "../uses.ts";
+import { constructorOf } from "./constructors.ts";
 import { Escapes } from "./escapes.ts";
 import { functionTree, isCall, memberName, ownCodeOf } from "./function-code.ts";
 import { groupUsesOf } from "./group-uses.ts";
@@ -13,6 +14,8 @@ import { type Variable, Variables } from "./variables.ts";
 import { mayVary } from "./varying.ts";
 
 const LAYOUT = new Set(["start", "end", "loc", "extra", "errors", "comments"]);
+
+const WHOLE: GroupUses = { touched: [], kept: [[]], callsArrayFrom: false };
 
 export class FunctionParser {
   readonly #code: string;
@@ -32,6 +35,8 @@ export class FunctionParser {
   parse(text: string): ParsedFunction | null {
     const tree = functionTree(text);
     if (tree === undefined) return null;
+    const root = tree.root.type === "ClassExpression" ? constructorOf(tree.root) : tree.root;
+    if (root === undefined) return null;
     const variables = new Variables(tree);
     const fixed = new Map<string, readonly Path[] | undefined>();
     for (const node of variables.parents.keys())
@@ -68,8 +73,8 @@ export class FunctionParser {
       }
     }
     const parsed = {
-      root: tree.root,
-      groupUses: groupUsesOf(tree.root, variables),
+      root,
+      groupUses: root === tree.root ? groupUsesOf(root, variables) : WHOLE,
       fixed: Object.fromEntries(fixed),
       varying: [...fixed.keys()].filter((name) => fixed.get(name) && this.#module!.mayVary(name)),
       outermost: this.#isByName ? [...fixed.keys()] : [],

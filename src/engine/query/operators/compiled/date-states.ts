@@ -16,6 +16,7 @@ import {
   partsOf,
   variable,
 } from "../../expressions/loops.ts";
+import { typeOf } from "../../expressions/typing.ts";
 import { childrenOf, nodesOf, onlyReads, transform } from "../../expressions/walk.ts";
 import { type Slot, slotOf } from "./layout.ts";
 import { isDateOfValue } from "./time-functions.ts";
@@ -24,7 +25,8 @@ export function withTimeStates(root: Expression, input: Slot): Expression {
   return transform(root, (e) => {
     if (e.kind !== "loop" || e.name !== "collect") return e;
     const isDate = (start: Expression) =>
-      slotOf(input, start)?.kind === "date" || isDateOfValue(start);
+      isDateOfValue(start) ||
+      (slotOf(input, start)?.kind === "date" && !typeOf(start, input.type).isNullable);
     return partsOf(e).states.reduce(
       (it, { start }, at) => (isDate(start) && withTime(it, at)) || it,
       e as Loop,

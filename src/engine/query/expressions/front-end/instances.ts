@@ -1,0 +1,48 @@
+/**
+ * An instance of one of the program's classes, which a function makes and only reads. Its fields
+ * are values, and its methods are inlined. Any other use makes it opaque in the next pass.
+ */
+
+import type { Node } from "@babel/types";
+import { type Expression, UNDEFINED } from "../expression.ts";
+import { ANY_EFFECTS } from "../uses.ts";
+import { captured } from "./bindings.ts";
+import { instanceMembersOf } from "./captured.ts";
+import type { Instance, Machine, Value } from "./machine.ts";
+
+const INSTANCE = "makes an instance of a class";
+
+export function instanceOf(
+  machine: Machine,
+  of: Value,
+  args: readonly Value[],
+  maker: Node,
+): Value {
+  const { build } = machine;
+  if (of.kind === "captured" && instanceMembersOf(of) && !build.escapes(maker)) {
+    const instance: Instance = { kind: "instance", of, fields: new Map(), maker };
+    if (machine.construct(instance, args)) return instance;
+  }
+  return build.opaque(
+    INSTANCE,
+    [of, ...args].map((it) => machine.settle(it)),
+    ANY_EFFECTS,
+  );
+}
+
+export function escaped({ build }: Machine, { maker }: Instance): Expression {
+  build.letEscape(maker);
+  return build.opaque(INSTANCE, [], ANY_EFFECTS);
+}
+
+export function memberOfInstance(machine: Machine, instance: Instance, name: string): Value {
+  const { of, fields, maker } = instance;
+  const members = instanceMembersOf(of)!;
+  if (fields.has(name)) return fields.get(name)!;
+  if (name in Object.prototype) return escaped(machine, instance);
+  const { get, value } = members[name] ?? {};
+  const f = get ?? value;
+  if (f === undefined) return UNDEFINED;
+  const code = captured(`${of.name}.${name}`, f, []);
+  return get ? machine.invoke(code, [], maker, instance) : code;
+}

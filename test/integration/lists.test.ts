@@ -88,15 +88,6 @@ const UNNESTING: Record<string, (order: Order) => Iterable<unknown>> = {
   },
 };
 
-test.each(Object.entries(UNNESTING))("flatMap unnests %s", async (_, f) => {
-  let taken = 0;
-  onFastPath("listed rows", (rows) => {
-    taken += rows;
-  });
-  expect(await linesOf(table.flatMap(f))).toBe(asLines(orders.flatMap((it) => [...f(it)])));
-  expect(taken).toBeGreaterThan(5000);
-});
-
 const dayOf = (date: Date) => date.toISOString().slice(0, 10);
 const GENERATING: Record<string, (order: Order) => Iterable<unknown>> = {
   days: ({ id, at }) => {
@@ -135,7 +126,7 @@ const GENERATING: Record<string, (order: Order) => Iterable<unknown>> = {
   },
 };
 
-test.each(Object.entries(GENERATING))("flatMap generates %s", async (_, f) => {
+test.each(Object.entries({ ...UNNESTING, ...GENERATING }))("flatMap lists %s", async (_, f) => {
   let taken = 0;
   onFastPath("listed rows", (rows) => {
     taken += rows;

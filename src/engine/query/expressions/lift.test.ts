@@ -309,6 +309,7 @@ test.each([
   "(r) => { let n = 0; for (let i = 0; i < r.n; i++) n++; return n; }",
   "(r) => { let { n } = r; while (n > 1) n /= 2; return n; }",
   "(r) => Array.from({ length: r.n }, (_, i) => i).includes(3)",
+  "(r) => r.n > 1 && Array.from({ length: 4e9 }, () => r.n)",
   "(r) => { const d = new Date(r.d); do d.setDate(d.getDate() + 1); while (d < r.n); return d; }",
 ])("%s is exact, but stays in its place", async (source) => {
   const { e } = await lifted("", source);

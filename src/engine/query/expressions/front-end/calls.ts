@@ -71,8 +71,8 @@ export function callStandard(
   const [items, f, more] = name === "Array.from" ? values : [];
   const takesTwo = f?.kind === "closure" && f.node.params.every(isAmongTwo);
   if (items && takesTwo && !more && isNative(name) && isExpression(items) && isOwnList(items)) {
-    const all = build.make(call(name, items));
-    const mapped = methodLoop(machine, "map", all, [f], maker);
+    // It is not folded, since a constant length may be huge.
+    const mapped = methodLoop(machine, "map", call(name, items), [f], maker);
     if (mapped && !isReplacedMethod("map")) return mapped;
   }
   const takesCallback = /^(Array\.from|JSON\.(parse|stringify))$/.test(name);

@@ -17,7 +17,7 @@ import {
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { type Expression, INPUT, operator, UNDEFINED } from "../../expressions/expression.ts";
 import { fieldUsesOf } from "../../expressions/field-uses.ts";
-import { isOpen } from "../../expressions/loops.ts";
+import { isOpen, mayNotEnd } from "../../expressions/loops.ts";
 import { type FieldUses, NO_USES } from "../../expressions/uses.ts";
 import { field, has, isSame, nodesOf, transform } from "../../expressions/walk.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
@@ -103,7 +103,8 @@ function rewrite(given: Expression, names: readonly string[]): Rewritten | undef
     const [side, key, other] = original.args;
     if (side?.kind !== "field" || side.of.kind !== "scope" || !names.includes(side.name)) return it;
     if (key === undefined || other !== undefined || has(key, "scope", "count")) return it;
-    if (isOpen(key)) return it;
+    // A key is computed for all rows, also for those that would not come to it.
+    if (isOpen(key) || mayNotEnd(key)) return it;
     let at = lookups.findIndex((each) => each.name === side.name && isSame(each.key, key));
     if (at < 0) at = lookups.push({ name: side.name, key, tables: new WeakMap() }) - 1;
     const found = field(INPUT, String(at + 1));

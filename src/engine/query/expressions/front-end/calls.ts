@@ -33,8 +33,8 @@ const PROTOTYPES = [String, Number, BigInt, Date, RegExp, Array, Set, Map].map(
   (it) => it.prototype,
 );
 
-/** No function can change the clock, but a second call gives another time. */
-const CLOCK: Effects = { isPure: false, changes: false, reads: false };
+/** A second call gives another time, but no other function has a part in that. */
+const CLOCK: Effects = { ...ANY_EFFECTS, reads: false };
 
 /** Node has it as JavaScript, so its text does not show that it is the standard one. */
 const STANDARD_URL = URL;

@@ -117,8 +117,9 @@ function presentUnion(one: ValueType, other: ValueType): ValueType {
   }
   if (!isPlain(one) || !isPlain(other)) return ANY;
   if (formOf(one) === "array" && formOf(other) === "array") {
-    const filled = [one, other].filter((it) => it.kind !== "tuple" || it.items.length > 0);
-    return arrayOf(filled.map(elementOf).reduce(union));
+    const areTuples = one.kind === "tuple" && other.kind === "tuple";
+    const items = areTuples ? [...one.items, ...other.items] : [one, other].map(elementOf);
+    return arrayOf(items.reduce(union));
   }
   return { kind: "data", isCoercible: isCoercible(one) && isCoercible(other) };
 }

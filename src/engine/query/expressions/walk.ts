@@ -106,9 +106,9 @@ export function sourcesOf(e: Expression): readonly Expression[] {
   return SELECTS.test(e.name) ? e.args.slice(e.name === "?:" || e.name === "&&" ? 1 : 0) : [];
 }
 
-/** `e` itself, its sources, theirs, and so on. */
-export function allSourcesOf(e: Expression): Set<Expression> {
-  const reached = new Set([e]);
+/** These values, their sources, theirs, and so on. */
+export function allSourcesOf(...values: readonly Expression[]): Set<Expression> {
+  const reached = new Set(values);
   for (const each of reached) for (const source of sourcesOf(each)) reached.add(source);
   return reached;
 }

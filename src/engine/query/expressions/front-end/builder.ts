@@ -20,12 +20,12 @@ import { partOf } from "../tree.ts";
 import { type Effects, NO_EFFECTS } from "../uses.ts";
 import { ANY } from "../value-type.ts";
 import {
+  allSourcesOf,
   childrenOf,
   field,
   isMissing,
   nodesOf,
   sharedObjects,
-  sourcesOf,
   transform,
   withChildren,
 } from "../walk.ts";
@@ -106,11 +106,8 @@ export class Builder {
   }
 
   escape(values: readonly Expression[]): void {
-    const reached = new Set(values);
-    for (const e of reached) {
-      if (this.#makers.has(e)) this.#escaping.add(this.#makers.get(e)!);
-      for (const source of sourcesOf(e)) reached.add(source);
-    }
+    for (const e of allSourcesOf(...values))
+      if (this.#makers.has(e)) this.letEscape(this.#makers.get(e)!);
   }
 
   escapes(maker: Node): boolean {

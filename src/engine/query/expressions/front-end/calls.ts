@@ -20,7 +20,7 @@ import { allSourcesOf, field, has } from "../walk.ts";
 import { propertyOf } from "./captured.ts";
 import { append } from "./list-drafts.ts";
 import { isOwnList, methodLoop } from "./list-loops.ts";
-import { ofLiteral } from "./literals.ts";
+import { ofLiteral, SPREADS } from "./literals.ts";
 import { setInPlace } from "./local-dates.ts";
 import { type Frame, Inexact, isExpression, type Machine, type Value } from "./machine.ts";
 import { receiverOf } from "./parsed.ts";
@@ -229,7 +229,7 @@ export function extremeOf(machine: Machine, name: string, list: Value, maker: No
   if (items) return callStandard(machine, name, items, maker);
   const all = machine.settle(list);
   if (!isOwnList(all) || !isNative(name))
-    return callStandard(machine, name, [machine.build.opaque("spreads a list", [all])], maker);
+    return callStandard(machine, name, [machine.build.opaque(SPREADS, [all])], maker);
   const [turn, state] = [turnOf(all), variable("number")];
   const body: Expression = { kind: "array", args: [call(name, state, turn.item)] };
   const start = constant(name === "Math.max" ? -Infinity : Infinity);

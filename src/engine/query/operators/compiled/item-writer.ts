@@ -5,7 +5,14 @@
 
 import type { Turns } from "../../expressions/code-writer.ts";
 import type { Expression } from "../../expressions/expression.ts";
-import { isEndless, type Loop, lengthOf, partsOf, rangeOf } from "../../expressions/loops.ts";
+import {
+  isEndless,
+  type Loop,
+  lengthOf,
+  mayNotEnd,
+  partsOf,
+  rangeOf,
+} from "../../expressions/loops.ts";
 import { formOf } from "../../expressions/value-type.ts";
 import { CellWriter } from "./cell-writer.ts";
 import { isIndexed, ownerOf } from "./layout.ts";
@@ -14,10 +21,13 @@ import { isIndexed, ownerOf } from "./layout.ts";
 const TURNS_MAX = 2 ** 20;
 
 export class ItemWriter extends CellWriter {
-  /** Set if the values of a record decide how many turns a loop has. */
-  mayTakeLong = false;
   /** The variable with the row of each item, in the loop that is being written. */
   readonly #rows = new Map<Expression, string>();
+
+  /** Whether the values of a record decide how many turns a loop has. */
+  get mayTakeLong(): boolean {
+    return mayNotEnd(this.bound.e);
+  }
 
   protected override row(e: Expression): string {
     if (e.kind === "variable") return this.#rows.get(e)!;
@@ -89,7 +99,6 @@ export class ItemWriter extends CellWriter {
     if (rangeOf(list) || formOf(this.type(list)) !== "array") return undefined;
     const all = length || isEndless(list) ? undefined : this.value(list);
     const [at, most] = [this.newName(), length && this.shared(`Math.trunc(${this.value(length)})`)];
-    this.mayTakeLong ||= all === undefined;
     if (most) this.line(`if (${most} > ${TURNS_MAX}) throw row;`);
     const goesOn = all ? `${at} < ${all}.length` : most ? `${at} < ${most}` : "";
     const enter = () => {

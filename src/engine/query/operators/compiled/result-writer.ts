@@ -32,7 +32,8 @@ export class ResultWriter extends ColumnWriter {
 
   /** The index in `sitesOf` of the record that is being stored. */
   #site = -1;
-  #coded = 0;
+  /** The outcomes that `storeCode` has written. */
+  #codedOutcomes = 0;
 
   /** Writes what gives each record of a "listed" expression the next place, for `store` to fill. */
   storeItems(whole: Expression, store: () => void): void {
@@ -120,7 +121,9 @@ export class ResultWriter extends ColumnWriter {
       const value = this.value(e);
       const isCoded = this.slot(e)?.dictionary === "small";
       const key = e.kind === "constant" ? "-1" : isCoded ? this.code(e) : this.keyOf(e);
-      const code = key ? `codeBy(${key} + ${1021 * this.#coded++}, ${value})` : `codeOf(${value})`;
+      const code = key
+        ? `codeBy(${key} + ${1021 * this.#codedOutcomes++}, ${value})`
+        : `codeOf(${value})`;
       this.line(`${out}[${this.place}] = ${dictionary}.${code};`);
     });
   }

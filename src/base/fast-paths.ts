@@ -10,6 +10,7 @@ export type FastPath =
   | "beaten rows"
   | "best texts"
   | "candidates"
+  | "chosen records"
   | "collected probes"
   | "compiled loop"
   | "decoded shapes"

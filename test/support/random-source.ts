@@ -22,12 +22,16 @@ function dayOf(d) { return d.toISOString().slice(0, 10); }
 function plusDays(v, n) { const d = new Date(v); d.setUTCDate(d.getUTCDate() + n); return d; }
 function must(v) { if (!v) throw new Error("missing"); return v; }
 function touch(o) { o.n = "touched"; return 1; }
+var BY = { a: (r) => r.n, ab: net, 2: Math.abs, é: () => moving }, BY_MAP = new Map([["a", BY.a], ["", (r) => [r.s]]]);
+var RULES = [{ name: "large", test: (r) => r.n > 1 }, { name: "short", test: (r) => r.s.length < 2 }];
+var Late = class extends Error {};
+function parsed(v) { try { return JSON.parse(v); } catch { return "bad"; } }
 function tier(v) { for (const { from, name } of TIERS) if (v >= from) return name; }
 `;
 
 /**
  * `<N>` stands for a number, `<S>` a string, `<D>` a date, `<B>` a test, `<A>` anything, `<T>` a statement,
- * `<L>` a list of objects, and `<P>` a statement that adds to a function's results. `it` and `v` are
+ * `<L>` a list of objects, `<R>` a record, and `<P>` a statement that adds to a function's results. `it` and `v` are
  * an item and a number in callbacks, and else constants.
  */
 const LEAVES: Record<string, string> = {
@@ -37,6 +41,7 @@ const LEAVES: Record<string, string> = {
   B: "r.o § r.s § r.n § r.e § r.v § r.is § r.is § true § false",
   A: "r.v § r.is § r.paid § r.big § r.none § r.o § y § null § void 0 § 2n § r.s § r.m § r.e § r.c § it § r.ts",
   L: "r.os",
+  R: "{ n: <N>, s: <S> } § { n: <N>, s: <S> } § { s: <A>, 1: r.n } § { n: r.n, o: r.o } § r § r.o § {} § null § void 0 § y",
   P: "ADD({ n: <N>, s: <S> }); § ADD({ n: <N>, s: <S> }); § ADD({ n: <D>, s: <A> }); § ADD(<A>);",
   T: 'x++; § x += r.n; § y = r.s; § count("a"); § ;',
 };
@@ -73,7 +78,10 @@ const BRANCHES: Record<string, string> = {
     [...new Set(r.ts)].map((c) => ({ c })) § [...<S>].map((c) => ({ c, n: v })) § r.os.map((it) => ({ c: r.c, ...it })).concat(<L>) § r.os.flatMap((it) => r.ns.map((n) => ({ it, n, c: it?.c }))) §
     <S>.split("a").map((c, v) => ({ c, n: <N>, d: r.d })) § <S>.match(ALL)?.flatMap((c) => r.ns.map((n) => ({ c, n }))) ?? [] §
     r.ns.map((v) => ({ n: v, c: <S>, d: <D> })) § r.ts?.map((c) => ({ c, n: <N> })) ?? [] § <L>.flatMap((it) => <B> ? [it, it] : [])`,
-  P: `if (<B>) <P> § if (<B>) { <T> <P> } else <P> § { <P> <P> } § for (const it of <L>) <P> § for (const it of r.os) <P> §
+  R: `<B> ? <R> : <R> § <B> ? <R> : <R> § { ...<R>, n: <N> } § { s: <S>, ...<R> } § { n: <A>, ...(<B> && <R>), ...(<A> ? <R> : <R>) } § { a: <R>, b: <R> } §
+    <B> ? [<N>, <R>] : [<A>, <R>] § (({ n, ...rest }) => rest)(<R> ?? {}) § Object.assign({ n: <N> }, <R>, <R>) § (y = <R>, { a: y, b: <B> ? y : <R> }) §
+    typeof r.v === "string" ? { v: r.v, w: r.v + 1 } : { v: r.v, w: r.v + 1 } § r.o ? { c: r.o.c } : null § (count("a"), <R>) § <B> ? <R> : must(0)`,
+  P: `ADD(<R>); § if (<B>) <P> § if (<B>) { <T> <P> } else <P> § { <P> <P> } § for (const it of <L>) <P> § for (const it of r.os) <P> §
     for (const v of r.ns) { if (<B>) continue; <P> } § for (const v of r.ns) { if (<B>) break; <P> } §
     for (let v = 0; v < r.os.length; v++) { const it = r.os[v]; <P> } § for (const [v, it] of <L>.entries()) <P> §
     for (let v = 0; v < r.n % 4; v++) <P> § for (let v = 0; v < r.m % 4; v++) { <T> <P> } § { let v = 9; while (v > 1) { <P> v /= 3; } } §
@@ -94,12 +102,17 @@ const BRANCHES: Record<string, string> = {
     typeof r.v === "string" && r.v.trim() § <B> ? false : <B> § <B> ? <B> : true § <B> ? true : <A> § count("b", 2), <B> §
     <L>.some((it) => <B>) § <L>.every((it, v) => <B>) § r.ts.includes("a") § r.ts?.includes(<S>) § r.ns.includes(-0) § r.ts §
     r.c.split("a").some((w) => w > <S>) § it === r.os[0] § it === r.os[<N>] § r.os.indexOf(it) > 0 § r.os.find((it) => <B>) === r.os[0] § it.d === r.os[1]?.d`,
-  A: `<N> § <S> § <D> § <B> § [<A>, [<S>, <N>]] § { n: <N>, s: <S>, 1: <B> } § { ...r, n: <N> } § { n: <A>, ...r.o } §
+  A: `<R> § <R> § BY[<S>](r) § (BY[r.c] ?? BY.a)(<R>) § BY_MAP.get(<S>)?.(r) § RULES.find((it) => it.test(r))?.name § (<B> ? net : BY[<A>])(r) § parsed(<S>) §
+    (({ name = "none" } = {}) => name)(RULES.find(({ test }) => test(r))) § [<S>, <A>, r.s].sort() § [...r.ns].reverse() § (([, ...rest]) => rest)(<S>.split("a")) §
+    <N> § <S> § <D> § <B> § [<A>, [<S>, <N>]] § { n: <N>, s: <S>, 1: <B> } § { ...r, n: <N> } § { n: <A>, ...r.o } §
     ({ m: <A>, s: <A>, ...r }).m § ({ c: <S>, ...r, n: <N> }).c § ({ ...r.o, ...r }).c § ({ c: <N>, ...{ ...r.o } }).c + 1 §
     { x: <A>, ...r, e: <D> } § { m: <N>, ...r } § { ...{ ...r, s: <S> }, 1: r.s } §
     { a: { b: r.s, d: <D> } } § <A> && <A> § <A> ?? <A> § y ??= <A> § (({ n, ...rest }) => rest)(r) § r.big * 2n §
     pick(r, ["s", "n"]) § Object.entries({ s: <S>, 0: <A>, s: <D> }) § Object.keys({ a: <A> }) § <L> § r.os[0] § r.ts.flatMap((t) => <A>) § new Set(r.ns.map(() => r.d)).size § r.ts.map(Number)`,
-  T: `{ const o = { ...r.o, s: <S> }; if (<B>) o.n = <N>; o.s += <S>; y = o.n; if (<B>) return o; } §
+  T: `if (<B>) return <R>; § if (<B>) console.warn(<A>); § if (<B>) { console.warn("x"); x++; return <R>; } § if (<B>) throw new Late(<S>); §
+    try { <T> y = <A>; } catch { console.warn("y"); <T> } § { const f = BY[<S>]; if (!f) return; y = f(r); } §
+    { const o = { ...r, a: <A> }; if (<B>) delete o.n; delete o.a; y = o.n; if (<B>) return o; } §
+    { const o = { ...r.o, s: <S> }; if (<B>) o.n = <N>; o.s += <S>; y = o.n; if (<B>) return o; } §
     { const o = {}; y = [<B> ? o : 1].includes(o); } § x = <N>; § y = <A>; § if (<B>) <T> § if (<B>) { <T> <T> } else <T> § if (<B>) return <A>; § if (<B>) return false; §
     { const d = new Date(<D>); x = d.getDay(); if (<B>) x = d.setUTCMonth(<N>, d.setUTCHours(<A>) % 9); y = <B> ? d : d.getTime(); } §
     for (let v = <N> % 5; v > 0; v--) <T> § { let v = 0; while (true) { if (++v > 2 || <B>) break; <T> } x += v; } § y = <A>; x = y--; §
@@ -133,7 +146,7 @@ const TRAPS: Record<string, string> = {
     for (let d = new Date(0), n = 0; n < 2; n++, d.setUTCDate(9)) y ??= d; § { const d = new Date(0); y = must(d); d.setDate(2); } §
     { const d = new Date(0); while (d < 2e8) { y ??= ignore(0, [d]); d.setTime(+d + 1e8); } } § { const d = new Date(0); x = d - (d.setTime(5), 1); } §
     { const l = new Line(r); l.grow(); y = l.sum; } § y = new Odd(<A>).v; § y = new Line(r.o); § { const l = new Line({ n: 1 }); touch(l.r); y = l.sum; } § Line(r); §
-    r.n = <S>; § delete r.m; § { const o = { n: r.n }; touch(o); y = o.n; } § { const all = [1]; all.pop(); y = all[0]; } §
+    r.n = <S>; § delete r.m; § r.os.forEach((it) => { it.n = 5; }); § ((o) => { o.n = 7; })(r); § try { <T> } finally { y = 3; } § { const o = { n: r.n }; touch(o); y = o.n; } § { const all = [1]; all.pop(); y = all[0]; } §
     try { <T> } catch { <T> } § for (const it of r.pair) <T> § r.pair.forEach(() => x++); § { const o = { r }; touch(o.r); }`,
 };
 
@@ -141,7 +154,7 @@ const TRAPS: Record<string, string> = {
 export function randomSource(next: () => number): string {
   const pick = (all: readonly string[]) => all[Math.floor(next() * all.length)]!.trim();
   const fill = (text: string, depth: number): string =>
-    text.replace(/<([NSDBATLP])>/g, (_, wanted: string) => {
+    text.replace(/<([NSDBATLPR])>/g, (_, wanted: string) => {
       const kind = !/[TP]/.test(wanted) && next() < 0.05 ? "A" : wanted;
       const table = depth <= 0 || next() < 0.2 ? LEAVES : next() < 0.04 ? TRAPS : BRANCHES;
       const code = fill(pick((table[kind] ?? BRANCHES[kind])!.split("§")), depth - 1);
@@ -156,7 +169,14 @@ export function randomSource(next: () => number): string {
       "ADD",
       "yield ",
     );
-  const results = "<A> § <B> § [<N>, <S>] § [<D>, <S>] § <B> ? [<A>] : [] § { x, y } § <L> § <N>";
+  if (style < 0.25) {
+    const change = () =>
+      pick(["r.n = r.m + 1;", "if (r.is) r.x = r.s;", "delete r.c;", "r.d ??= r.e;", "r.n++;"]);
+    const result = pick(["r", "r", "Object.assign(r, { s: r.n })", "{ ...r, y: 1 }", "r.n"]);
+    return `(r) => { ${change()} ${change()} return ${result}; }`;
+  }
+  const results =
+    "<R> § <R> § <A> § <B> § [<N>, <S>] § [<D>, <S>] § <B> ? [<A>] : [] § { x, y } § <L> § <N>";
   return fill(`${start} return ${pick(results.split("§"))}; }`, depth);
 }
 

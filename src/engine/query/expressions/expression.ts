@@ -64,8 +64,6 @@ export type Expression =
       readonly effects?: Effects;
       /** Set if it is its only argument: a new object that opaque code may change. */
       readonly isAlias?: boolean;
-      /** Set if it is `Date.now()`. */
-      readonly isClock?: boolean;
       /** Set if a generator yields its only argument. */
       readonly isYield?: boolean;
       /** Set if it is a generator that yields the items of its only argument, which is exact. */
@@ -125,6 +123,11 @@ export function resultOf(e: Expression): Expression {
 
 export function stepsOf(e: Expression): Expression[] {
   return e.kind === "sequence" ? [...e.args.slice(0, -1), ...stepsOf(e.args.at(-1)!)] : [];
+}
+
+/** The list of what a generator yields, if that is exact. */
+export function yieldedBy(e: Expression): Expression | undefined {
+  return e.kind === "opaque" && e.isGenerator ? e.args[0] : undefined;
 }
 
 export function isObject(value: unknown): value is object {

@@ -5,7 +5,7 @@
 
 import { generatedFrom } from "./compile.ts";
 import { effectsOf } from "./effects.ts";
-import { type Expression, INPUT, SCOPE, UNDEFINED } from "./expression.ts";
+import { type Expression, INPUT, SCOPE, UNDEFINED, yieldedBy } from "./expression.ts";
 import { Closures } from "./front-end/closures.ts";
 import { evaluateFunction } from "./front-end/evaluator.ts";
 import type { Program } from "./front-end/machine.ts";
@@ -13,7 +13,7 @@ import type { ParsedFunction } from "./front-end/parsed.ts";
 import { loadedModules } from "./loaded-modules.ts";
 import type { FunctionParser } from "./syntax/parse-functions.ts";
 import { bothUses, type FieldUse, NO_USES, useAt } from "./uses.ts";
-import { nodesOf } from "./walk.ts";
+import { has, nodesOf } from "./walk.ts";
 
 /** May give what `compute` has given for the same text before, which spares a thread the parser. */
 export type Remember = <T>(text: string, compute: () => Promise<T>) => Promise<T>;
@@ -59,6 +59,7 @@ let withoutModule: Known["parsed"] = new Map();
 const KEPT_MAX = 1000;
 const SHARED = [UNDEFINED, INPUT, SCOPE];
 const origins = new WeakMap<Expression, Origin>();
+const speculations = new WeakMap<Expression, Expression>();
 
 /** Every function gets an expression, at worst an opaque one. */
 export async function liftAll(
@@ -114,34 +115,44 @@ async function liftWith(
 
 /** Returns the sources that must be parsed first. */
 function lift(f: object, known: Known, closures: Closures): string[] {
-  const missing: string[] = [];
-  const helpers = new Map<object, Map<string, unknown>>();
-  let hasVarying = false;
-  const lookUp: Program["lookUp"] = (frame, name) => {
-    const found = closures.lookUp(frame, name);
-    if (typeof found !== "object") return found;
-    helpers.get(frame.f)!.set(name, found.value);
-    hasVarying ||= frame.parsed.varying.includes(name);
-    return { ...found, source: [[...helpers.keys()].indexOf(frame.f), name] };
-  };
-  const parsed = (each: object) => {
-    if (!helpers.has(each) && helpers.size === HELPERS_MAX) return undefined;
-    if (!helpers.has(each)) helpers.set(each, new Map());
-    const text = Function.prototype.toString.call(each);
-    if (!known.parsed.has(text)) missing.push(text);
-    return known.parsed.get(text) ?? undefined;
-  };
-  const e =
-    parsed(f) || missing.length === 0
-      ? evaluateFunction(f, [INPUT, SCOPE], { parsed, lookUp, isSealed: known.isSealed })
-      : UNDEFINED;
+  const { e, missing, captures, hasVarying } = evaluate(f, known, closures, false);
   if (missing.length > 0) return missing;
+  if (has(e, "opaque")) {
+    const speculative = evaluate(f, known, closures, true);
+    if (speculative.missing.length > 0) return speculative.missing;
+    const isExact = !has(yieldedBy(speculative.e) ?? speculative.e, "opaque");
+    if (isExact) speculations.set(e, speculative.e);
+  }
   known.expressions.set(f, e);
-  const origin = { f, nodes: nodesOf(e), captures: helpers, hasVarying, isSealed: known.isSealed };
+  const origin = { f, nodes: nodesOf(e), captures, hasVarying, isSealed: known.isSealed };
   for (const node of origin.nodes)
     if ((node.kind === "constant" || node === e) && !SHARED.includes(node))
       origins.set(node, origin);
   return [];
+}
+
+function evaluate(f: object, known: Known, closures: Closures, isSpeculative: boolean) {
+  const missing: string[] = [];
+  const captures = new Map<object, Map<string, unknown>>();
+  let hasVarying = false;
+  const lookUp: Program["lookUp"] = (frame, name) => {
+    const found = closures.lookUp(frame, name);
+    if (typeof found !== "object") return found;
+    captures.get(frame.f)!.set(name, found.value);
+    hasVarying ||= frame.parsed.varying.includes(name);
+    return { ...found, source: [[...captures.keys()].indexOf(frame.f), name] };
+  };
+  const parsed = (each: object) => {
+    if (!captures.has(each) && captures.size === HELPERS_MAX) return undefined;
+    if (!captures.has(each)) captures.set(each, new Map());
+    const text = Function.prototype.toString.call(each);
+    if (!known.parsed.has(text)) missing.push(text);
+    return known.parsed.get(text) ?? undefined;
+  };
+  const program = { parsed, lookUp, isSealed: known.isSealed, isSpeculative };
+  const e =
+    parsed(f) || missing.length === 0 ? evaluateFunction(f, [INPUT, SCOPE], program) : UNDEFINED;
+  return { e, missing, captures, hasVarying };
 }
 
 async function parse(
@@ -184,4 +195,9 @@ export async function groupUseOf(f: object, context: LiftContext): Promise<Field
 /** For a constant, or for the whole expression of a function. */
 export function originOf(e: Expression): Origin | undefined {
   return origins.get(e);
+}
+
+/** For the whole expression of an opaque function; see `front-end/machine.ts`. */
+export function speculationOf(e: Expression): Expression | undefined {
+  return speculations.get(e);
 }

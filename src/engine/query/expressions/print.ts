@@ -80,7 +80,7 @@ function wholeText(e: Expression, outer: number): string {
       return shown.length === 1 ? textOf(shown[0]!, outer) : `(${list(shown)})`;
     }
     case "opaque":
-      return e.isClock ? "Date.now()" : `opaque(${pathsText(e)})`;
+      return `opaque(${pathsText(e)})`;
     case "orTrue":
       return textOf(e.args[0]!, outer);
     case "operator":

@@ -5,6 +5,7 @@
 
 import { dayIn, monthIn, weekIn } from "../../../api/calendar.ts";
 import { formatted, formattedParts } from "./quick/locales.ts";
+import { quickSorted } from "./quick/parts.ts";
 import { urlParameter, urlPart } from "./quick/urls.ts";
 import {
   arrayOf,
@@ -136,7 +137,7 @@ function isDate(value: unknown): boolean {
 }
 define(undefined, "isDate", BOOLEAN, always);
 
-/** Only `exactOf` gives it, so no plan moves it. */
+/** Only a speculative expression has it, so no plan moves it. */
 const now = () => Date.now();
 define(undefined, "now", NUMBER);
 
@@ -145,6 +146,19 @@ const isIterable = (it: ValueType) => /^(array|set|string)$/.test(formOf(it)) &&
 const itemsOf = (it: ValueType) =>
   arrayOf(it.kind === "string" ? STRING : formOf(it) === "map" ? DATA : elementOf(it));
 define(undefined, "spread", itemsOf, (args) => args.every(isIterable));
+
+/** What `[first, ...rest]` gives, and the methods that change a list which nothing else has. */
+const rest = (items: Iterable<unknown>, first: number) => [...items].slice(first);
+const reversed = (list: readonly unknown[]) => list.slice().reverse();
+define(undefined, "rest", itemsOf, ([it]) => isIterable(it!));
+const sameList = (it: ValueType) => (formOf(it) === "array" ? arrayOf(elementOf(it)) : DATA);
+define(undefined, "sorted reversed", sameList, never);
+
+/** Only a compiled loop can show that nothing else refers to a record. */
+function requireColumns(): never {
+  throw new TypeError("The record is an object.");
+}
+define(undefined, "requireColumns", BOOLEAN, never);
 
 define(undefined, "urlPart", STRING, never);
 define(undefined, "urlParameter", orNull(STRING), never);
@@ -157,6 +171,10 @@ export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
     turns,
     stepped,
     spread,
+    rest,
+    sorted: quickSorted,
+    reversed,
+    requireColumns,
     formatted,
     formattedParts,
     isDate,

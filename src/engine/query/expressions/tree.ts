@@ -3,14 +3,7 @@
  * move.
  */
 
-import {
-  call,
-  type Expression,
-  type ExpressionOf,
-  operator,
-  sequence,
-  UNDEFINED,
-} from "./expression.ts";
+import { type Expression, type ExpressionOf, operator, sequence, UNDEFINED } from "./expression.ts";
 import { mayNotEnd } from "./loops.ts";
 import { SELECTS } from "./standard.ts";
 import { infer, typeOf } from "./typing.ts";
@@ -169,14 +162,4 @@ export function isMovable(e: Expression, inputType?: ValueType): boolean {
 /** Whether it cannot change its record. */
 export function isReadOnly(e: Expression, inputType: ValueType): boolean {
   return infer(e, inputType).changeable.length === 0;
-}
-
-/**
- * What a compiled loop evaluates for a function. It may read the clock, and to a `flatMap`, a
- * generator is the list of what it yields.
- */
-export function exactOf(e: Expression, isFlatMap: boolean): Expression {
-  if (isFlatMap && e.kind === "opaque" && e.isGenerator) return e.args[0]!;
-  if (!has(e, "opaque")) return e;
-  return transform(e, (it) => (it.kind === "opaque" && it.isClock ? call("now") : it));
 }

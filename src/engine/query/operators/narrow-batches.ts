@@ -4,7 +4,6 @@ import { types } from "node:util";
 import { type Batch, type Column, NO_COLUMN } from "../../../api/batch.ts";
 import type { Picker } from "../../../api/dataset/nodes.ts";
 import { type Expression, INPUT, UNDEFINED } from "../expressions/expression.ts";
-import { exactOf } from "../expressions/tree.ts";
 import {
   bothUses,
   type FieldUse,
@@ -14,9 +13,10 @@ import {
   useAt,
 } from "../expressions/uses.ts";
 import { has, nodesOf, pathOf, transform } from "../expressions/walk.ts";
+import { compilableAt } from "../physical/function-facts.ts";
 import { functionsAt, type Graph, type Operator, type OperatorOf } from "../physical/operators.ts";
 import { filterLoop } from "./batches/batch-loops.ts";
-import { type ChangeBatch, mappedOf } from "./batches/batch-ways.ts";
+import { backingOff, type ChangeBatch, mappedOf } from "./batches/batch-ways.ts";
 import { BatchedMap, type MappedFunction } from "./batches/batched-map.ts";
 import { asBatch, columnOf, listOf } from "./batches/columns.ts";
 import { bothParts, type SplitPickers } from "./batches/split-pickers.ts";
@@ -39,15 +39,16 @@ export function narrowBatches(
   const { isLast } = followers;
   const asWritten = callingBatches(task, operator, scope, isLast);
   const e = expressionOf(task.graph, operator);
+  const computed = functionsAt(operator).flatMap((f) => task.graph.compilable.get(f) ?? []);
   // `--cache` and `--audit` wrap the clock, and must see the user's own call.
-  const isObserved = types.isProxy(Date.now) && readsClock(task.graph, operator);
+  const isObserved = types.isProxy(Date.now) && computed.some(readsClock);
   if (task.graph.isOptimized === false || isObserved) return asWritten;
   const host = { progress: task.progress, scope, memoryBytes: task.spec.memoryBytes };
   if (e === undefined) {
     const split = isLast ? splitPickers(task.graph, operator) : undefined;
     const called = split && callingBatches(task, split.opaque, scope, isLast);
     if (!split || !called) return asWritten;
-    const both = bothParts(split, compiledMap(split.e, host, isLast), called);
+    const both = bothParts(split, backingOff(compiledMap(split.e, host, isLast)), called);
     return (batch, base) => both(batch, base) ?? asWritten?.(batch, base);
   }
   const compile = (it: Expression): ChangeBatch | undefined => {
@@ -57,10 +58,9 @@ export function narrowBatches(
   const [joining, compiled] = [withSideLookups(e, operator, host, compile), compile(e)];
   if (compiled === undefined) return undefined;
   const parsing = withParsedJson(e, operator, task.graph, compile);
+  const ways = [parsing, joining, compiled].flatMap((it) => (it ? backingOff(it) : []));
   return (batch, base) =>
-    parsing?.(batch, base) ??
-    joining?.(batch, base) ??
-    compiled(batch, base) ??
+    ways.reduce<ReturnType<ChangeBatch>>((result, way) => result ?? way(batch, base), undefined) ??
     asWritten?.(batch, base);
 }
 
@@ -71,20 +71,15 @@ const expressions = new WeakMap<Operator, Expression | undefined>();
 function expressionOf(graph: Graph, operator: Narrow): Expression | undefined {
   if (!expressions.has(operator)) {
     const functions = functionsAt(operator);
-    const mayCompile = functions.length > 0 && functions.every((f) => isClear(graph, operator, f));
+    const mayCompile =
+      functions.length > 0 && functions.every((f) => compilableAt(graph, operator, f));
     expressions.set(operator, mayCompile ? combined(graph, operator) : undefined);
   }
   return expressions.get(operator);
 }
 
-function isClear(graph: Graph, { kind }: Narrow, f: object): boolean {
-  const e = graph.effects.get(f)?.reads === false && graph.expressions.get(f)!;
-  return e !== false && !has(exactOf(e, kind === "flatMap"), "opaque");
-}
-
-function readsClock({ expressions }: Graph, operator: Narrow): boolean {
-  const nodes = functionsAt(operator).flatMap((f) => nodesOf(expressions.get(f)!));
-  return nodes.some((it) => it.kind === "opaque" && it.isClock);
+function readsClock(e: Expression): boolean {
+  return nodesOf(e).some((it) => it.kind === "call" && it.name === "now");
 }
 
 const splits = new WeakMap<Operator, SplitPickers | undefined>();
@@ -93,8 +88,10 @@ const splits = new WeakMap<Operator, SplitPickers | undefined>();
 function splitPickers(graph: Graph, operator: Narrow): SplitPickers | undefined {
   const { pickers = [] } = operator;
   if (splits.has(operator)) return splits.get(operator);
-  const isCompiled = (by: Picker | undefined) =>
-    typeof by === "function" && isClear(graph, operator, by) && !pathOf(graph.expressions.get(by)!);
+  const isCompiled = (by: Picker | undefined) => {
+    const e = typeof by === "function" ? compilableAt(graph, operator, by) : undefined;
+    return e !== undefined && !pathOf(e);
+  };
   const only = (wanted: boolean) =>
     pickers.map((by) => (isCompiled(by) === wanted ? by : undefined));
   const opaque = { ...operator, pickers: only(false) };
@@ -108,10 +105,9 @@ function splitPickers(graph: Graph, operator: Narrow): SplitPickers | undefined 
   return splits.get(operator);
 }
 
-function combined(
-  { expressions }: Graph,
-  { kind, f, field, pickers, getters }: Narrow,
-): Expression | undefined {
+function combined(graph: Graph, operator: Narrow): Expression | undefined {
+  const { f, field, pickers, getters } = operator;
+  const of = (it: object) => compilableAt(graph, operator, it)!;
   const named = (name: string): Expression => ({
     kind: "field",
     of: INPUT,
@@ -119,12 +115,10 @@ function combined(
     isOptional: true,
   });
   if (field !== undefined)
-    return transform(exactOf(expressions.get(f)!, false), (it) =>
-      it.kind === "input" ? named(field) : it,
-    );
-  if (pickers === undefined) return exactOf(expressions.get(f)!, kind === "flatMap");
+    return transform(of(f), (it) => (it.kind === "input" ? named(field) : it));
+  if (pickers === undefined) return of(f);
   const values = pickers.map((by) =>
-    typeof by === "string" ? named(by) : by ? exactOf(expressions.get(by)!, false) : UNDEFINED,
+    typeof by === "string" ? named(by) : by ? of(by) : UNDEFINED,
   );
   const row: Expression = {
     kind: "array",

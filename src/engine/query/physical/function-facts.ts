@@ -1,18 +1,26 @@
 /** Lifts the functions of a graph's operators, and derives what operators ask about them. */
 
 import { effectsOf } from "../expressions/effects.ts";
-import type { Expression } from "../expressions/expression.ts";
+import { type Expression, yieldedBy } from "../expressions/expression.ts";
 import { fieldUsesOf, returnedBy } from "../expressions/field-uses.ts";
 import { foldVarying } from "../expressions/fold-varying.ts";
-import { type BundleText, groupUseOf, liftAll, type Remember } from "../expressions/lift.ts";
+import {
+  type BundleText,
+  groupUseOf,
+  liftAll,
+  type Remember,
+  speculationOf,
+} from "../expressions/lift.ts";
 import type { Effects, FieldUse, FieldUses, Returned } from "../expressions/uses.ts";
-import { functionsAt, type Operator } from "./operators.ts";
+import { has, nodesOf } from "../expressions/walk.ts";
+import { functionsAt, type Graph, type Operator } from "./operators.ts";
 
 export type { BundleText, Remember };
 
 /** See `Graph`. */
 export interface Facts {
   readonly expressions: Map<object, Expression>;
+  readonly compilable: Map<object, Expression>;
   readonly uses: Map<object, FieldUses>;
   readonly returns: Map<object, Returned>;
   readonly effects: Map<object, Effects>;
@@ -26,6 +34,7 @@ export async function factsOf(
 ): Promise<Facts> {
   const facts: Facts = {
     expressions: new Map(),
+    compilable: new Map(),
     uses: new Map(),
     returns: new Map(),
     effects: new Map(),
@@ -43,6 +52,10 @@ export async function factsOf(
   for (const [f, lifted] of await liftAll([...resources.keys()], { remember, bundle })) {
     const e = foldVarying(lifted);
     addFacts(facts, f, e, effectsOf(e, resources.get(f)));
+    const speculative = speculationOf(lifted);
+    const own = speculative ? foldVarying(speculative) : e;
+    const isExact = !has(yieldedBy(own) ?? own, "opaque");
+    if (isExact && !effectsOf(own, resources.get(f)).reads) facts.compilable.set(f, own);
   }
   return facts;
 }
@@ -53,4 +66,20 @@ export function addFacts(facts: Facts, f: object, e: Expression, effects: Effect
   facts.effects.set(f, effects);
   if (uses) facts.uses.set(f, uses);
   if (returned) facts.returns.set(f, returned);
+}
+
+/**
+ * Undefined if it must run as written. To a `flatMap`, a generator is the list that it yields. Only
+ * a function that replaces its record may change that.
+ */
+export function compilableAt(graph: Graph, operator: Operator, f: object): Expression | undefined {
+  const [{ kind }, e] = [operator, graph.compilable.get(f)];
+  const replaces =
+    (operator.kind === "map" || operator.kind === "flatMap") &&
+    !operator.pickers &&
+    !operator.field;
+  const changes = (it: Expression) => it.kind === "call" && it.name === "requireColumns";
+  if (!replaces && e && nodesOf(e).some(changes)) return undefined;
+  const list = e && yieldedBy(e);
+  return list ? (kind === "flatMap" ? list : undefined) : e;
 }

@@ -3,9 +3,9 @@
 import { ITEMS, type LookedAt } from "../../../api/batch.ts";
 import { type Expression, resultOf } from "../expressions/expression.ts";
 import { withoutDefault } from "../expressions/loops.ts";
-import { exactOf } from "../expressions/tree.ts";
 import type { Path } from "../expressions/uses.ts";
 import { has, nodesOf, pathOf } from "../expressions/walk.ts";
+import { compilableAt } from "./function-facts.ts";
 import { functionsAt, type Graph, type Operator } from "./operators.ts";
 
 /** Marks those over which a compiled loop will go, before any operator but a filter. */
@@ -20,9 +20,8 @@ function loopedPaths(parent: Operator, graph: Graph): Path[] {
       return [];
     const isFlatMap = reader.kind === "flatMap";
     const lists = functionsAt(reader).flatMap((f) => {
-      const given = graph.expressions.get(f);
-      const e = given && exactOf(given, isFlatMap);
-      if (e === undefined || has(e, "opaque")) return [];
+      const e = compilableAt(graph, reader, f);
+      if (e === undefined) return [];
       return [...nodesOf(e).flatMap(listOf), ...(isFlatMap ? [resultOf(e)] : [])];
     });
     const own = lists.map((it) => pathOf(withoutDefault(it))).filter((it) => it !== undefined);

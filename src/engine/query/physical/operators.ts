@@ -236,6 +236,8 @@ export interface Graph {
   readonly estimates?: ReadonlyMap<number, number>;
   /** What each function computes that gets single records. */
   readonly expressions: ReadonlyMap<object, Expression>;
+  /** What a compiled loop may evaluate in their place; see `compilableAt`. */
+  readonly compilable: ReadonlyMap<object, Expression>;
   /** The fields that they use, where that is known. */
   readonly uses: ReadonlyMap<object, FieldUses>;
   /** What such functions return. */

@@ -2,15 +2,18 @@
 
 import type { ArrayPattern, Node, ObjectPattern } from "@babel/types";
 import {
+  call,
   constant,
   type Expression,
   isObject,
   operator,
+  type Property,
   type Source,
   UNDEFINED,
 } from "../expression.ts";
 import { globalNamed, isMethod, SIGNATURES, STANDARD_GLOBALS } from "../standard.ts";
 import { ANY_EFFECTS, NO_EFFECTS, type Path, READS, READS_ACTIVE } from "../uses.ts";
+import { has } from "../walk.ts";
 import { effectsOfReading, isClass } from "./captured.ts";
 import {
   type Frame,
@@ -20,6 +23,7 @@ import {
   Unreadable,
   type Value,
 } from "./machine.ts";
+import { changeDraft } from "./object-drafts.ts";
 import type { FieldTarget, Name } from "./parsed.ts";
 
 export function read(
@@ -104,6 +108,7 @@ export function bind(machine: Machine, target: Node, value: Value, frame: Frame)
       return;
     }
     case "AssignmentPattern": {
+      if (value.kind === "choice") return bind(machine, target, machine.settle(value), frame);
       const isMissing =
         isExpression(value) && value.kind !== "object" && value.kind !== "array"
           ? build.make(operator("===", value, UNDEFINED))
@@ -133,14 +138,11 @@ export function bind(machine: Machine, target: Node, value: Value, frame: Frame)
         keyOf(machine, target.property, target.computed, frame),
         machine.settle(value),
       ];
-      const { local } = target.object as Name;
-      if (local?.isDraft && frame.isExact && owner.kind !== "opaque") {
-        // Nothing can tell the changed object from a changed copy.
-        const before = owner.kind === "object" ? owner.parts : [{ value: owner }];
-        const parts = [...before, { name: nameIn(key)!, value: stored }];
-        frame.locals.set(local.id, build.make({ kind: "object", parts }, target));
-        return;
-      }
+      const assign = (parts: readonly Property[]) => [
+        ...parts,
+        { name: nameIn(key)!, value: stored },
+      ];
+      if (changeDraft(machine, frame, [target.object, target], assign)) return;
       const args = [owner, key, stored];
       build.step(
         build.opaque("changes an object", args, build.own.has(owner) ? NO_EFFECTS : ANY_EFFECTS),
@@ -150,6 +152,19 @@ export function bind(machine: Machine, target: Node, value: Value, frame: Frame)
     default:
       throw new Unreadable("has syntax that is not followed");
   }
+}
+
+/** `delete target` */
+export function remove(machine: Machine, target: Node, frame: Frame): Value {
+  if (target.type === "MemberExpression" && (target.object as Name).local?.isDraft) {
+    const except = [nameIn(keyOf(machine, target.property, target.computed, frame))!];
+    const omit = (parts: readonly Property[]) => [
+      { value: { kind: "object", parts } as const, except },
+    ];
+    if (changeDraft(machine, frame, [target.object, target], omit)) return constant(true);
+  }
+  bind(machine, target, UNDEFINED, frame);
+  return machine.build.opaque("", []);
 }
 
 /** With `knowsCount`, the function gets no more than `args`. */
@@ -182,12 +197,7 @@ function bindItems(machine: Machine, { elements }: ArrayPattern, value: Value, f
   if (!items) build.step({ kind: "check", name: "array", args: [machine.settle(list)] });
   for (const [at, part] of elements.entries()) {
     if (part?.type === "RestElement")
-      bind(
-        machine,
-        part.argument,
-        build.owned(build.opaque("takes the rest of an array", [machine.settle(list)])),
-        frame,
-      );
+      bind(machine, part.argument, restOf(machine, machine.settle(list), at, part), frame);
     else if (part)
       bind(
         machine,
@@ -198,6 +208,12 @@ function bindItems(machine: Machine, { elements }: ArrayPattern, value: Value, f
   }
 }
 
+function restOf({ build }: Machine, list: Expression, first: number, maker: Node): Expression {
+  return has(list, "opaque", "scope")
+    ? build.owned(build.opaque("takes the rest of an array", [list]))
+    : build.make(call("rest", list, constant(first)), maker);
+}
+
 function bindProperties(
   machine: Machine,
   { properties }: ObjectPattern,
@@ -206,8 +222,8 @@ function bindProperties(
 ): void {
   const { build } = machine;
   // Otherwise, reading the first property is the check.
-  if (isExpression(value) && properties[0]?.type !== "ObjectProperty")
-    build.step({ kind: "check", name: "present", args: [value] });
+  if ((isExpression(value) || value.kind === "choice") && properties[0]?.type !== "ObjectProperty")
+    build.step({ kind: "check", name: "present", args: [machine.settle(value)] });
   const names: (string | undefined)[] = [];
   for (const part of properties) {
     if (part.type === "ObjectProperty") {

@@ -110,6 +110,20 @@ export class Builder {
       if (this.#makers.has(e)) this.letEscape(this.#makers.get(e)!);
   }
 
+  /** Where `evaluate` gives up, no object has escaped in it. */
+  attempt<T>(evaluate: () => T | undefined): T | undefined {
+    const known = this.#escaping.size;
+    const result = evaluate();
+    if (result === undefined)
+      for (const maker of [...this.#escaping].slice(known)) this.#escaping.delete(maker);
+    return result;
+  }
+
+  /** Whether this very syntax has made the object, so that no other code has got it yet. */
+  isMadeBy(e: Expression, node: Node): boolean {
+    return this.#makers.get(e) === node;
+  }
+
   escapes(maker: Node): boolean {
     return this.#escaping.has(maker);
   }

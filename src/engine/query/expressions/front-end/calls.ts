@@ -16,13 +16,15 @@ import {
   SIGNATURES,
 } from "../standard.ts";
 import { ANY_EFFECTS, type Effects, NO_EFFECTS, READS_ACTIVE } from "../uses.ts";
-import { allSourcesOf, field, has } from "../walk.ts";
+import { allSourcesOf, field, has, makesList } from "../walk.ts";
 import { propertyOf } from "./captured.ts";
+import { entryOf, forEachSide } from "./choices.ts";
 import { append } from "./list-drafts.ts";
 import { isOwnList, methodLoop } from "./list-loops.ts";
 import { ofLiteral, SPREADS } from "./literals.ts";
 import { setInPlace } from "./local-dates.ts";
 import { type Frame, Inexact, isExpression, type Machine, type Value } from "./machine.ts";
+import { assigned } from "./object-drafts.ts";
 import { receiverOf } from "./parsed.ts";
 import { unrolled } from "./unrolled-methods.ts";
 import { urlParameterOf } from "./urls.ts";
@@ -39,9 +41,9 @@ const CLOCK: Effects = { ...ANY_EFFECTS, reads: false };
 /** Node has it as JavaScript, so its text does not show that it is the standard one. */
 const STANDARD_URL = URL;
 
-/** What `--cache` puts in the place of `Date` only watches the clock. */
+/** What a slot puts in the place of a standard function gives the same values. */
 function isReplaced(f: unknown): boolean {
-  if (typeof f !== "function" || standIns.get(f) === "Date") return false;
+  if (typeof f !== "function" || standIns.has(f)) return false;
   return !Function.prototype.toString.call(f).includes("[native code]");
 }
 
@@ -86,9 +88,11 @@ export function callStandard(
   }
   const readsClock = /^(new Date|Date\.now)$/.test(name) && args.length === 0;
   if (readsClock && isNative(name) && isNative("Date.now")) {
-    const time: Expression = { ...build.opaque(`calls ${name}()`, [], CLOCK), isClock: true };
+    const time = machine.isSpeculative ? call("now") : build.opaque(`calls ${name}()`, [], CLOCK);
     return name === "new Date" ? build.make(call(name, time), maker) : time;
   }
+  const merged = name === "Object.assign" && isNative(name) && assigned(machine, args, maker);
+  if (merged) return merged;
   if (!SIGNATURES.has(name) || readsClock || !(isNative(name) || OWN_FUNCTIONS.has(name)))
     return build.opaque(`calls ${name}()`, args, ANY_EFFECTS);
   const literal = args.length === 1 ? ofLiteral(build, name, args[0]!, maker) : undefined;
@@ -124,6 +128,15 @@ export function callMethod(
   frame: Frame,
 ): Value {
   const { build } = machine;
+  if (of.kind === "choice")
+    return forEachSide(
+      machine,
+      of,
+      (it) => callMethod(machine, it, name, values, maker, frame),
+      frame,
+    );
+  const entry = name === "get" && values.length === 1 && entryOf(machine, of, values[0]!, "Map");
+  if (entry) return entry;
   const isOwn = of.kind === "captured" && typeof propertyOf(of, name)?.value === "function";
   if (isOwn || /^(standard|scope|instance)$/.test(of.kind))
     return machine.invoke(machine.member(of, constant(name)), values, maker, of);
@@ -140,8 +153,12 @@ export function callMethod(
     });
     return UNDEFINED;
   }
-  if (/^(pop|shift)$/.test(name) && values.length === 0 && isOnSplit(maker, of))
-    return callMethod(machine, of, "at", [constant(name === "pop" ? -1 : 0)], maker, frame);
+  if (values.length === 0 && isOnNewList(machine, maker, of)) {
+    if (name === "pop" || name === "shift")
+      return callMethod(machine, of, "at", [constant(name === "pop" ? -1 : 0)], maker, frame);
+    if (name === "sort" || name === "reverse")
+      return build.make(call(name === "sort" ? "sorted" : "reversed", of), maker);
+  }
   const time = DATE_SETTERS.test(name) && setInPlace(machine, name, values, maker, frame);
   if (time) return time;
   const items = ITERATES.test(name) ? machine.itemsOf(of) : undefined;
@@ -182,17 +199,18 @@ export function callMethod(
   }
   // A resource may have a method of this name.
   if (comesFrom(receiver, "scope")) build.escape(args.slice(1));
-  const made = build.make(call(name, ...args), maker);
-  if (name === "split" && made.kind === "call" && !has(made, "scope")) splits.set(made, maker);
-  return made;
+  return build.make(call(name, ...args), maker);
 }
 
-/** The calls of `split`, by their results. */
-const splits = new WeakMap<Value, Node>();
+const MAKES_LIST =
+  /^(split|spread|concat|sorted|reversed|Array\.from|Object\.(keys|values|entries))$/;
 
-/** Whether the call is `text.split(...).method()`, so that no other code has its receiver. */
-function isOnSplit(call: Node, receiver: Value): boolean {
-  return "callee" in call && "object" in call.callee && splits.get(receiver) === call.callee.object;
+/** Whether the call is such as `text.split(...).method()`, so that no other code has its receiver. */
+function isOnNewList({ build }: Machine, call: Node, of: Value): of is Expression {
+  if (!isExpression(of) || !("callee" in call && "object" in call.callee)) return false;
+  const isList =
+    of.kind === "array" || makesList(of) || (of.kind === "call" && MAKES_LIST.test(of.name));
+  return isList && !has(of, "scope", "opaque") && build.isMadeBy(of, call.callee.object);
 }
 
 function comesFrom(e: Expression, kind: Expression["kind"]): boolean {
@@ -213,6 +231,7 @@ function isStateless(pattern: Expression): boolean {
 function callback(machine: Machine, f: Value, maker: Node): Expression {
   const { build } = machine;
   if (f.kind === "closure" || f.kind === "draft" || f.kind === "instance") return machine.settle(f);
+  if (f.kind === "choice") return build.opaque("", []);
   const mayBeFunction =
     f.kind === "captured" ||
     f.kind === "standard" ||

@@ -96,6 +96,23 @@ export function propertyOf(
   return { value: Reflect.get(of.value, name), changeable: below(changeable, name) };
 }
 
+/** Those of a plain object or of a map with strings as keys; undefined if they may change. */
+export function entriesOf(
+  of: Captured,
+  type: "Object" | "Map",
+): { name: string; value: unknown; changeable: Path[] }[] | undefined {
+  const isOfType = Object.getPrototypeOf(of.value) === globalThis[type].prototype;
+  if (!isOfType || !keepsProperties(of)) return undefined;
+  if (type === "Object")
+    return Object.keys(of.value).map((name) => ({ name, ...propertyOf(of, name)! }));
+  const [all, changeable] = [
+    [...(of.value as Map<string, unknown>)],
+    below(of.changeable, ANY_KEY),
+  ];
+  const areNames = all.every(([name]) => typeof name === "string");
+  return areNames ? all.map(([name, value]) => ({ name, value, changeable })) : undefined;
+}
+
 /** Undefined if it is a constant. Otherwise, what reading it may do. */
 export function effectsOfReading(root: unknown, changeable: readonly Path[]): Effects | undefined {
   if (typeof root === "function") return ANY_EFFECTS;

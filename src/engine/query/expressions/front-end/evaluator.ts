@@ -4,23 +4,18 @@
  */
 
 import type { Node } from "@babel/types";
-import {
-  constant,
-  type Expression,
-  operator,
-  type Source,
-  sequence,
-  UNDEFINED,
-} from "../expression.ts";
+import { constant, type Expression, operator, type Source, UNDEFINED } from "../expression.ts";
 import { globalNamed } from "../standard.ts";
 import { ANY_EFFECTS, NO_EFFECTS, READS } from "../uses.ts";
 import { has, sizeOf } from "../walk.ts";
 import { bind, bindParameters, captured, nameIn, read } from "./bindings.ts";
+import { branch, logical } from "./branches.ts";
 import { Builder } from "./builder.ts";
 import { callStandard } from "./calls.ts";
 import { type Captured, effectsOfReading, isClass, isFlat, propertyOf } from "./captured.ts";
+import { entryOf, forEachSide, presenceOf } from "./choices.ts";
 import { escaped, memberOfInstance } from "./instances.ts";
-import { eitherDraft, generatorOf, joined } from "./list-drafts.ts";
+import { generatorOf, joined } from "./list-drafts.ts";
 import {
   CALLBACK,
   type Closure,
@@ -38,6 +33,7 @@ import {
   type Value,
 } from "./machine.ts";
 import { Operands } from "./operands.ts";
+import type { Name } from "./parsed.ts";
 import { Body } from "./statements.ts";
 
 /** Bounds the time of one pass, and that of all who walk its result as a tree. */
@@ -60,7 +56,7 @@ export function evaluateFunction(
   args: readonly Expression[],
   program: Program,
 ): Expression {
-  for (const isLarge of [false, true]) {
+  for (const isLarge of program.isSpeculative ? [false] : [false, true]) {
     const findings: Findings = { escaping: new Set(), inexact: new Map(), isLarge };
     try {
       let [e, escaping] = [UNDEFINED, -1];
@@ -78,6 +74,7 @@ export function evaluateFunction(
 
 class Evaluator implements Machine {
   readonly build: Builder;
+  readonly isSpeculative: boolean;
   readonly #program: Program;
   readonly #findings: Findings;
   /** The functions that are being called. */
@@ -89,7 +86,15 @@ class Evaluator implements Machine {
   constructor(program: Program, findings: Findings) {
     this.#program = program;
     this.#findings = findings;
+    this.isSpeculative = program.isSpeculative === true;
     this.build = new Builder(findings.escaping);
+  }
+
+  isRecord(id: number): boolean {
+    const [f, inner] = this.#stack;
+    return (
+      !inner && (this.#program.parsed(f!)!.root.params[0] as Name | undefined)?.local?.id === id
+    );
   }
 
   run(f: object, args: readonly Expression[]): Expression {
@@ -121,6 +126,8 @@ class Evaluator implements Machine {
     const { build } = this;
     if (isExpression(value)) return value;
     if (value.kind === "draft") return build.make(joined(value.segments), value.maker);
+    if (value.kind === "choice")
+      return this.settle(forEachSide(this, value, (it) => this.settle(it)));
     if (value.kind === "instance") return escaped(this, value);
     if (value.kind === "standard") return build.opaque(`uses ${value.name}`, [], READS);
     if (value.kind === "captured") {
@@ -136,7 +143,10 @@ class Evaluator implements Machine {
   }
 
   member(of: Value, key: Expression): Value {
+    if (of.kind === "choice") return forEachSide(this, of, (it) => this.member(it, key));
     const name = nameIn(key);
+    const entry = name === undefined && entryOf(this, of, key, "Object");
+    if (entry) return entry;
     if (name === undefined) return this.build.make(operator("[]", this.settle(of), key));
     if (of.kind === "instance") return memberOfInstance(this, of, name);
     if (of.kind === "standard") {
@@ -187,6 +197,8 @@ class Evaluator implements Machine {
 
   invoke(callee: Value, args: readonly Value[], maker: Node, self?: Value): Value {
     if (callee.kind === "standard") return callStandard(this, callee.name, args, maker);
+    if (callee.kind === "choice")
+      return forEachSide(this, callee, (it) => this.invoke(it, args, maker, self));
     if (callee.kind === "closure") return this.#apply(callee, args, callee.node);
     if (callee.kind === "captured" && !isClass(callee.value))
       return this.#inline(callee, args, self);
@@ -278,61 +290,12 @@ class Evaluator implements Machine {
   }
 
   branch(test: Value, frame: Frame, yes: () => Value, no: () => Value): Value {
-    const known = this.#known(test);
-    if (known) return known.value ? yes() : no();
-    const condition = this.settle(test);
-    return operator("?:", condition, ...this.#fork(condition, frame, yes, no));
+    return branch(this, presenceOf(this, test), frame, yes, no);
   }
 
   logical(name: string, left: Value, frame: Frame, right: () => Value): Value {
-    const known = this.#known(left);
-    if (known)
-      return (name === "??" ? known.value == null : Boolean(known.value) === (name === "&&"))
-        ? right()
-        : left;
-    const first = this.settle(left);
-    const test =
-      name === "&&"
-        ? first
-        : name === "||"
-          ? operator("!", first)
-          : operator("==", first, constant(null));
-    const before = frame.locals;
-    const [second] = this.#fork(test, frame, right, () => UNDEFINED);
-    // A variable's new value is evaluated under `test`, so the steps that lead to it must be too.
-    const assigns = [...frame.locals].some(([id, it]) => before.get(id) !== it);
-    return assigns
-      ? this.build.step(operator("?:", test, second, first))
-      : operator(name, first, second);
-  }
-
-  #known(test: Value): { value: unknown } | undefined {
-    if (isExpression(test)) return this.build.known(test);
-    return test.kind === "captured" && test.source ? undefined : { value: true };
-  }
-
-  #fork(
-    test: Expression,
-    frame: Frame,
-    yes: () => Value,
-    no: () => Value,
-  ): [Expression, Expression] {
-    const before = frame.locals;
-    const take = (evaluate: () => Value) => {
-      frame.locals = new Map(before);
-      const [steps, value] = this.build.apart(() => this.settle(evaluate()));
-      return { e: sequence(steps, value), locals: frame.locals };
-    };
-    const [one, other] = [take(yes), take(no)];
-    frame.locals = new Map(before);
-    for (const [id, a] of one.locals) {
-      const b = other.locals.get(id);
-      if (b && a !== b && isExpression(a) && isExpression(b))
-        frame.locals.set(id, operator("?:", test, a, b));
-      else if (a !== b && a.kind === "draft" && b?.kind === "draft")
-        frame.locals.set(id, eitherDraft(test, a, b));
-      else if (a === b) frame.locals.set(id, a);
-    }
-    return [one.e, other.e];
+    return left.kind === "choice"
+      ? forEachSide(this, left, (it) => this.logical(name, it, frame, right), frame)
+      : logical(this, name, left, frame, right);
   }
 }

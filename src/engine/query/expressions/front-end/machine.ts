@@ -2,16 +2,19 @@
  * The state of symbolic evaluation, and what its parts ask of each other. A call is evaluated
  * *exactly* if it can be. If it has a `try`, or a loop with an opaque part, it is only
  * *surveyed*: each statement is visited once, to find the fields that it reads and its effects.
+ *
+ * A *speculative* expression is for compiled loops alone. Where it has a value, the function has
+ * that value and no effect. Where it fails, the function may not, and must be called.
  */
 
 import type { Function as FunctionNode, Node } from "@babel/types";
-import type { Expression, Source } from "../expression.ts";
+import { type Expression, type Source, UNDEFINED } from "../expression.ts";
 import type { Builder } from "./builder.ts";
 import type { Captured } from "./captured.ts";
 import type { ParsedFunction } from "./parsed.ts";
 
 /** What syntax evaluates to. Only an expression can be part of another. */
-export type Value = Expression | Captured | Closure | Standard | ListDraft | Instance;
+export type Value = Expression | Captured | Closure | Standard | ListDraft | Instance | Choice;
 
 export interface Closure {
   readonly kind: "closure";
@@ -40,8 +43,16 @@ export interface Instance {
   readonly maker: Node;
 }
 
+/** See `choices.ts`. */
+export interface Choice {
+  readonly kind: "choice";
+  readonly test: Expression;
+  readonly yes: Value;
+  readonly no: Value;
+}
+
 export function isExpression(value: Value): value is Expression {
-  return !/^(captured|closure|standard|draft|instance)$/.test(value.kind);
+  return !/^(captured|closure|standard|draft|instance|choice)$/.test(value.kind);
 }
 
 /** The variables of one call. */
@@ -60,6 +71,7 @@ export interface Frame {
 export interface Program {
   /** Set if no captured value changes, whatever `ParsedFunction.fixed` says. */
   readonly isSealed?: boolean;
+  readonly isSpeculative?: boolean;
   parsed(f: object): ParsedFunction | undefined;
   /** The present value of a name that the function does not declare; undefined if unknown. */
   lookUp(
@@ -75,6 +87,9 @@ export class Unreadable extends Error {}
 
 export interface Machine {
   readonly build: Builder;
+  readonly isSpeculative: boolean;
+  /** Whether this local of the code that is being evaluated is the lifted function's parameter. */
+  isRecord(id: number): boolean;
   value(node: Node, frame: Frame): Value;
   expression(node: Node, frame: Frame): Expression;
   /** A function, or an object that may change, becomes opaque. */
@@ -92,6 +107,9 @@ export interface Machine {
   branch(test: Value, frame: Frame, yes: () => Value, no: () => Value): Value;
   logical(name: string, left: Value, frame: Frame, right: () => Value): Value;
 }
+
+/** Stands for what a speculative expression leaves to the function. */
+export const BAILOUT: Expression = { kind: "throw", args: [UNDEFINED] };
 
 /** Loops and callbacks over constants are unrolled up to this length. */
 export const UNROLLED_MAX = 64;

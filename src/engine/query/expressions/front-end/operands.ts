@@ -20,8 +20,9 @@ import {
 import { BINARY, SELECTS } from "../standard.ts";
 import { ANY_EFFECTS, NO_EFFECTS } from "../uses.ts";
 import { isMissing } from "../walk.ts";
-import { bind, keyOf, nameIn } from "./bindings.ts";
+import { bind, keyOf, nameIn, remove } from "./bindings.ts";
 import { callMethod, callStandard, extremeOf } from "./calls.ts";
+import { presenceOf } from "./choices.ts";
 import { instanceOf } from "./instances.ts";
 import { append, YIELDED } from "./list-drafts.ts";
 import { isNumber } from "./list-loops.ts";
@@ -221,11 +222,9 @@ export class Operands {
 
   #unary({ operator: name, argument }: UnaryExpression): Value {
     const { build } = this.#machine;
-    if (name === "delete") {
-      bind(this.#machine, argument, UNDEFINED, this.#frame);
-      return build.opaque("", []);
-    }
-    const value = this.#expression(argument);
+    if (name === "delete") return remove(this.#machine, argument, this.#frame);
+    const given = this.#value(argument);
+    const value = this.#machine.settle(name === "!" ? presenceOf(this.#machine, given) : given);
     if (name !== "void") return build.make(operator(name, value));
     build.step(value);
     return UNDEFINED;
@@ -286,6 +285,7 @@ export class Operands {
   }
 
   #ifPresent(value: Value, then: () => Value): Value {
+    if (value.kind === "choice") return this.#ifPresent(presenceOf(this.#machine, value), then);
     if (!isExpression(value) && !(value.kind === "captured" && value.source)) return then();
     const settled = this.#machine.settle(value);
     const test = this.#machine.build.make(operator("==", settled, constant(null)));
@@ -324,6 +324,8 @@ export class Operands {
           if (isExtreme && spread?.type === "SpreadElement" && !other)
             return next(extremeOf(machine, `Math.${name}`, this.#value(spread.argument), node));
           const { values, isKnown } = this.#list(given);
+          if (name === undefined && isKnown && machine.isSpeculative && of.kind === "captured")
+            return next(machine.invoke(machine.member(of, key), values, node));
           const isPlain =
             name !== undefined && (isKnown || of.kind === "standard" || name === "push");
           return next(

@@ -36,9 +36,10 @@ export interface Name extends Identifier {
     readonly id: number;
     readonly isConstant: boolean;
     readonly isAssigned: boolean;
+    readonly isParameter: boolean;
     /** Set if it is assigned, and an inner function has it that is not inline. */
     readonly isShared: boolean;
-    /** Set if it holds an object literal that nothing else refers to until it is returned. */
+    /** Set if nothing else in the function refers to its object until that is returned. */
     readonly isDraft: boolean;
     /** Set if it holds a list that is only appended to before any other code sees it. */
     readonly isListDraft: boolean;

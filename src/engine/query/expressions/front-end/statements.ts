@@ -100,6 +100,9 @@ export class Body extends LoopStatements {
         if (isInlineCall(node.expression)) this.forEach(node.expression);
         else this.step(node.expression);
         return jumps.next();
+      case "TryStatement":
+        if (!machine.isSpeculative || node.finalizer) throw new Inexact("has a try statement");
+        return this.run(node.block, jumps);
       case "EmptyStatement":
       case "FunctionDeclaration":
         return jumps.next();

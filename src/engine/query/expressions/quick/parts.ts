@@ -1,6 +1,6 @@
-/** Split strings and join their parts. For few parts, V8's runtime takes over twice as long. */
+/** Split strings, and sort and join their parts. For few parts, V8's runtime takes over twice as long. */
 
-const JOINED_MAX = 16;
+const FEW_PARTS = 16;
 
 export function quickSplit(text: string, separator: string): string[] {
   if (typeof text !== "string" || typeof separator !== "string" || separator === "")
@@ -17,7 +17,7 @@ export function quickSplit(text: string, separator: string): string[] {
 
 export function quickJoin(parts: readonly unknown[], separator: string): string {
   const isUsual = Array.isArray(parts) && parts.join === Array.prototype.join;
-  if (!isUsual || typeof separator !== "string" || parts.length > JOINED_MAX)
+  if (!isUsual || typeof separator !== "string" || parts.length > FEW_PARTS)
     return parts.join(separator);
   let text = "";
   for (let i = 0; i < parts.length; i++) {
@@ -26,4 +26,19 @@ export function quickJoin(parts: readonly unknown[], separator: string): string 
     text = i === 0 ? part : text + separator + part;
   }
   return text;
+}
+
+/** `list.slice().sort()` */
+export function quickSorted(list: readonly unknown[]): unknown[] {
+  const all = list.slice();
+  if (!Array.isArray(all) || all.length > FEW_PARTS) return all.sort();
+  for (let i = 0; i < all.length; i++) {
+    const text = all[i];
+    // Both sorts are stable, so the standard one can go on from here.
+    if (typeof text !== "string") return all.sort();
+    let to = i;
+    for (; to > 0 && (all[to - 1] as string) > text; to--) all[to] = all[to - 1];
+    all[to] = text;
+  }
+  return all;
 }

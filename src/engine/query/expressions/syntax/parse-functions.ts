@@ -5,6 +5,7 @@ import type { Finishing, GroupUses, Inline, Name, ParsedFunction } from "../fron
 import { STANDARD_GLOBALS } from "../standard.ts";
 import type { Path } from "../uses.ts";
 import { constructorOf } from "./constructors.ts";
+import { isDraft } from "./drafts.ts";
 import { Escapes } from "./escapes.ts";
 import { functionTree, isCall, memberName, ownCodeOf } from "./function-code.ts";
 import { groupUsesOf } from "./group-uses.ts";
@@ -56,6 +57,7 @@ export class FunctionParser {
           id: variable.id.start!,
           isConstant: variable.keyword === "const",
           isAssigned,
+          isParameter: "params" in variables.parents.get(variable.id)!,
           isShared,
           isDraft: isDraft(variable, variables),
           isListDraft: end !== undefined,
@@ -109,22 +111,6 @@ function mayBeInline(node: Node, variables: Variables): boolean {
     node.params.every(({ type }) => type !== "RestElement") &&
     ![...variables.named.values()].some(declaresVar)
   );
-}
-
-function isDraft({ id, scope, mentions }: Variable, variables: Variables): boolean {
-  const { parents } = variables;
-  const staysHere = (mention: Node) => {
-    const parent = parents.get(mention)!;
-    const around = parents.get(parent)!;
-    if (variables.ownerOf(mention) !== variables.ownerOf(scope)) return false;
-    if (parent.type === "ReturnStatement") return true;
-    const isReceiver = ("callee" in around && around.callee === parent) || "tag" in around;
-    const isDeleted = around.type === "UnaryExpression" && around.operator === "delete";
-    return (
-      !isReceiver && !isDeleted && (memberName(parent, mention) ?? "__proto__") !== "__proto__"
-    );
-  };
-  return variables.fixedValueOf(id)?.type === "ObjectExpression" && mentions.every(staysHere);
 }
 
 class Module {

@@ -36,6 +36,20 @@ export function mappedOf(
   return count === rows.length ? result : { ...result, left: rows.subarray(count) };
 }
 
+/** After so many refusals in a row, one batch in `RETRY_BATCHES` is tried. */
+const [REFUSALS_MAX, RETRY_BATCHES] = [4, 16];
+
+/** For a way that may do much work before it refuses a batch. */
+export function backingOff(change: ChangeBatch): ChangeBatch {
+  let refusals = 0;
+  return (batch, base) => {
+    const isTried = refusals < REFUSALS_MAX || refusals % RETRY_BATCHES === 0;
+    const result = isTried ? change(batch, base) : undefined;
+    refusals = result ? 0 : refusals + 1;
+    return result;
+  };
+}
+
 /** Hands on rows that stem from the rows `origins`, so that an error names the record there. */
 export function takeRepeated(
   progress: ProgressCells,

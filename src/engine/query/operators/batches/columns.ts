@@ -18,11 +18,13 @@ import {
   type SomeFields,
   type ValueColumn,
   valueAt,
+  withRows,
 } from "../../../../api/batch.ts";
 import { readWtf8 } from "../../../../api/codec/wtf8.ts";
 import { lacksLong, nearestLong, timeOfNanos, wordsOf } from "../../../../base/longs.ts";
 import type { NodeBuffer } from "../../../../base/platform-types.ts";
 import { type MakeRow, rowMaker } from "../../../../formats/rows/make-row.ts";
+import { allFieldsOf } from "../../../../formats/rows/record-shapes.ts";
 import { EXACT_POWERS } from "../../../../types/decimal.ts";
 import type { Path } from "../../expressions/uses.ts";
 import type { Picked } from "../../physical/operators.ts";
@@ -143,20 +145,36 @@ export function asColumn(batch: Batch): Column {
   return plainColumns.get(batch.recordAt!) ?? { kind: "values", at: batch.recordAt! };
 }
 
-/** By the `recordAt` of a batch whose records are texts or numbers: their column. */
+/** By the `recordAt` of a batch whose records are texts or numbers, or may be missing. */
 const plainColumns = new WeakMap<object, Column>();
 
-const NO_FIELDS: Fields = { names: [], columns: [] };
+const NO_FIELDS: InnerColumns = { names: [], columns: [] };
 
 /** The batch whose records are the values of a column. */
 export function asBatch(column: Column, rows: Int32Array): Batch {
   const [fields, some] = [fieldsOf(column), someOf(column)];
   if (some && !some.present)
     return { names: some.names, columns: some.columns, rows, recordAt: (column as ValueColumn).at };
-  const { names, columns, isList } = fields ?? NO_FIELDS;
+  const { names, columns, isList }: Fields = fields ?? NO_FIELDS;
   const recordAt = fields && !isList ? undefined : (row: number) => valueAt(column, row);
-  if (column.kind !== "values") plainColumns.set(recordAt!, column);
+  if (column.kind !== "values" || knownFieldsOf(column)?.present)
+    plainColumns.set(recordAt!, column);
   return { names, columns, isList, rows, recordAt };
+}
+
+/** These rows of a batch. Without the missing records, the fields of the others are its columns. */
+export function narrowedTo(batch: Batch, rows: Int32Array): Batch {
+  const column = batch.recordAt && plainColumns.get(batch.recordAt);
+  const { present, ...fields } = (column && allFieldsOf(column)) ?? NO_FIELDS;
+  if (present === undefined || !arePresent(present, rows)) return withRows(batch, rows);
+  const shapes = someOf(column!)?.shapes();
+  const isRegular = !shapes || JSON.stringify(shapes.all) === JSON.stringify([fields.names]);
+  return asBatch(isRegular ? columnOf(fields) : columnOfShapes(fields, shapes), rows);
+}
+
+function arePresent(present: Int32Array, rows: Int32Array): boolean {
+  for (let i = 0; i < rows.length; i++) if (present[rows[i]!]! < 0) return false;
+  return true;
 }
 
 export function columnNamed({ names, columns }: Fields, name: string): Column | undefined {

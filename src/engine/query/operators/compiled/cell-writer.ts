@@ -13,7 +13,7 @@ import { lacking } from "../../../../formats/rows/record-shapes.ts";
 import { CodeWriter } from "../../expressions/code-writer.ts";
 import type { Expression, ExpressionOf } from "../../expressions/expression.ts";
 import type { Inference } from "../../expressions/typing.ts";
-import { ANY, isPrimitive, type ValueType } from "../../expressions/value-type.ts";
+import { ANY, isPrimitive, mayBeNull, type ValueType } from "../../expressions/value-type.ts";
 import { knownFieldsOf, someOf } from "../batches/columns.ts";
 import { DateSetter } from "./date-setter.ts";
 import { indexAt, isOfRow, ownerOf, type Slot, slotOf } from "./layout.ts";
@@ -113,6 +113,14 @@ export class CellWriter extends CodeWriter {
     return this.shared(`${number} !== ${number}`);
   }
 
+  /** Whether a record is this one of null and undefined. It makes no record that is there. */
+  protected isMissingAs(e: Expression, value: unknown): string {
+    const isMissing = this.isMissing(e);
+    if (!mayBeNull(this.slot(e)!.type)) return value === null ? "false" : isMissing;
+    const own = `(${this.isOrphan(e)} ? undefined : ${this.at(e)})`;
+    return this.shared(`${isMissing} && ${own} === ${value}`);
+  }
+
   #ofWords(e: Expression, read: (words: Int32Array, row: number) => unknown): string {
     const words = this.cell<ValueColumn>(e, "words", (it) => wordsOf(it.longs!.values));
     return `${this.constant(read)}(${words}, ${this.row(e)})`;
@@ -190,9 +198,10 @@ export class CellWriter extends CodeWriter {
   }
 
   /** Whether a record has a field of a constant name. Undefined for anything else. */
-  protected hasField(e: Expression, key: Expression): string | undefined {
+  protected hasField(e: Expression, key: Expression, isOwn = false): string | undefined {
     const [slot, name] = [this.slot(e), key.kind === "constant" ? key.value : undefined];
-    if (slot?.type.kind !== "object" || typeof name !== "string" || name in {}) return undefined;
+    if (slot?.type.kind !== "object" || typeof name !== "string") return undefined;
+    if (name in {} && (slot.type.isOpen || !isOwn)) return undefined;
     this.require(e);
     if (!slot.type.isOpen) return String(slot.fields.has(name));
     const lacks = this.cell(e, `${this.constant(Symbol(name))}lacks`, (it) => {

@@ -212,6 +212,7 @@ export class ColumnWriter extends ItemWriter {
       return this.shared(`${this.length(e)} === ${this.length(other)} && !${order}`);
     }
     if (other.kind !== "constant" || !kind) return undefined;
+    if (kind === "record" && isMissing(other)) return this.isMissingAs(e, other.value);
     if (mayBeNull(this.slot(e)!.type)) return undefined;
     if (other.value === undefined) return this.isMissing(e);
     if (kind === "number" && typeof other.value === "number")
@@ -237,11 +238,13 @@ export class ColumnWriter extends ItemWriter {
 
   #call({ name, args }: ExpressionOf<"call">): string | undefined {
     const [e, ...rest] = args;
-    if (name === "Object.hasOwn" && e && rest.length === 1) return this.hasField(e, rest[0]!);
+    if (name === "Object.hasOwn" && e && rest.length === 1) return this.hasField(e, rest[0]!, true);
     if (e?.kind === "constant" && rest.length === 1) {
       const isTest = name === "test" && e.value instanceof RegExp && !e.value.sticky;
       return isTest ? this.#test(e.value, rest[0]!) : this.#search(name, e.value, rest[0]!);
     }
+    if (name === "Boolean" && e && rest.length === 0) return this.shared(`!!${this.truth(e)}`);
+    if (name === "requireColumns" && this.slot(e!)?.type.kind === "object") return this.require(e!);
     if (name === "now") return this.now();
     if (name === "isDate" && this.slot(e!)?.kind === "date") return this.truth(e!);
     if (name === "timeAfter") return this.timeAfter(args);

@@ -4,11 +4,12 @@
  * comparisons where `&&` takes 11.
  */
 
-import { BATCH_ROWS_MAX, withRows } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX } from "../../../../api/batch.ts";
 import { type Expression, operator } from "../../expressions/expression.ts";
 import { mayFail } from "../../expressions/typing.ts";
 import { childrenOf, has } from "../../expressions/walk.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
+import { narrowedTo } from "../batches/columns.ts";
 import type { Bound } from "./cell-writer.ts";
 import { ColumnWriter } from "./column-writer.ts";
 import { isOfRow, Layout, type Plans, type Slot, slotOf } from "./layout.ts";
@@ -32,7 +33,7 @@ export function compiledFilter(e: Expression, host: LoopHost): ChangeBatch {
       if (kept === undefined) return undefined;
       rows = passed.subarray(0, kept);
     }
-    return loops && withRows(batch, rows);
+    return loops && narrowedTo(batch, rows);
   };
 }
 

@@ -14,9 +14,6 @@ export interface Followers {
   readonly arePure: boolean;
 }
 
-/** After so many batches in a row, no loop runs in vain any more. A single one may be odd. */
-const REFUSALS_MAX = 8;
-
 /** Compiled loops are kept by expression, so all tasks of a thread must get the same one. */
 const known = new WeakMap<Expression, FlatMapParts | undefined>();
 
@@ -34,10 +31,8 @@ export function compiledFlatMap(
   if (parts === undefined || (parts.gives === "listed" && !arePure)) return undefined;
   const map = compiledMap(parts.e, host, isLast, parts.gives);
   if (parts.gives === "guarded") return map;
-  let refusals = 0;
   return (batch, base) => {
-    const result = refusals === REFUSALS_MAX ? undefined : map(batch, base);
-    refusals = result ? 0 : Math.min(REFUSALS_MAX, refusals + 1);
+    const result = map(batch, base);
     if (result) noteFastPath("listed rows", result.rows.length);
     return result;
   };

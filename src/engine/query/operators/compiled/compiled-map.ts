@@ -84,17 +84,20 @@ export function compiledMap(
     const rows = gives === "listed" ? rowRange(0, origins.length) : origins;
     const computed = results.map((it, at): Column => {
       if (it instanceof Float64Array) return { kind: "date", values: it, mayLack: true };
-      if (plan.encodings[at] === "rows") return NO_COLUMN;
+      if (plan.encodings[at] === "integers") return NO_COLUMN;
       return it instanceof Int32Array ? columnOfFlags(it) : it.take(rows);
     });
+    const integers = (at: number) => results[at] as Int32Array;
     const copy = (index: number, at?: number): Column => {
       if (gives !== "listed") return columns[index]!;
-      const from =
-        at === undefined ? origins : (results[at] as Int32Array).subarray(0, rows.length);
+      const from = at === undefined ? origins : integers(at).subarray(0, rows.length);
       return gathered(columns[index]!, from, copies);
     };
     copies.release();
-    const result = asBatch(plan.assemble({ copy, computed: (at) => computed[at]! }), rows);
+    const result = asBatch(
+      plan.assemble({ copy, integers, computed: (at) => computed[at]! }),
+      rows,
+    );
     const mapped = mappedOf(result, batch.rows, count)!;
     return gives === "listed" ? { ...mapped, origins } : mapped;
   };
@@ -102,7 +105,7 @@ export function compiledMap(
 }
 
 function resultFor(encoding: Encoding, held: HeldResults): Result {
-  if (encoding === "flags" || encoding === "rows") return new Int32Array(BATCH_ROWS_MAX);
+  if (encoding === "flags" || encoding === "integers") return new Int32Array(BATCH_ROWS_MAX);
   if (encoding === "texts") return new ResultTexts();
   if (encoding === "times") return new Float64Array(BATCH_ROWS_MAX);
   return encoding === "dictionary" || encoding === "labels"

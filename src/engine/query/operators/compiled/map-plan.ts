@@ -3,7 +3,14 @@
  * that it is. One loop computes all other values, and what they have in common only once.
  */
 
-import { BATCH_ROWS_MAX, type Column, NO_COLUMN, type ValueColumn } from "../../../../api/batch.ts";
+import {
+  BATCH_ROWS_MAX,
+  type Column,
+  NO_COLUMN,
+  type Shape,
+  type ValueColumn,
+} from "../../../../api/batch.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import {
   type Expression,
   type ExpressionOf,
@@ -12,24 +19,16 @@ import {
   stepsOf,
 } from "../../expressions/expression.ts";
 import { DATA, isPrimitive, type ValueType } from "../../expressions/value-type.ts";
-import {
-  childrenOf,
-  field,
-  has,
-  isSame,
-  makesList,
-  nodesOf,
-  sourcesOf,
-} from "../../expressions/walk.ts";
+import { childrenOf, has, isSame, makesList, nodesOf, sourcesOf } from "../../expressions/walk.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
-import { addNested, columnOf, listOf, someOf } from "../batches/columns.ts";
+import { addNested, columnOf, columnOfShapes, listOf, someOf } from "../batches/columns.ts";
 import type { Bound } from "./cell-writer.ts";
 import { type FlatMapParts, sitesOf } from "./flat-map-parts.ts";
 import { isAbsent, isOfRow, type Slot, slotOf } from "./layout.ts";
 import { isLookup } from "./memos.ts";
-import { merged } from "./merged-sites.ts";
 import { ResultWriter } from "./result-writer.ts";
 import { RowLoop } from "./row-loop.ts";
+import { type Place, type Spelt, SpeltRecords } from "./spelt-records.ts";
 import { Spread } from "./spread-columns.ts";
 
 /** What the columns of the result are made of. */
@@ -37,6 +36,7 @@ export interface Made {
   /** A flattened column of the input; for an item's, at the rows that the loop has stored. */
   copy(index: number, rows?: number): Column;
   computed(at: number): Column;
+  integers(at: number): Int32Array;
 }
 
 type Assemble = (made: Made) => Column;
@@ -48,7 +48,7 @@ export const ENCODINGS = [
   "labels",
   "dates",
   "any",
-  "rows",
+  "integers",
 ] as const;
 export type Encoding = (typeof ENCODINGS)[number];
 
@@ -75,10 +75,11 @@ export class MapPlan {
   isPossible: boolean;
   readonly #bound: Bound;
   readonly #writer: ResultWriter;
+  readonly #records: SpeltRecords;
   readonly #isLast: boolean;
   readonly #copiesItems: boolean;
   readonly #varied: readonly number[];
-  /** For each encoding: its value, or for "rows" none. */
+  /** For each encoding: its value, or for "integers" none. */
   readonly #computed: (Expression | undefined)[] = [];
   /** The items whose rows are stored, each with the place of that among the encodings. */
   readonly #items = new Map<Expression, number>();
@@ -89,6 +90,7 @@ export class MapPlan {
     const writer = new ResultWriter(bound);
     this.#bound = bound;
     this.#writer = writer;
+    this.#records = new SpeltRecords(bound, (e) => this.#copied(e));
     this.#isLast = isLast;
     this.#copiesItems = gives === "listed";
     this.#varied = varied;
@@ -99,7 +101,7 @@ export class MapPlan {
         all.length = 0;
       this.#placed.clear();
       this.#items.clear();
-      this.assemble = this.#place(value);
+      this.assemble = this.#place(value, "result");
       // Whole records gain nothing from waiting in a column.
       if (
         this.#computed.includes(resultOf(value)) &&
@@ -112,7 +114,7 @@ export class MapPlan {
       writer.line("passed.rows[passed.count++] = row;");
     }
     if (gives === "listed") {
-      const record = merged(sitesOf(bound.e).map(resultOf), bound.inference);
+      const record = this.#records.ofSites(sitesOf(bound.e).map(resultOf));
       writer.storeItems(bound.e, () => store(record));
     } else store(gives === "one" ? bound.e : childrenOf(bound.e)[1]!);
     if (writer.statements === "") return;
@@ -135,7 +137,7 @@ export class MapPlan {
     return repeatsObject(all);
   }
 
-  #place(whole: Expression): Assemble {
+  #place(whole: Expression, place: Place = "field"): Assemble {
     const [e, { input }] = [resultOf(whole), this.#bound];
     for (const step of stepsOf(whole)) this.#writer.step(step);
     if (isAbsent(input, e) || (e.kind === "constant" && e.value === undefined)) {
@@ -143,31 +145,60 @@ export class MapPlan {
       return () => NO_COLUMN;
     }
     if (this.#copied(e)) return this.#copy(e);
-    const parts =
-      e.kind === "array" ? { ...e.args } : e.kind === "object" ? this.#fieldsOf(e) : undefined;
-    const names = Object.keys(parts ?? {});
-    if (names.length === 0) return (e.kind === "object" && this.#around(e)) || this.#compute(e);
-    this.#noteObject(e);
-    const inner = (Object.values(parts!) as Expression[]).map((it) => this.#place(it));
+    const spelt = this.#records.of(e, place);
+    if (spelt?.fields.size) return this.#placeFields(spelt);
+    return (e.kind === "object" && this.#around(e)) || this.#compute(e);
+  }
+
+  #placeFields(spelt: Spelt): Assemble {
+    const { shapes, code, fields, isList } = spelt;
+    for (const it of spelt.objects) this.#noteObject(it);
+    this.#writer.step(code);
+    const given = shapes.filter((it) => it != null);
+    const isRegular = given.every((it) => JSON.stringify(it) === JSON.stringify(given[0]));
+    const names = isRegular ? given[0]! : [...fields.keys()];
+    const inner = names.map((name) => this.#place(fields.get(name)!));
+    const marks = shapes.map((it) => (it ? 0 : -1));
+    const present = marks.includes(-1) ? this.#storeByShape(spelt, marks) : undefined;
+    const all: readonly Shape[] = isRegular ? [names] : given;
+    const places = shapes.map((it) => Math.max(0, all.indexOf(it!)));
+    const hasNull = shapes.includes(null);
+    const codes = !isRegular || hasNull ? this.#storeByShape(spelt, places) : undefined;
+    if (shapes.length > 1) noteFastPath("chosen records", 1);
     return (made) => {
       const columns = inner.map((assemble) => assemble(made));
-      return columnOf(e.kind === "array" ? listOf(columns) : { names, columns });
+      const own = { ...(isList ? listOf(columns) : { names, columns }), present: present?.(made) };
+      if (codes === undefined) return columnOf(own);
+      return columnOfShapes(own, { all, codes: codes(made) }, hasNull ? () => null : undefined);
     };
+  }
+
+  #storeByShape(spelt: Spelt, values: readonly number[]): (made: Made) => Int32Array {
+    const [writer, at] = [this.#writer, this.#addIntegers()];
+    writer.line(
+      `out${at}[${writer.place}] = ${writer.value(this.#records.byShape(spelt, values))};`,
+    );
+    return (made) => made.integers(at);
+  }
+
+  #addIntegers(): number {
+    this.#computed.push(undefined);
+    return this.encodings.push("integers") - 1;
   }
 
   /** For a literal with one spread whose records have only `SomeFields`. */
   #around(e: ExpressionOf<"object">): Assemble | undefined {
     const parts = spliced(e);
-    const at = parts.findIndex((it) => it.name === undefined && !this.#spread(it.value));
+    const at = parts.findIndex((it) => it.name === undefined && !this.#fieldsOf([it]));
     const { value, except = [] } = parts[at] ?? {};
     const slot = value && this.#copied(value);
     if (slot?.kind !== "record" || slot.type.kind !== "object" || !slot.type.isOpen) return;
     if (slot.type.isNullable) return undefined;
     const [before, after] = [parts.slice(0, at), parts.slice(at + 1)].map((own) =>
-      this.#fieldsOf({ ...e, parts: own }),
+      this.#fieldsOf(own),
     );
     if (before === undefined || after === undefined) return undefined;
-    if (this.#bound.inference.failing.has(e)) this.#writer.step(e);
+    if (this.#bound.inference.failing.has(e) || has(e, "sequence")) this.#writer.step(e);
     this.#noteObject(e);
     const copy = this.#copy(value!);
     const spread = new Spread(Object.keys(before), except, Object.keys(after));
@@ -206,33 +237,17 @@ export class MapPlan {
     let item = e;
     while (item.kind === "field" && !slotOf(input, item.of)!.item) item = item.of;
     if (!this.#items.has(item)) {
-      this.#items.set(item, this.#computed.push(undefined) - 1);
-      this.#writer.storeRow(item, `out${this.encodings.push("rows") - 1}`);
+      this.#items.set(item, this.#addIntegers());
+      this.#writer.storeRow(item, `out${this.#items.get(item)}`);
     }
     const rows = this.#items.get(item)!;
     return (made) => made.copy(index, rows);
   }
 
-  /** In the order of an object's keys. Undefined if the fields of a spread are not known. */
-  #fieldsOf(e: ExpressionOf<"object">): Record<string, Expression> | undefined {
-    const all: (readonly [string, Expression])[] = [];
-    for (const { name, value, except } of e.parts) {
-      const spread = name === undefined ? this.#spread(value) : [[name, value] as const];
-      if (spread === undefined) return undefined;
-      all.push(...spread.filter(([each]) => !except?.includes(each)));
-    }
-    // A value that a later one replaces may still fail.
-    if (this.#bound.inference.failing.has(e)) this.#writer.step(e);
-    return Object.fromEntries(all);
-  }
-
-  #spread(e: Expression): (readonly [string, Expression])[] | undefined {
-    const literal = e.kind === "object" && this.#fieldsOf(e);
-    if (literal) return Object.entries(literal);
-    if (isAbsent(this.#bound.input, e)) return [];
-    const type = this.#copied(e)?.type;
-    if (type?.kind !== "object" || type.isOpen || type.isNullable) return undefined;
-    return Array.from(type.fields.keys(), (name) => [name, field(e, name)]);
+  /** In the order of an object's keys. Undefined unless these parts always give the same fields. */
+  #fieldsOf(parts: readonly Property[]): Record<string, Expression> | undefined {
+    const spelt = this.#records.of({ kind: "object", parts }, "field");
+    return spelt?.shapes.length === 1 ? Object.fromEntries(spelt.fields) : undefined;
   }
 
   /** Each column makes objects of its own, so one object cannot be in two. */

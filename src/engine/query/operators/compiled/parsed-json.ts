@@ -25,7 +25,6 @@ import { asBatch, asColumn, columnAt, columnOf, listOf } from "../batches/column
 
 /** The kernel also passes over the rows that are not selected. */
 const SPAN_PER_ROW_MAX = 16;
-const MISSES_MAX = 4;
 
 /** `e` reads a list of the record, and of what the text at `path` holds. */
 interface Rewritten {
@@ -51,18 +50,16 @@ export function withParsedJson(
   const parser = lookedAt && ParsedTexts.open(lookedAt);
   const change = parser && compile(e!);
   if (parser === undefined || change === undefined) return undefined;
-  let misses = 0;
   return (batch, base) => {
     const [{ rows }, source] = [batch, columnAt(batch, path)];
     const texts = source && withoutNull(source);
-    if (texts?.kind !== "text" || misses === MISSES_MAX) return undefined;
+    if (texts?.kind !== "text") return undefined;
     const isSparse = !(rows.at(-1)! - rows[0]! < SPAN_PER_ROW_MAX * rows.length);
     // A filter is evaluated once for each entry of a dictionary.
     if (isSparse || (texts.codes && operator.kind === "filter")) return undefined;
     const parsed = parser.of(texts, rows, mayLack);
     const both = parsed && columnOf(listOf([asColumn(batch), parsed.column]));
     const result = both && change(asBatch(both, rows.subarray(0, parsed.count)), base);
-    misses = result === undefined ? misses + 1 : 0;
     if (result === undefined) return undefined;
     const count = parsed!.count - (result.left?.length ?? 0);
     noteFastPath("parsed texts", count);
@@ -99,10 +96,10 @@ function rewrite(given: Expression, operator: Operator, graph: WholeGraph): Rewr
 }
 
 /** Whether an earlier operator may have its columns where this one would put them. */
-function followsParsing({ parents }: Operator, { expressions }: WholeGraph): boolean {
+function followsParsing({ parents }: Operator, { compilable }: WholeGraph): boolean {
   const earlier = new Set(parents);
   for (const it of earlier) for (const parent of it.parents) earlier.add(parent);
   return [...earlier]
     .flatMap((it) => (it.kind === "filter" ? [] : functionsAt(it)))
-    .some((f) => expressions.has(f) && nodesOf(expressions.get(f)!).some(isParsing));
+    .some((f) => compilable.has(f) && nodesOf(compilable.get(f)!).some(isParsing));
 }

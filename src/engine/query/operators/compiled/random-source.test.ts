@@ -17,9 +17,10 @@ import type { UserFunction } from "../../../../api/dataset/nodes.ts";
 import { Decimal } from "../../../../types/decimal.ts";
 import { ProgressCells } from "../../../task/progress.ts";
 import { functionOf, orTrue } from "../../expressions/compile.ts";
-import { type Expression, INPUT, isObject } from "../../expressions/expression.ts";
+import { type Expression, INPUT, isObject, yieldedBy } from "../../expressions/expression.ts";
 import { fieldUsesOf } from "../../expressions/field-uses.ts";
 import { interpret } from "../../expressions/interpret.ts";
+import { speculationOf } from "../../expressions/lift.ts";
 import { isMovable, isReadOnly, simplify, substitute } from "../../expressions/tree.ts";
 import { infer } from "../../expressions/typing.ts";
 import type { FieldUse } from "../../expressions/uses.ts";
@@ -134,17 +135,37 @@ function randomRecords(next: () => number): Column {
   return next() < 0.5 ? all : mayBePartial(all);
 }
 
-const shown = (value: unknown) => inspect(value, { depth: 9 });
+const shown = (value: unknown) => inspect(value, { depth: 12 });
+
+/** Also shows which of its parts are one object. */
+function withIdentities(value: unknown): unknown {
+  const numbers = new Map<object, number>();
+  const identities = (it: unknown): unknown => {
+    if (!isObject(it)) return 0;
+    if (numbers.has(it)) return numbers.get(it);
+    numbers.set(it, numbers.size + 1);
+    return Object.values(it).map(identities);
+  };
+  return [value, identities(value)];
+}
+
+const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+afterAll(() => warn.mockRestore());
 
 function outcome(run: (scope: object) => unknown) {
   const counts = { a: 0, b: 0 };
+  warn.mockClear();
   try {
     const value = run({
       count: (name: "a" | "b", amount = 1) => {
         counts[name] += amount;
       },
     });
-    return { value, text: shown([value, counts.a, counts.b]), fails: false };
+    return {
+      value,
+      text: shown([value, counts.a, counts.b, warn.mock.calls.length]),
+      fails: false,
+    };
   } catch (error) {
     // A loop may refuse a batch, but writing its code must not fail.
     if (/-writer\.ts|RowLoop/.test(String((error as Error | undefined)?.stack))) throw error;
@@ -188,8 +209,11 @@ const seen = {
   unpivoted: 0,
   listed: 0,
   loops: 0,
+  speculated: 0,
+  chosen: 0,
 };
 onFastPath("compiled loop", () => seen.loops++);
+onFastPath("chosen records", () => seen.chosen++);
 onFastPath("listed rows", () => seen.listed++);
 
 function check(f: UserFunction, e: Expression, records: Column): void {
@@ -223,7 +247,10 @@ function check(f: UserFunction, e: Expression, records: Column): void {
       same(`twin ${at}`, outcome((scope) => twin(valueAt(records, row), scope)).text, text);
     return !fails;
   });
-  if (e.kind === "opaque" && e.isGenerator) checkFlatMap(f, e.args[0]!, records, good);
+  const speculative = speculationOf(e);
+  const yielded = speculative && yieldedBy(speculative);
+  if (yielded) checkFlatMap(f, yielded, records, good);
+  else if (speculative) checkSpeculation(f, speculative, records, good);
   if (!isExact) return;
   const progress = new ProgressCells();
   for (const rows of good.length < ROWS.length ? [good, ROWS] : [ROWS]) {
@@ -236,7 +263,7 @@ function check(f: UserFunction, e: Expression, records: Column): void {
     );
     const mapped = outcome((scope) => {
       const column = asColumn(compiledMap(e, { progress, scope }, false)(batch, 0)!);
-      return Array.from(rows, (row) => valueAt(column, row));
+      return Array.from(rows, (row) => withIdentities(valueAt(column, row)));
     });
     if (!filtered.fails) seen.filtered++;
     // A map may leave a batch to the function.
@@ -245,7 +272,8 @@ function check(f: UserFunction, e: Expression, records: Column): void {
     same(
       "the map",
       mapped.text,
-      outcome((scope) => Array.from(rows, (row) => f(valueAt(records, row), scope))).text,
+      outcome((scope) => Array.from(rows, (row) => withIdentities(f(valueAt(records, row), scope))))
+        .text,
     );
   }
   checkFlatMap(f, e, records, good);
@@ -258,6 +286,21 @@ function check(f: UserFunction, e: Expression, records: Column): void {
     String(kept?.rows),
     String(ROWS.filter((row) => !good.includes(row) || f(valueAt(records, row), {}))),
   );
+}
+
+/** Where its loop has a result, the function has that result and no other effect. */
+function checkSpeculation(f: UserFunction, e: Expression, records: Column, good: Int32Array): void {
+  for (const row of ROWS) {
+    const mapped = outcome((scope) => {
+      const map = compiledMap(e, { progress: new ProgressCells(), scope }, false);
+      return withIdentities(valueAt(asColumn(map(asBatch(records, Int32Array.of(row)), 0)!), row));
+    });
+    if (mapped.fails) continue;
+    seen.speculated++;
+    const expected = outcome((scope) => withIdentities(f(valueAt(records, row), scope)));
+    expect(mapped.text, `the speculation of ${f}`).toBe(expected.text);
+  }
+  checkFlatMap(f, e, records, good);
 }
 
 function checkFlatMap(f: UserFunction, e: Expression, records: Column, good: Int32Array): void {
@@ -309,7 +352,9 @@ test("expressions, types, used fields and compiled loops agree with the function
     functions.pop()!();
     for (const [at, f] of functions.entries()) check(f, expressions[at]!, randomRecords(next));
   }
-  const { opaque, total, flattened, listed, ...others } = seen;
-  expect(Math.min(opaque, total, flattened, listed)).toBeGreaterThan(0.03 * ROUNDS * FUNCTIONS);
+  const { opaque, total, flattened, listed, chosen, ...others } = seen;
+  expect(Math.min(opaque, total, flattened, listed, chosen)).toBeGreaterThan(
+    0.03 * ROUNDS * FUNCTIONS,
+  );
   expect(Math.min(...Object.values(others))).toBeGreaterThan(0.35 * ROUNDS * FUNCTIONS);
 });

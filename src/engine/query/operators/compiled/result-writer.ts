@@ -17,8 +17,8 @@ import { isPrimitive } from "../../expressions/value-type.ts";
 import { childrenOf, isConstant, nodesOf } from "../../expressions/walk.ts";
 import { HELD_BYTES_MAX } from "../batches/batched-map.ts";
 import { ColumnWriter } from "./column-writer.ts";
-import { isBySite } from "./merged-sites.ts";
 import { PARTS_MAX } from "./result-dictionary.ts";
+import { isBySite } from "./spelt-records.ts";
 
 /** What becomes of a missing value: it stays missing, a template spells it out, or a call fails. */
 type Role = "result" | "part" | "receiver";

@@ -40,6 +40,7 @@ export function rewrite(graph: Graph, { casts, twins }: Rewrites): Graph {
   const draft: Draft = {
     operators: graph.operators.map((it) => (casts[it.id] ? withCasts(it, casts[it.id]!) : it)),
     expressions: new Map(graph.expressions),
+    compilable: new Map(graph.compilable),
     uses: new Map(graph.uses),
     returns: new Map(graph.returns),
     effects: new Map(graph.effects),
@@ -90,9 +91,22 @@ function hiding(draft: Draft, filter: MapOperator, except: readonly string[]): O
   const copy: Expression = { kind: "object", parts: [{ value: INPUT, except }] };
   const copyOf = functionOf(copy);
   const f: UserFunction = (record, scope) => own(copyOf(record), scope);
-  const e = transform(draft.expressions.get(own)!, (it) => (it.kind === "input" ? copy : it));
-  addFacts(draft, f, e, draft.effects.get(own)!);
+  derive(draft, f, own, (e) => transform(e, (it) => (it.kind === "input" ? copy : it)));
   return { ...filter, f, reads: [{ ...reads[0]!, functions: [f] }] };
+}
+
+/** Gives `f`, which calls `own`, what `change` makes of that one's expressions. */
+function derive(
+  draft: Draft,
+  f: object,
+  own: object,
+  change: (e: Expression) => Expression | undefined,
+): void {
+  const e = change(draft.expressions.get(own)!);
+  if (e === undefined) return;
+  addFacts(draft, f, e, draft.effects.get(own)!);
+  const compilable = draft.compilable.has(own) && change(draft.compilable.get(own)!);
+  if (compilable) draft.compilable.set(f, compilable);
 }
 
 function twinPath({ from }: TwinCopy): Path {
@@ -122,12 +136,11 @@ function copyInMap(draft: Draft, map: MapOperator, copies: readonly TwinCopy[]):
     for (let i = 0; i < names.length; i++) result[names[i]!] = getters[i]!(record);
     return result;
   };
-  const e = draft.expressions.get(own)!;
-  const literal = resultOf(e);
-  if (literal.kind === "object") {
-    const extended = sequence(stepsOf(e), { ...literal, parts: [...literal.parts, ...parts] });
-    addFacts(draft, f, extended, draft.effects.get(own)!);
-  }
+  derive(draft, f, own, (e) => {
+    const literal = resultOf(e);
+    if (literal.kind !== "object") return undefined;
+    return sequence(stepsOf(e), { ...literal, parts: [...literal.parts, ...parts] });
+  });
   return { ...map, f, reads: [{ ...reads, functions: [f] }] };
 }
 
@@ -167,6 +180,7 @@ function pickMore(draft: Draft, map: MapOperator, paths: readonly Path[]): void 
   const added = paths.map((path) => {
     const f: Getter = functionOf(valueAt(path));
     addFacts(draft, f, valueAt(path), NO_EFFECTS);
+    draft.compilable.set(f, valueAt(path));
     return f;
   });
   const [getters, reads] = [[...map.getters!, ...added], map.reads[0]!];

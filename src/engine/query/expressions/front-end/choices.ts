@@ -1,0 +1,66 @@
+/**
+ * A function that a record chooses, as with `HANDLERS[kind]` or `RULES.find(test)`. No expression
+ * can stand for it, so what is done with it is evaluated for each side. Only speculative
+ * expressions have choices.
+ */
+
+import { constant, type Expression, operator, UNDEFINED } from "../expression.ts";
+import { captured } from "./bindings.ts";
+import { effectsOfReading, entriesOf } from "./captured.ts";
+import {
+  BAILOUT,
+  type Choice,
+  type Frame,
+  isExpression,
+  type Machine,
+  type Value,
+} from "./machine.ts";
+
+const ENTRIES_MAX = 32;
+
+/** `frame` is needed if `evaluate` may assign its variables. */
+export function forEachSide(
+  machine: Machine,
+  { test, yes, no }: Choice,
+  evaluate: (side: Value) => Value,
+  frame = { locals: new Map() } as Frame,
+): Value {
+  const of = (side: Value) => () => (side === BAILOUT ? side : evaluate(side));
+  return machine.branch(test, frame, of(yes), of(no));
+}
+
+/** Stands for a value where it only matters whether that is falsy, null or undefined. */
+export function presenceOf(machine: Machine, value: Value): Value {
+  if (value.kind !== "choice") return value;
+  const ofSide = (it: Value) =>
+    it.kind === "choice" || isExpression(it) ? presenceOf(machine, it) : constant(true);
+  return forEachSide(machine, value, ofSide);
+}
+
+/** Looks a key up in a captured table that is no constant. Undefined for anything else. */
+export function entryOf(
+  machine: Machine,
+  table: Value,
+  given: Value,
+  type: "Object" | "Map",
+): Value | undefined {
+  if (!machine.isSpeculative || table.kind !== "captured" || !isExpression(given)) return undefined;
+  const entries = effectsOfReading(table.value, table.changeable) && entriesOf(table, type);
+  if (!entries || entries.length > ENTRIES_MAX) return undefined;
+  const { build } = machine;
+  const key = build.step(type === "Map" ? given : build.make(operator("`", constant(""), given)));
+  const from = (at: number): Value => {
+    if (at === entries.length) return missing(machine, key, type);
+    const { name, value, changeable } = entries[at]!;
+    const test = build.make(operator("===", key, constant(name)));
+    const found = () => captured(`${table.name}.${name}`, value, changeable);
+    return machine.branch(test, { locals: new Map() } as Frame, found, () => from(at + 1));
+  };
+  return from(0);
+}
+
+function missing({ build }: Machine, key: Expression, type: "Object" | "Map"): Value {
+  if (type === "Object")
+    build.step(operator("?:", operator("in", key, constant({})), BAILOUT, UNDEFINED));
+  return UNDEFINED;
+}

@@ -1,0 +1,74 @@
+/**
+ * Follows the changes of an object that only one variable refers to (`syntax/drafts.ts`). The
+ * variable gets a changed copy, which nothing can tell from the changed object.
+ */
+
+import type { CallExpression, Node } from "@babel/types";
+import {
+  call,
+  constant,
+  type Expression,
+  INPUT,
+  operator,
+  type Property,
+  UNDEFINED,
+} from "../expression.ts";
+import { BAILOUT, type Frame, type Machine } from "./machine.ts";
+import type { Name } from "./parsed.ts";
+
+/** False if `variable` is no draft. `change` gets the parts of a literal that equals its object. */
+export function changeDraft(
+  machine: Machine,
+  frame: Frame,
+  [variable, maker]: readonly [Node, Node],
+  change: (parts: readonly Property[]) => readonly Property[],
+): boolean {
+  const { local } = variable as Name;
+  const old = local?.isDraft && frame.isExact ? machine.expression(variable, frame) : undefined;
+  if (!old || old.kind === "opaque" || !mayChange(machine, variable as Name)) return false;
+  frame.locals.set(
+    local!.id,
+    machine.build.make({ kind: "object", parts: change(partsOf(old)) }, maker),
+  );
+  return true;
+}
+
+/** `Object.assign` of a literal or a draft. Undefined for any other call, or unless speculative. */
+export function assigned(
+  machine: Machine,
+  [target, ...sources]: readonly Expression[],
+  maker: Node,
+): Expression | undefined {
+  if (!machine.isSpeculative || maker.type !== "CallExpression") return undefined;
+  const { callee, arguments: given }: CallExpression = maker;
+  const isDirect = "property" in callee && (callee.property as Name).name === "assign";
+  if (!isDirect || !target || target.kind === "opaque") return undefined;
+  const isDraft = (given[0] as Name).local?.isDraft && mayChange(machine, given[0] as Name);
+  if (!isDraft && given[0]!.type !== "ObjectExpression") return undefined;
+  // Unlike a spread, it would take such a field for the prototype.
+  for (const source of sources.flatMap(spreadIn)) {
+    const isThere = operator("!=", source, constant(null));
+    const hasField = call("Object.hasOwn", source, constant("__proto__"));
+    machine.build.step(operator("?:", operator("&&", isThere, hasField), BAILOUT, UNDEFINED));
+  }
+  const parts = [...partsOf(target), ...sources.map((value) => ({ value }))];
+  return machine.build.make({ kind: "object", parts }, maker);
+}
+
+/** A caller sees the changes of an argument, unless that is a batch which has only columns. */
+function mayChange(machine: Machine, { local }: Name): boolean {
+  if (!local!.isParameter) return true;
+  if (!machine.isSpeculative || !machine.isRecord(local!.id)) return false;
+  machine.build.step(call("requireColumns", INPUT));
+  return true;
+}
+
+function partsOf(e: Expression): readonly Property[] {
+  return e.kind === "object" ? e.parts : [{ value: e }];
+}
+
+/** The values that may give it a field named `__proto__`. */
+function spreadIn(e: Expression): readonly Expression[] {
+  if (e.kind !== "object" || e.parts.some(({ name }) => name === "__proto__")) return [e];
+  return e.parts.flatMap(({ name, value }) => (name === undefined ? spreadIn(value) : []));
+}

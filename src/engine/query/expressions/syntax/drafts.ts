@@ -1,0 +1,34 @@
+/** Finds the variables whose objects no other variable of the function ever refers to. */
+
+import type { Node } from "@babel/types";
+import { isWritten, memberName } from "./function-code.ts";
+import { isWithin, type Variable, type Variables } from "./variables.ts";
+
+/** Whether it holds an object literal or the first argument, which only a result hands on. */
+export function isDraft(variable: Variable, variables: Variables): boolean {
+  const [{ id, scope, mentions, writes }, { parents }] = [variable, variables];
+  const [owner, declarer] = [variables.ownerOf(scope), parents.get(id)!];
+  const isResult = (node: Node) =>
+    parents.get(node)!.type === "ReturnStatement" || parents.get(node) === owner;
+  const isChangedIn = (node: Node) =>
+    mentions.some((it) => isWithin(it, node) && isWritten(parents.get(it)!, parents));
+  const staysHere = (mention: Node) => {
+    const parent = parents.get(mention)!;
+    const around = parents.get(parent)!;
+    if (variables.ownerOf(mention) !== owner) return false;
+    if (isResult(mention)) return true;
+    if (parent.type === "SpreadElement") return around.type === "ObjectExpression";
+    if (targetOf(parent) === mention) return isResult(parent) && !isChangedIn(parent);
+    const isReceiver = ("callee" in around && around.callee === parent) || "tag" in around;
+    return !isReceiver && (memberName(parent, mention) ?? "__proto__") !== "__proto__";
+  };
+  const isArgument = "params" in declarer && declarer.params[0] === id && writes.length === 0;
+  const isLiteral = variables.fixedValueOf(id)?.type === "ObjectExpression";
+  return (isArgument || isLiteral) && mentions.every(staysHere);
+}
+
+/** `target` in `Object.assign(target, ...)`. */
+function targetOf(node: Node): Node | undefined {
+  if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression") return undefined;
+  return memberName(node.callee, node.callee.object) === "assign" ? node.arguments[0] : undefined;
+}

@@ -1,0 +1,104 @@
+/**
+ * Functions that choose among records, or whose rare branches must run as written, still get a
+ * compiled loop, and give what they give without the optimizer.
+ */
+
+import { expect, test, vi } from "vitest";
+import { onFastPath } from "../support/fast-paths.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+/** Three batches, of which only the last has an odd row. */
+const ROWS = 20_000;
+const ODD = ROWS - 7;
+const OPTIONS = { inline: true, slots: 1, splitBytes: 2 ** 24 };
+const lines = Array.from({ length: ROWS }, (_, id) => {
+  const kind = id === ODD ? "constructor" : ["sale", "refund", "gift"][id % 3];
+  return `${id},${kind},${id % 4 || ""},${id === ODD ? "%" : `a%20${id % 9}`},0,0,0,0,0\n`;
+});
+let compiled = 0;
+onFastPath("compiled loop", (rows) => {
+  compiled += rows;
+});
+
+function folderFor(query: string): RunFolder {
+  const job = `import { csv, from } from "sheaf";
+const columns = { id: "int", kind: "string", n: "int?", note: "string" } as const;
+const rows = from(csv({ columns }));
+const NET = { sale: (r) => r.id, refund: (r) => -r.id };
+const LABELS = new Map([["sale", (r) => \`+\${r.n}\`]]);
+const RULES = [{ name: "free", test: (r) => !r.n }, { name: "odd", test: (r) => r.id % 2 }];
+class Odd extends Error {}
+function decoded(text) { try { return decodeURIComponent(text); } catch { return "?"; } }
+export default ${query}.write({ format: "ndjson" });`;
+  return new RunFolder({ in: `id,kind,n,note,a,b,c,d,e\n${lines.join("")}`, "job.ts": job });
+}
+
+test.each([
+  'rows.map((r) => (r.n ? { id: r.id, n: r.n + 1 } : { why: "none", id: -r.id }))',
+  "rows.map((r) => ({ id: r.id, ...(r.n && { n: r.n }), ...(r.id % 5 ? {} : { id: 0, z: r.kind }) }))",
+  'rows.map((r) => (r.n ? { k: r.kind, n: r.n } : null)).filter((r) => r !== null).groupBy("k").count().sortBy("k")',
+  "rows.map((r) => ({ id: r.id, more: r.n ? { n: r.n } : undefined }))",
+  "rows.flatMap((r) => (r.n ? [{ id: r.id }, { id: r.n, again: true }] : []))",
+  "rows.map((r) => { const copy = { ...r }; delete copy.note; if (r.n) copy.half = r.n / 2; return copy; })",
+  "rows.map((r) => ({ note: decoded(r.note) }))",
+  "rows.map((r) => ({ net: NET[r.kind]?.(r), label: LABELS.get(r.kind)?.(r) ?? null }))",
+  'rows.map((r) => ({ rule: RULES.find(({ test }) => test(r))?.name ?? "none" }))',
+  "rows.map((r) => Object.assign({ n: 0 }, r, { twice: 2 * r.id }))",
+  "rows.map((r) => { r.n ??= 0; r.next = r.n + 1; return r; })",
+  'rows.map((r) => { const [, ...rest] = r.note.split("%"); return { pair: [r.kind, ...rest].sort().join() }; })',
+])("%s", async (query) => {
+  using folder = folderFor(query);
+  const expected = await folder.run({ ...OPTIONS, optimize: false });
+  compiled = 0;
+  expect((await folder.run(OPTIONS)).text).toBe(expected.text);
+  expect(compiled).toBeGreaterThan(ROWS / 3);
+});
+
+test("a rare branch with an effect has it once", async () => {
+  using warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+  using folder = folderFor(
+    'rows.map((r) => { if (r.note === "%") console.warn(r.id); return { id: r.id + 1 }; })',
+  );
+  compiled = 0;
+  await folder.run(OPTIONS);
+  expect(warn.mock.calls).toEqual([[ODD]]);
+  expect(compiled).toBeGreaterThan(ROWS / 3);
+});
+
+test("a rare branch throws the program's own error, and names its record", async () => {
+  using folder = folderFor(
+    'rows.map((r) => { if (r.note === "%") throw new Odd("no note"); return { id: r.id + 1 }; })',
+  );
+  const { error } = await folder.fail({ splitBytes: 2 ** 24 });
+  expect(error.message).toContain("no note");
+  expect(error.message).toContain(`${ODD},constructor`);
+});
+
+test("a filter that changes its record passes the change on", async () => {
+  using folder = folderFor('rows.filter((r) => { r.n = 9; return r.id === 4; }).select("id", "n")');
+  expect((await folder.run(OPTIONS)).text).toBe('{"id":4,"n":9}\n');
+});
+
+test("Object.assign takes a field named __proto__ for the prototype", async () => {
+  using folder = new RunFolder({
+    in: `${'{"a":1}\n'.repeat(99)}{"__proto__":{"a":2}}\n`,
+    "job.ts": `import { from, ndjson } from "sheaf";
+      export default from(ndjson()).map((r) => ({ a: Object.assign({}, r).a })).write({ format: "ndjson" });`,
+  });
+  expect((await folder.run(OPTIONS)).text).toMatch(/\{"a":1}\n\{"a":2}\n$/);
+});
+
+test("the quick methods of a slot give the standard texts, and the standard errors", async () => {
+  const texts = `[new Date(r.id * 1e9)].flatMap((d) => [
+    JSON.stringify(d), d.toISOString(), d.toLocaleDateString("de", { month: "long" }),
+    d.toLocaleString("en", { timeZone: "Asia/Tokyo" }), d.toLocaleTimeString("en", { hour: "numeric" }),
+    (r.id / 7).toLocaleString("de", { style: "percent" }), r.id.toLocaleString()])`;
+  using folder = folderFor(`rows.filter((r) => r.id % 97 === 0).map((r) => ({ texts: ${texts} }))`);
+  const options = { optimize: false, splitBytes: 2 ** 24 };
+  expect((await folder.run(options)).text).toBe(
+    (await folder.run({ ...OPTIONS, ...options })).text,
+  );
+  using failing = folderFor("rows.map((r) => ({ at: new Date(r.kind).toISOString() }))");
+  const { error } = await failing.fail(options);
+  expect(error.message).toMatch(/RangeError: Invalid time value\n.*job\.ts:9/);
+});

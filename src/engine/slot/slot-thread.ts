@@ -19,6 +19,7 @@ import type { JobBundle } from "../bundle/job-bundle.ts";
 import { type LoadedJob, loadBundle, loadRuntimeAhead } from "../bundle/load-bundle.ts";
 import { isSheafFile } from "../bundle/source-map.ts";
 import type { TaskReads } from "../cache/attempt/task-reads.ts";
+import { useQuickMethods } from "../query/expressions/quick/quick-methods.ts";
 import { AttemptLog, tailOf } from "../task/attempt-log.ts";
 import { LateEmit } from "../task/emit/emit-gate.ts";
 import { OpenResources } from "../task/open-resources.ts";
@@ -85,6 +86,7 @@ if (process.argv[2] === "eval") import("../query/operators/flow-code.ts").catch(
 if (process.argv.some((word) => /^--cache(=|$)/.test(word)))
   import("../cache/attempt/cached-attempt.ts").catch(() => undefined);
 log.capture();
+useQuickMethods();
 // The default of 10 frames may not reach the user's own code behind a deep dependency.
 Error.stackTraceLimit = 30;
 process.exit = exit;

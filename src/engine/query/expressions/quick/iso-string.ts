@@ -2,21 +2,31 @@
 
 import { DAY_MS } from "../../../../types/times.ts";
 
-const { toISOString } = Date.prototype;
+const { getTime, toISOString } = Date.prototype;
 const [COLON, POINT, Z] = [58, 46, 90];
 /** So many days are remembered, each in the place that its number gives. */
 const DAYS = 4096;
 const days: ({ readonly day: number; readonly text: string } | undefined)[] = [];
 
 export function isoString(date: Date): string {
-  if (date.toISOString !== toISOString || date.getTime !== Date.prototype.getTime)
-    return date.toISOString();
-  const time = date.getTime();
+  const isUsual = date.toISOString === toISOString || date.toISOString === quickIso.toISOString;
+  return isUsual ? textOf(date) : date.toISOString();
+}
+
+/** The same as a method. */
+export const quickIso: Pick<Date, "toISOString"> = {
+  toISOString(this: Date): string {
+    return textOf(this);
+  },
+};
+
+function textOf(date: Date): string {
+  const time = getTime.call(date);
   const day = Math.floor(time / DAY_MS);
   if (days.length === 0) for (let place = 0; place < DAYS; place++) days.push(undefined);
   let known = days[day & (DAYS - 1)];
   if (known?.day !== day) {
-    known = { day, text: date.toISOString().slice(0, -"00:00:00.000Z".length) };
+    known = { day, text: toISOString.call(date).slice(0, -"00:00:00.000Z".length) };
     days[day & (DAYS - 1)] = known;
   }
   const ms = (time - day * DAY_MS) | 0;

@@ -4,12 +4,14 @@
  */
 
 import { types } from "node:util";
+import { contentsOf } from "../../../../base/contents.ts";
 import { DAY_MS } from "../../../../types/times.ts";
 import { isObject } from "../expression.ts";
 
 type Options = Intl.DateTimeFormatOptions & Intl.NumberFormatOptions & Intl.CollatorOptions;
 type Locale = string | undefined;
 
+const { getTime } = Date.prototype;
 const OF_DAY = ["weekday", "year", "month", "day", "dateStyle"] as const;
 const OF_TIME = ["dayPeriod", "hour", "minute", "second", "fractionalSecondDigits", "timeStyle"];
 
@@ -57,6 +59,26 @@ export function withFormatters(name: string): unknown {
     return (text: unknown, other: unknown, locale: unknown, options: unknown) =>
       of(locale, options)(text, other);
   return (value: unknown, locale: unknown, options: unknown) => of(locale, options)(value);
+}
+
+/** Stands for such a method of dates or of numbers. Unusual calls go to the standard one. */
+export function quickLocaleMethod(prototype: object, name: string): object {
+  const standard = Reflect.get(prototype, name) as (...given: unknown[]) => string;
+  const isOfDates = prototype === Date.prototype;
+  const formatterOf = sharedFormatters(isOfDates ? "Intl.DateTimeFormat" : "Intl.NumberFormat");
+  return {
+    [name](this: unknown, ...given: [Locale?, Options?]): string {
+      const [locale, options] = given;
+      const value = isOfDates ? types.isDate(this) && getTime.call(this) : this;
+      const isUsual =
+        typeof value === "number" &&
+        !Number.isNaN(value) &&
+        isObject(options) &&
+        contentsOf(options) !== undefined &&
+        (!isOfDates || isLikeIntl(name, options));
+      return isUsual ? formatterOf(locale, options).format(value) : standard.apply(this, given);
+    },
+  }[name]!;
 }
 
 const REMEMBERED_MAX = 1024;

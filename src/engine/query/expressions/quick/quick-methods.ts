@@ -1,0 +1,27 @@
+/**
+ * Replaces the standard methods that V8 runs ten to a hundred times too slowly, for code that gets
+ * no compiled loop. Each gives the same value as the standard one.
+ */
+
+import { standIns } from "../../../../base/shipped-folder.ts";
+import { quickIso } from "./iso-string.ts";
+import { quickLocaleMethod } from "./locales.ts";
+
+/** Only for a thread that is Sheaf's own. */
+export function useQuickMethods(): void {
+  replace(Date.prototype, "toISOString", quickIso.toISOString);
+  for (const name of ["toLocaleString", "toLocaleDateString", "toLocaleTimeString"])
+    replace(Date.prototype, name, quickLocaleMethod(Date.prototype, name));
+  replace(
+    Number.prototype,
+    "toLocaleString",
+    quickLocaleMethod(Number.prototype, "toLocaleString"),
+  );
+}
+
+/** A method that a preloaded module has replaced stays. */
+function replace(prototype: object, name: string, value: object): void {
+  if (!String(Reflect.get(prototype, name)).includes("[native code]")) return;
+  standIns.set(value, name);
+  Reflect.defineProperty(prototype, name, { value });
+}

@@ -31,3 +31,11 @@ export function compiled<T>(parameters: readonly string[], code: string): T | un
 export function ownCopy<F extends (...given: never[]) => unknown>(key: string | number, f: F): F {
   return compiled<() => F>([], `"use strict"; // ${key}\nreturn ${f};`)?.() ?? f;
 }
+
+/**
+ * The one copy that V8 keeps of a property's name. Such strings are compared by their addresses,
+ * and unlike a slice, one does not keep its whole source in memory.
+ */
+export function interned(text: string): string {
+  return Object.keys({ __proto__: null, [text]: 0 })[0]!;
+}

@@ -3,6 +3,7 @@
  * one. Users' names appear only as string literals, and other constants are passed as values.
  */
 
+import { interned } from "../../../base/compiled.ts";
 import { type Expression, type ExpressionOf, resultOf, stepsOf } from "./expression.ts";
 import { check } from "./interpret.ts";
 import {
@@ -54,7 +55,8 @@ export class CodeWriter {
   constant(value: unknown): string {
     if (value === undefined || value === null || typeof value === "boolean") return String(value);
     if (typeof value === "number") return Object.is(value, -0) ? "(-0)" : `(${value})`;
-    if (!this.constants.includes(value)) this.constants.push(value);
+    if (!this.constants.includes(value))
+      this.constants.push(typeof value === "string" ? interned(value) : value);
     return `k${this.constants.indexOf(value)}`;
   }
 

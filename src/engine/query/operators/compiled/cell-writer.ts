@@ -26,9 +26,14 @@ export interface Bound {
   readonly inference: Inference;
 }
 
+/** The code that tells a watcher which record a loop is at. */
+export const BLAME = "ordinal[0] = base + row";
+
 export class CellWriter extends CodeWriter {
   /** By their names in the code: what a loop needs of the flattened columns of each batch. */
   readonly cells: Map<string, (columns: readonly Column[]) => unknown> = new Map();
+  /** Declarations of variables that keep their values from row to row, for some hundred rows. */
+  readonly lasting: string[] = [];
   protected readonly bound: Bound;
   /** By the index of a slot: the variable with its object, once that is made. */
   readonly #objects = new Map<number, string>();

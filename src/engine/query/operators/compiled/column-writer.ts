@@ -19,7 +19,7 @@ import {
 import { fixedNumber } from "../../expressions/quick/fixed-string.ts";
 import { isPrimitive, mayBeNull, NUMBER, type ValueType } from "../../expressions/value-type.ts";
 import { childrenOf, isMissing, sharedObjects } from "../../expressions/walk.ts";
-import type { Bound } from "./cell-writer.ts";
+import { BLAME, type Bound } from "./cell-writer.ts";
 import { ItemWriter } from "./item-writer.ts";
 import { isAbsent } from "./layout.ts";
 import {
@@ -142,7 +142,7 @@ export class ColumnWriter extends ItemWriter {
     const table = this.cell<TextColumn>(path, `${name}table`, (it) => memo.tableOf(it));
     const [known, fill] = [
       `${table}[${this.code(path)}]`,
-      `${name}.fill(${table}, ${this.column(path)}, ${this.row(path)})`,
+      `(${BLAME}, ${name}.fill(${table}, ${this.column(path)}, ${this.row(path)}))`,
     ];
     const code = isBoolean
       ? `(${known} || ${fill}) === 2`
@@ -160,7 +160,7 @@ export class ColumnWriter extends ItemWriter {
     ];
     const [name, keys, results] = [memo, memo.keys, memo.results].map((it) => this.constant(it));
     return this.variable(
-      `${keys}[${place}] === ${key} ? ${results}[${place}] : ${name}.fill(${place}, ${key}, ${time})`,
+      `${keys}[${place}] === ${key} ? ${results}[${place}] : (${BLAME}, ${name}.fill(${place}, ${key}, ${time}))`,
     );
   }
 

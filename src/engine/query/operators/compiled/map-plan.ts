@@ -118,10 +118,17 @@ export class MapPlan {
       writer.storeItems(bound.e, () => store(record));
     } else store(gives === "one" ? bound.e : childrenOf(bound.e)[1]!);
     if (writer.statements === "") return;
-    const isFull = gives === "listed" ? ` || passed.count > ${LISTED_MAX}` : "";
-    writer.line(`kept++; if (held.bytes > ${HELD_BYTES_MAX}${isFull}) break;`);
+    writer.line("kept++;");
+    if (this.#mayHoldMuch) writer.line(`if (held.bytes > ${HELD_BYTES_MAX}) break;`);
+    if (gives === "listed") writer.line(`if (passed.count > ${LISTED_MAX}) break;`);
     const names = ["result", "out"].flatMap((stem) => this.encodings.map((_, at) => stem + at));
     this.loop = new RowLoop(writer, ["held", "passed", ...names]);
+  }
+
+  get #mayHoldMuch(): boolean {
+    const isNumber = (at: number) =>
+      this.#bound.inference.types.get(this.#computed[at]!)!.kind === "number";
+    return this.encodings.some((it, at) => /^(texts|dates|any)$/.test(it) && !isNumber(at));
   }
 
   /** Whether its spreads take these columns. */

@@ -5,6 +5,7 @@
  */
 
 import type { TextColumn } from "../../../../api/batch.ts";
+import { interned } from "../../../../base/compiled.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
 import { DAY_MS } from "../../../../types/times.ts";
 import { functionOf } from "../../expressions/compile.ts";
@@ -19,7 +20,6 @@ import { periodOfFormat } from "../../expressions/quick/locales.ts";
 import { SELECTS } from "../../expressions/standard.ts";
 import { childrenOf, has, isSame, nodesOf, pathOf, transform } from "../../expressions/walk.ts";
 import { type Slot, slotOf } from "./layout.ts";
-import { interned } from "./result-dictionary.ts";
 import { MATCHES } from "./text-functions.ts";
 import { clockOf, isDateOfValue, zoneOfGetter } from "./time-functions.ts";
 

@@ -6,6 +6,7 @@
 import { BATCH_ROWS_MAX, type TextColumn } from "../../../../api/batch.ts";
 import { isWellFormed } from "../../../../api/codec/wtf8.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { interned } from "../../../../base/compiled.ts";
 
 const CHARS_MAX = 64;
 /** See `codeOfParts`. */
@@ -106,12 +107,4 @@ export class ResultDictionary {
       at: (row) => texts[codes[row]!],
     };
   }
-}
-
-/**
- * The one copy that V8 keeps of a property's name. Such strings are compared by their addresses,
- * and unlike a slice, one does not keep its whole source in memory.
- */
-export function interned(text: string): string {
-  return Object.keys({ __proto__: null, [text]: 0 })[0]!;
 }

@@ -119,13 +119,28 @@ export class ResultWriter extends ColumnWriter {
   storeCode(whole: Expression, dictionary: string, out: string): void {
     this.#choose(whole, (e) => {
       const value = this.value(e);
+      if (e.kind === "constant") {
+        const known = this.newName();
+        this.lasting.push(`let ${known} = -1;`);
+        this.line(`if (${known} < 0) ${known} = ${dictionary}.codeOf(${value}) | 0;`);
+        return this.line(`${out}[${this.place}] = ${known};`);
+      }
       const isCoded = this.slot(e)?.dictionary === "small";
-      const key = e.kind === "constant" ? "-1" : isCoded ? this.code(e) : this.keyOf(e);
+      const key = isCoded ? this.code(e) : (this.keyOf(e) ?? this.#indexOf(e));
       const code = key
         ? `codeBy(${key} + ${1021 * this.#codedOutcomes++}, ${value})`
         : `codeOf(${value})`;
       this.line(`${out}[${this.place}] = ${dictionary}.${code};`);
     });
+  }
+
+  /** The number by which a constant is looked up, as in `NAMES[hour]`. */
+  #indexOf(e: Expression): string | undefined {
+    const [table, key] = "args" in e && "name" in e && /^(\[]|get)$/.test(e.name) ? e.args : [];
+    if (e.kind === "field" || (e.kind === "operator" && /^(\?\?|\|\|)$/.test(e.name)))
+      return this.#indexOf(childrenOf(e)[0]!);
+    if (table?.kind !== "constant" || key === undefined) return undefined;
+    return this.type(key).kind === "number" ? `(${this.numeric(key)} | 0)` : undefined;
   }
 
   /** Whether `storeText` spares a string for each row. */

@@ -16,7 +16,7 @@ import { infer } from "../../expressions/typing.ts";
 import { DATA } from "../../expressions/value-type.ts";
 import { childrenOf, nodesOf, transform } from "../../expressions/walk.ts";
 import { CALL_ROWS } from "../batches/batch-loops.ts";
-import type { Bound } from "./cell-writer.ts";
+import { BLAME, type Bound } from "./cell-writer.ts";
 import type { ColumnWriter } from "./column-writer.ts";
 import { withTimeStates } from "./date-states.ts";
 import { fusedLoops } from "./fused-loops.ts";
@@ -67,7 +67,7 @@ export class RowLoop {
     // A watcher names the record at which a regular expression or a loop hangs.
     const mayHang =
       writer.mayTakeLong ||
-      /\.(test|exec|match|search|replace|replaceAll|split|fill)\(/.test(writer.statements) ||
+      /\.(test|exec|match|search|replace|replaceAll|split)\(/.test(writer.statements) ||
       writer.constants.includes(quickSplit);
     const make = compiled<(...constants: unknown[]) => Run>(
       ["counts", ...writer.constants.map((_, index) => `k${index}`)],
@@ -75,9 +75,10 @@ export class RowLoop {
         let i = first | 0;
         end |= 0;
         kept |= 0;
+        ${writer.lasting.join("\n")}
         for (; i < end; i++) {
           const row = rows[i];
-          ${mayHang ? "ordinal[0] = base + row;" : ""}
+          ${mayHang ? `${BLAME};` : ""}
           ${writer.statements}
         }
         return i < end ? ~kept : kept;

@@ -87,13 +87,9 @@ export class BroadcastJoin {
     const { repeats } = this;
     const own = repeats ? this.#projector.column(columns.record) : columns.record;
     if (repeats && sharesObjects(own)) return false;
-    const keys = columns.values[0]!;
-    const isCoded = keys.kind === "text" && keys.codes !== undefined;
-    if (!isCoded && !joinKeys.ofColumn(keys, batch.rows).areValid) return false;
-    const rows = isCoded
-      ? probe.findCoded(table, keys, batch.rows)
-      : probe.find(table, joinKeys, batch.rows);
-    this.#types.sides[this.#port]! |= joinKeys.allTypes;
+    const rows = probe.find(table, columns.values[0]!, batch.rows);
+    if (rows === undefined) return false;
+    this.#types.sides[this.#port]! |= probe.types;
     context.task.JOIN_INPUT_RECORDS += batch.rows.length;
     const isSame = isFilter(how) && picked[this.#port]!.recordIndex === undefined;
     for (const results of isSame ? [withRows(batch, rows)] : probe.results(table, own, rows)) {

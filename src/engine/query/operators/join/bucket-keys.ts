@@ -15,8 +15,3 @@ export function bucketHashOf(keys: JoinKeys, row: number): number {
   const low = keys.lows[row]!;
   return mixHash(low >> BUCKET_BITS_MIN) ^ (low << (32 - BUCKET_BITS_MIN));
 }
-
-/** Changes the first `count` keys, which are all of one bucket. */
-export function compactIntegers({ forms, lows }: JoinKeys, count: number): void {
-  for (let row = 0; row < count; row++) if (forms[row] === INTEGER) lows[row]! >>= BUCKET_BITS_MIN;
-}

@@ -1,17 +1,14 @@
 /** The table of one bucket of a shuffle join, or of as much of it as fits in memory. */
 
 import { type Column, rowRange } from "../../../../api/batch.ts";
+import { BUCKET_BITS_MIN } from "../shuffle/buckets.ts";
 import { Vector } from "../vectors/vector.ts";
-import { compactIntegers } from "./bucket-keys.ts";
-import { type JoinKeys, joinKeys } from "./join-keys.ts";
+import { joinKeys } from "./join-keys.ts";
 import { JoinTable, type Probe } from "./join-table.ts";
 
 /** A chunk of a shuffle join has rows of `[key, record]`. */
-function keysOf(chunk: Vector): JoinKeys {
-  const { length } = chunk;
-  const keys = joinKeys.ofColumn(chunk.field(0).slice(0, length), rowRange(0, length));
-  compactIntegers(keys, length);
-  return keys;
+function keysOf(chunk: Vector): Column {
+  return chunk.field(0).slice(0, chunk.length);
 }
 
 export function recordsOf(chunk: Vector): Column {
@@ -19,16 +16,15 @@ export function recordsOf(chunk: Vector): Column {
 }
 
 export class BucketTable extends JoinTable {
-  /** The types of the keys that have probed it. */
-  probeTypes = 0;
   readonly keys: Vector = new Vector(this.records.budget);
   /** For the first row of each key, how many probing rows have matched it. */
   hits: Float64Array = new Float64Array(0);
 
   addChunk(chunk: Vector): void {
-    const rows = rowRange(0, chunk.length);
-    this.add(keysOf(chunk), recordsOf(chunk), rows);
-    this.keys.append(chunk.field(0).slice(0, chunk.length), rows);
+    const [keys, rows] = [keysOf(chunk), rowRange(0, chunk.length)];
+    // See `bucket-keys.ts`.
+    this.add(joinKeys.ofColumn(keys, rows).shifted(rows, BUCKET_BITS_MIN), recordsOf(chunk), rows);
+    this.keys.append(keys, rows);
   }
 
   finish(): void {
@@ -39,9 +35,7 @@ export class BucketTable extends JoinTable {
 
   /** See `Probe.find`. */
   find(probe: Probe, chunk: Vector): Int32Array {
-    const keys = keysOf(chunk);
-    const rows = probe.find(this, keys, rowRange(0, chunk.length));
-    this.probeTypes |= keys.allTypes;
+    const rows = probe.find(this, keysOf(chunk), rowRange(0, chunk.length), BUCKET_BITS_MIN)!;
     countHits(probe.firsts, chunk.length, this.hits);
     return rows;
   }

@@ -82,6 +82,14 @@ class JoinKeys {
     return this;
   }
 
+  /** Drops the lowest bits of the integers. */
+  shifted(rows: Int32Array, bits: number): this {
+    const { forms, lows } = joinKeys;
+    if (bits === 0) return this;
+    for (let i = 0; i < rows.length; i++) if (forms[rows[i]!] === INTEGER) lows[rows[i]!]! >>= bits;
+    return this;
+  }
+
   get areValid(): boolean {
     return this.#invalid === undefined;
   }

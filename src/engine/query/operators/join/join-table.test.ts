@@ -37,7 +37,7 @@ it("a table that has passed through shared memory gives the same pairs", () => {
       expect([shared.types, shared.finishedBytes]).toEqual([own.types, own.finishedBytes]);
       const pairsOf = (table: JoinTable) => {
         const probe = new Probe("leftJoin", 0);
-        const kept = probe.find(table, joinKeys.ofColumn(keys, indices), indices);
+        const kept = probe.find(table, keys, indices)!;
         return Array.from(probe.results(table, keys, kept), (batch) =>
           Array.from(batch.rows, (row) => valueAt(asColumn(batch), row)),
         ).flat();

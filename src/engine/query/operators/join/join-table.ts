@@ -9,7 +9,6 @@ import {
   type Column,
   NO_COLUMN,
   rowRange,
-  type TextColumn,
   valueAt,
 } from "../../../../api/batch.ts";
 import type { JoinKind } from "../../../../api/dataset/nodes.ts";
@@ -31,8 +30,9 @@ import type { Layout } from "../vectors/store.ts";
 import { ReusingBudget } from "../vectors/store.ts";
 import { Vector } from "../vectors/vector.ts";
 import { CodedMatches } from "./coded-matches.ts";
-import type { JoinKeys } from "./join-keys.ts";
+import { type JoinKeys, joinKeys } from "./join-keys.ts";
 import { KeyIndex, type SharedIndex } from "./key-index.ts";
+import { KEY_TYPE } from "./key-types.ts";
 
 export interface SharedTable extends SharedValue {
   readonly types: number;
@@ -112,6 +112,8 @@ export class Probe {
   readonly firsts: Int32Array = new Int32Array(BATCH_ROWS_MAX);
   /** If keys repeat, pairs get rows of their own. For each, this has its row in the batch. */
   readonly origins: Int32Array = new Int32Array(BATCH_ROWS_MAX);
+  /** Those of the keys that `find` has got; see `typesOfKey`. */
+  types = 0;
   readonly #matches = new Int32Array(BATCH_ROWS_MAX);
   readonly #kept = new Int32Array(BATCH_ROWS_MAX);
   /** Those of the latest pairs. */
@@ -135,15 +137,27 @@ export class Probe {
     return this.firsts[0]!;
   }
 
-  /** Looks up the keys, and returns the rows that have a result. */
-  find(table: JoinTable, keys: JoinKeys, rows: Int32Array): Int32Array {
-    return this.#select(rows, table.index.find(keys, rows, this.firsts, this.#kept));
-  }
-
-  /** As `find`, for keys that have a dictionary. All calls must give the same table. */
-  findCoded(table: JoinTable, keys: TextColumn, rows: Int32Array): Int32Array {
-    this.#coded ??= new CodedMatches();
-    return this.#select(rows, this.#coded.find(table.index, keys, rows, this.firsts, this.#kept));
+  /**
+   * Looks up the keys, and returns the rows that have a result; undefined if a value cannot be a
+   * key. The table has integers without their lowest `shift` bits. If keys have a dictionary and
+   * no shift, all calls must give the same table.
+   */
+  find({ index }: JoinTable, keys: Column, rows: Int32Array, shift = 0): Int32Array | undefined {
+    const [{ firsts }, kept] = [this, this.#kept];
+    const numbers = keys.kind === "number" && { values: keys.values, shift };
+    let count = numbers ? index.findNumbers(numbers, rows, firsts, kept) : undefined;
+    // Such a table has only numbers, so it does no harm if all of these are missing.
+    if (count !== undefined) this.types |= KEY_TYPE.number;
+    else if (keys.kind === "text" && keys.codes && shift === 0) {
+      this.#coded ??= new CodedMatches();
+      count = this.#coded.find(index, keys, rows, firsts, kept);
+      this.types |= joinKeys.allTypes;
+    } else {
+      if (!joinKeys.ofColumn(keys, rows).areValid) return undefined;
+      count = index.find(joinKeys.shifted(rows, shift), rows, firsts, kept);
+      this.types |= joinKeys.allTypes;
+    }
+    return this.#select(rows, count);
   }
 
   #select(rows: Int32Array, matchedCount: number): Int32Array {

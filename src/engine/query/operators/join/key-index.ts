@@ -8,7 +8,16 @@ import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { hashWords } from "../../../../base/bytes/hash.ts";
 import { grown, KeyTable, type SharedKeys } from "../../../../base/bytes/key-table.ts";
 import type { Budget } from "../vectors/store.ts";
-import { INTEGER, type JoinKeys, TEXT } from "./join-keys.ts";
+import { INTEGER, type JoinKeys, joinKeys, TEXT } from "./join-keys.ts";
+import {
+  countBits,
+  findInRange,
+  findRanks,
+  integersOf,
+  type Numbers,
+  rankOf,
+  setBits,
+} from "./key-ranks.ts";
 
 /** A bitmap takes 2 bits for each integer in its range, so at most 16 bytes for each row. */
 const RANGE_PER_ROW = 64;
@@ -38,7 +47,7 @@ export class KeyIndex {
   /** For strings, and for encoded keys: their numbers, and the first row of each, plus 1. */
   readonly #interned = [new KeyTable(), new KeyTable()];
   #internedHeads: Int32Array[] = [];
-  /** [32 bits][how many bits are set before them] */
+  /** See `key-ranks.ts`. */
   #bitmap: Int32Array | undefined;
   /** The first row plus 1: by rank, or in a hash table with linear probing. */
   #heads: Int32Array = NONE;
@@ -67,25 +76,31 @@ export class KeyIndex {
   }
 
   add(given: JoinKeys, rows: Int32Array): void {
-    const { forms, lows, highs } = given;
     const keys = grown(this.#keys, 3 * (this.count + rows.length));
-    let at = 3 * this.count;
     this.#keys = keys;
+    copyKeys(rows, keys, 3 * this.count);
+    this.#note(keys, 3 * this.count, 3 * (this.count + rows.length));
     this.count += rows.length;
-    for (let i = 0; i < rows.length; i++, at += 3) {
-      const row = rows[i]!;
-      const form = forms[row]!;
-      const low = lows[row]!;
-      keys[at] = form;
-      keys[at + 1] = low;
-      keys[at + 2] = highs[row]!;
-      this.#forms |= 1 << form;
-      if (form !== INTEGER) continue;
-      if (low > this.#most) this.#ascending++;
-      this.#least = Math.min(this.#least, low);
-      this.#most = Math.max(this.#most, low);
-    }
     for (let form = TEXT; this.#forms >> form !== 0; form++) this.#intern(given, rows, form);
+  }
+
+  #note(keys: Int32Array, start: number, end: number): void {
+    let forms = 0;
+    let ascending = 0;
+    let least = this.#least | 0;
+    let most = this.#most | 0;
+    for (let at = start; at < end; at += 3) {
+      const form = keys[at]!;
+      const low = keys[at + 1]!;
+      forms |= 1 << form;
+      if (form !== INTEGER) continue;
+      if (low > most) ascending++;
+      least = Math.min(least, low);
+      most = Math.max(most, low);
+    }
+    [this.#least, this.#most] = [least, most];
+    this.#forms |= forms;
+    this.#ascending += ascending;
   }
 
   /** Numbers the keys of this form among the rows that were just added. */
@@ -171,7 +186,7 @@ export class KeyIndex {
    * `matched`, and returns their number.
    */
   find(keys: JoinKeys, rows: Int32Array, firsts: Int32Array, matched: Int32Array): number {
-    if (this.#bitmap !== undefined) return this.#findRanked(keys, rows, firsts, matched);
+    if (this.#bitmap) return this.findNumbers(integersOf(rows), rows, firsts, matched)!;
     const form = 31 - Math.clz32(this.#forms);
     if (form >= TEXT && this.#forms >> INTEGER === 1 << (form - INTEGER) && rows.length > 1)
       return this.#findBytes(form, keys, rows, firsts, matched);
@@ -240,27 +255,38 @@ export class KeyIndex {
     return count;
   }
 
-  #findRanked(keys: JoinKeys, rows: Int32Array, firsts: Int32Array, matched: Int32Array): number {
-    const { forms, lows } = keys;
-    const bitmap = this.#bitmap!;
-    const heads = this.#heads;
-    const least = this.#least | 0;
-    const range = (this.#most - least) >>> 0;
-    const isSorted = heads === NONE;
-    const isFull = (isSorted ? this.count : heads.length) === range + 1;
-    let count = 0;
-    for (let i = 0; i < rows.length; i++) {
-      const row = rows[i]!;
-      const bit = (lows[row]! - least) | 0;
-      firsts[row] = -1;
-      if (bit >>> 0 > range || ((bitmap[(bit >> 5) << 1]! >> bit) & 1) === 0) continue;
-      if (forms[row] !== INTEGER) continue;
-      const rank = isFull ? bit : rankOf(bitmap, bit);
-      firsts[row] = isSorted ? rank : heads[rank]! - 1;
-      matched[count++] = row;
-    }
+  /** As `find`, for a column of numbers as it is. Undefined unless the keys have ranks. */
+  findNumbers(
+    values: Numbers,
+    rows: Int32Array,
+    firsts: Int32Array,
+    matched: Int32Array,
+  ): number | undefined {
+    const [bitmap, heads, least] = [this.#bitmap, this.#heads, this.#least];
+    if (bitmap === undefined) return undefined;
+    const size = this.#most - least + 1;
+    const isFull = (heads === NONE ? this.count : heads.length) === size;
+    const count = isFull
+      ? findInRange(values, rows, least, size, firsts, matched)
+      : findRanks(values, rows, least, bitmap, firsts, matched);
+    if (heads !== NONE) toHeads(heads, matched, count, firsts);
     return count;
   }
+}
+
+/** V8 reads the arrays of a constant three times as fast as those of an argument. */
+function copyKeys(rows: Int32Array, to: Int32Array, start: number): void {
+  const { forms, lows, highs } = joinKeys;
+  for (let i = 0, at = start; i < rows.length; i++, at += 3) {
+    const row = rows[i]!;
+    to[at] = forms[row]!;
+    to[at + 1] = lows[row]!;
+    to[at + 2] = highs[row]!;
+  }
+}
+
+function toHeads(heads: Int32Array, rows: Int32Array, count: number, firsts: Int32Array): void {
+  for (let i = 0; i < count; i++) firsts[rows[i]!] = heads[firsts[rows[i]!]!]! - 1;
 }
 
 function selectForm(forms: Uint8Array, form: number, rows: Int32Array, to: Int32Array): Int32Array {
@@ -301,32 +327,4 @@ function selectHinted(
     count += (hints[bit >> 5]! >> bit) & 1;
   }
   return count;
-}
-
-function setBits(bitmap: Int32Array, keys: Int32Array, count: number, least: number): void {
-  for (let at = 0; at < 3 * count; at += 3) {
-    const bit = keys[at + 1]! - least;
-    if (keys[at] === INTEGER) bitmap[(bit >> 5) << 1]! |= 1 << bit;
-  }
-}
-
-function countBits(bitmap: Int32Array): number {
-  let count = 0;
-  for (let at = 0; at < bitmap.length; at += 2) {
-    if (bitmap[at] === 0) continue;
-    bitmap[at + 1] = count;
-    count += popCount(bitmap[at]!);
-  }
-  return count;
-}
-
-function rankOf(bitmap: Int32Array, bit: number): number {
-  const at = (bit >> 5) << 1;
-  return bitmap[at + 1]! + popCount(bitmap[at]! & ~(-1 << bit));
-}
-
-function popCount(word: number): number {
-  const pairs = (word - ((word >>> 1) & 0x55555555)) | 0;
-  const nibbles = (pairs & 0x33333333) + ((pairs >>> 2) & 0x33333333);
-  return Math.imul((nibbles + (nibbles >>> 4)) & 0x0f0f0f0f, 0x01010101) >>> 24;
 }

@@ -31,7 +31,7 @@ export function shuffleJoinReducer(task: FlowTask, join: OperatorOf<"join">): Ch
   let hottest: HotKey | undefined;
   const endTable = (table: BucketTable): void => {
     const hot = table.hottest();
-    types.sides[0] |= table.probeTypes;
+    types.sides[0] |= probe.types;
     types.sides[1] |= table.types;
     if (hot && hot.records > (hottest?.records ?? 0)) hottest = hot;
   };

@@ -138,10 +138,7 @@ function finderOf(
     if (!tables.has(side)) tables.set(side, tableOf(side, [...uses.keys()], bytesMax));
     const { table, keyKind } = tables.get(side) ?? {};
     if (table === undefined || keys.kind !== keyKind) return undefined;
-    const rows =
-      keys.kind === "text" && keys.codes
-        ? probe.findCoded(table, keys, batch.rows)
-        : probe.find(table, joinKeys.ofColumn(keys, batch.rows), batch.rows);
+    const rows = probe.find(table, keys, batch.rows)!;
     const [pairs] = probe.results(table, NO_COLUMN, rows);
     const found = pairs?.columns[1];
     return found?.kind === "values" && found.inner ? found : NO_COLUMN;

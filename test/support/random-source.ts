@@ -31,14 +31,15 @@ function tier(v) { for (const { from, name } of TIERS) if (v >= from) return nam
 
 /**
  * `<N>` stands for a number, `<S>` a string, `<D>` a date, `<B>` a test, `<A>` anything, `<T>` a statement,
- * `<L>` a list of objects, `<R>` a record, and `<P>` a statement that adds to a function's results. `it` and `v` are
+ * `<L>` a list of objects, `<R>` a record, `<M>` a decimal, and `<P>` a statement that adds to a function's results. `it` and `v` are
  * an item and a number in callbacks, and else constants.
  */
 const LEAVES: Record<string, string> = {
-  N: "r.n § r.m § it.n § v § v § x § r.o?.n § r.pair[0] § 0 § -0 § 1 § 2.5 § NaN § LIMIT § net(r) § r.o.n",
-  S: 'r.s § r.c § r.s § it.c § it?.c § r.o?.c § r.pair[1] § "a" § "" § "é" § "ab" § "\\ud83d" § "2"',
+  N: "r.n § r.m § r.nn § r.o?.nn § it.n § v § v § x § r.o?.n § r.pair[0] § 0 § -0 § 1 § 2.5 § NaN § LIMIT § net(r) § r.o.n",
+  S: 'r.s § r.c § r.sn § r.o?.sn § r.s § it.c § it?.c § r.o?.c § r.pair[1] § "a" § "" § "é" § "ab" § "\\ud83d" § "2"',
   D: 'r.d § r.e § it.d § r.d § r.o?.d § DAY § new Date("2020-03-01")',
-  B: "r.o § r.s § r.n § r.e § r.v § r.is § r.is § true § false",
+  M: "r.paid § r.paid § r.rate",
+  B: "r.nn § r.sn § r.o § r.s § r.n § r.e § r.v § r.is § r.is § true § false",
   A: "r.v § r.is § r.paid § r.big § r.none § r.o § y § null § void 0 § 2n § r.s § r.m § r.e § r.c § it § r.ts",
   L: "r.os",
   R: "{ n: <N>, s: <S> } § { n: <N>, s: <S> } § { s: <A>, 1: r.n } § { n: r.n, o: r.o } § r § r.o § {} § null § void 0 § y",
@@ -78,6 +79,8 @@ const BRANCHES: Record<string, string> = {
     [...new Set(r.ts)].map((c) => ({ c })) § [...<S>].map((c) => ({ c, n: v })) § r.os.map((it) => ({ c: r.c, ...it })).concat(<L>) § r.os.flatMap((it) => r.ns.map((n) => ({ it, n, c: it?.c }))) §
     <S>.split("a").map((c, v) => ({ c, n: <N>, d: r.d })) § <S>.match(ALL)?.flatMap((c) => r.ns.map((n) => ({ c, n }))) ?? [] §
     r.ns.map((v) => ({ n: v, c: <S>, d: <D> })) § r.ts?.map((c) => ({ c, n: <N> })) ?? [] § <L>.flatMap((it) => <B> ? [it, it] : [])`,
+  M: `<M>.plus(<M>) § <M>.minus(<N>) § <M>.times(<N>) § <M>.times("-1.075") § <M>.times(<M>) § <M>.plus("0.001") § <M>.round(1) § <M>.round(4) §
+    <M>.dividedBy(<N>, 2) § <M>.dividedBy(<M>, 3) § <M>.minus(<A>) § <B> ? <M> : <M> § <M> ?? <M> § (y = <M>, y === y ? y : null)`,
   R: `<B> ? <R> : <R> § <B> ? <R> : <R> § { ...<R>, n: <N> } § { s: <S>, ...<R> } § { n: <A>, ...(<B> && <R>), ...(<A> ? <R> : <R>) } § { a: <R>, b: <R> } §
     <B> ? [<N>, <R>] : [<A>, <R>] § (({ n, ...rest }) => rest)(<R> ?? {}) § Object.assign({ n: <N> }, <R>, <R>) § (y = <R>, { a: y, b: <B> ? y : <R> }) §
     typeof r.v === "string" ? { v: r.v, w: r.v + 1 } : { v: r.v, w: r.v + 1 } § r.o ? { c: r.o.c } : null § (count("a"), <R>) § <B> ? <R> : must(0)`,
@@ -102,7 +105,7 @@ const BRANCHES: Record<string, string> = {
     typeof r.v === "string" && r.v.trim() § <B> ? false : <B> § <B> ? <B> : true § <B> ? true : <A> § count("b", 2), <B> §
     <L>.some((it) => <B>) § <L>.every((it, v) => <B>) § r.ts.includes("a") § r.ts?.includes(<S>) § r.ns.includes(-0) § r.ts §
     r.c.split("a").some((w) => w > <S>) § it === r.os[0] § it === r.os[<N>] § r.os.indexOf(it) > 0 § r.os.find((it) => <B>) === r.os[0] § it.d === r.os[1]?.d`,
-  A: `<R> § <R> § BY[<S>](r) § (BY[r.c] ?? BY.a)(<R>) § BY_MAP.get(<S>)?.(r) § RULES.find((it) => it.test(r))?.name § (<B> ? net : BY[<A>])(r) § parsed(<S>) §
+  A: `<M> § <M> § <M>.compare(<M>) § <M>.equals(<N>) § <M>.toNumber() § <M> > <N> § <R> § <R> § BY[<S>](r) § (BY[r.c] ?? BY.a)(<R>) § BY_MAP.get(<S>)?.(r) § RULES.find((it) => it.test(r))?.name § (<B> ? net : BY[<A>])(r) § parsed(<S>) §
     (({ name = "none" } = {}) => name)(RULES.find(({ test }) => test(r))) § [<S>, <A>, r.s].sort() § [...r.ns].reverse() § (([, ...rest]) => rest)(<S>.split("a")) §
     <N> § <S> § <D> § <B> § [<A>, [<S>, <N>]] § { n: <N>, s: <S>, 1: <B> } § { ...r, n: <N> } § { n: <A>, ...r.o } §
     ({ m: <A>, s: <A>, ...r }).m § ({ c: <S>, ...r, n: <N> }).c § ({ ...r.o, ...r }).c § ({ c: <N>, ...{ ...r.o } }).c + 1 §
@@ -154,7 +157,7 @@ const TRAPS: Record<string, string> = {
 export function randomSource(next: () => number): string {
   const pick = (all: readonly string[]) => all[Math.floor(next() * all.length)]!.trim();
   const fill = (text: string, depth: number): string =>
-    text.replace(/<([NSDBATLPR])>/g, (_, wanted: string) => {
+    text.replace(/<([NSDBATLPRM])>/g, (_, wanted: string) => {
       const kind = !/[TP]/.test(wanted) && next() < 0.05 ? "A" : wanted;
       const table = depth <= 0 || next() < 0.2 ? LEAVES : next() < 0.04 ? TRAPS : BRANCHES;
       const code = fill(pick((table[kind] ?? BRANCHES[kind])!.split("§")), depth - 1);
@@ -176,7 +179,7 @@ export function randomSource(next: () => number): string {
     return `(r) => { ${change()} ${change()} return ${result}; }`;
   }
   const results =
-    "<R> § <R> § <A> § <B> § [<N>, <S>] § [<D>, <S>] § <B> ? [<A>] : [] § { x, y } § <L> § <N>";
+    "<R> § <R> § { a: <M>, b: <N> } § <A> § <B> § [<N>, <S>] § [<D>, <S>] § <B> ? [<A>] : [] § { x, y } § <L> § <N>";
   return fill(`${start} return ${pick(results.split("§"))}; }`, depth);
 }
 

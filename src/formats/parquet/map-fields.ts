@@ -1,6 +1,7 @@
 /** Makes a column for each key that a program reads of the maps in a column, as in `labels.team`. */
 
-import { type Column, type SomeFields, valueAt } from "../../api/batch.ts";
+import { type Column, rowRange, type SomeFields, valueAt } from "../../api/batch.ts";
+import { compareBytes } from "../../base/bytes/bytes.ts";
 import { noteFastPath } from "../../base/fast-paths.ts";
 import { ValuePiece } from "./column-piece.ts";
 import { TextPiece } from "./text-piece.ts";
@@ -21,18 +22,39 @@ export function mapFields(
 }
 
 /** For each map, its last entry with this key, or -1. */
-function findKey(key: Uint8Array, keys: TextPiece, maps: Int32Array): Int32Array {
-  const { bytes, places, codes } = keys;
-  const found = new Int32Array(maps.length / 2).fill(-1);
-  for (let row = 0; row < found.length; row++)
-    for (let entry = maps[2 * row]!, end = entry + maps[2 * row + 1]!; entry < end; entry++) {
-      const at = 2 * (codes === undefined ? entry : codes[entry]!);
-      if (places[at + 1] !== key.length) continue;
-      let same = 0;
-      while (same < key.length && bytes[places[at]! + same] === key[same]) same++;
-      if (same === key.length) found[row] = entry;
-    }
+function findKey(
+  key: Uint8Array,
+  { bytes, places, codes }: TextPiece,
+  maps: Int32Array,
+): Int32Array {
+  const found = new Int32Array(maps.length / 2);
+  const isKey = (text: number) =>
+    places[2 * text + 1] === key.length &&
+    compareBytes(key, 0, key.length, bytes, places[2 * text]!, places[2 * text]! + key.length) ===
+      0;
+  const texts = codes && places.length < maps.length ? rowRange(0, places.length / 2) : undefined;
+  const [code = -1, other] = texts?.filter(isKey) ?? [];
+  if (texts && other === undefined) findCode(codes!, code, maps, found);
+  else findText((entry) => isKey(codes ? codes[entry]! : entry), maps, found);
   return found;
+}
+
+function findCode(codes: Int32Array, code: number, maps: Int32Array, found: Int32Array): void {
+  for (let row = 0; row < found.length; row++) {
+    const first = maps[2 * row]!;
+    let entry = first + maps[2 * row + 1]! - 1;
+    while (entry >= first && codes[entry] !== code) entry--;
+    found[row] = entry < first ? -1 : entry;
+  }
+}
+
+function findText(isKey: (entry: number) => boolean, maps: Int32Array, found: Int32Array): void {
+  for (let row = 0; row < found.length; row++) {
+    const first = maps[2 * row]!;
+    let entry = first + maps[2 * row + 1]! - 1;
+    while (entry >= first && !isKey(entry)) entry--;
+    found[row] = entry < first ? -1 : entry;
+  }
 }
 
 function valuesAt(values: Column, entries: Int32Array): Column {

@@ -21,6 +21,8 @@ export type Expression =
       readonly of: Expression;
       readonly name: string;
       readonly isOptional?: boolean;
+      /** Set if its null may be read as undefined, in the layout that it is bound to. */
+      readonly ignoresNull?: boolean;
     }
   | { readonly kind: "object"; readonly parts: readonly Property[] }
   | { readonly kind: "array"; readonly args: readonly Expression[] }

@@ -23,6 +23,7 @@ import {
   mayBeNull,
   NUMBER,
   nullable,
+  orNull,
   STRING,
   typeOfValue,
   union,
@@ -135,9 +136,9 @@ export class Inference {
       const of = this.#visit(e.of, facts);
       if (of.kind === "any" && e.of.kind !== "scope") return this.#hidden([e.of]);
       this.#require(e.isOptional || !of.isNullable);
-      return e.isOptional && of.isNullable
-        ? nullable(fieldType(of, e.name))
-        : fieldType(of, e.name);
+      const type = fieldType(of, e.name);
+      if (e.ignoresNull && type.nonNull) return orNull(type.nonNull);
+      return e.isOptional && of.isNullable ? nullable(type) : type;
     }
     if (e.kind === "operator" && SELECTS.test(e.name)) return this.#selection(e, facts);
     const before = this.#failures;

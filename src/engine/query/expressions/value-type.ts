@@ -8,6 +8,8 @@ export type ValueType = {
   readonly isNullable?: boolean;
   /** Set if a nullable value of another kind may be null. */
   readonly mayBeNull?: boolean;
+  /** For a column with nulls: the type of its other values. */
+  readonly nonNull?: ValueType;
 } & (
   | {
       readonly kind: "number" | "bigint" | "string" | "boolean" | "date";

@@ -116,7 +116,7 @@ export function allSourcesOf(...values: readonly Expression[]): Set<Expression> 
 /** What tells a node from others with the same children, except for the value of a constant. */
 export function labelOf(e: Expression): string {
   if (e.kind === "object") return JSON.stringify(e.parts.map(({ name, except }) => [name, except]));
-  return `${e.kind}${e.kind === "field" && e.isOptional ? "?" : ""} ${"name" in e ? e.name : ""}`;
+  return `${e.kind}${e.kind === "field" && e.isOptional ? "?" : ""}${e.kind === "field" && e.ignoresNull ? "!" : ""} ${"name" in e ? e.name : ""}`;
 }
 
 export function isSame(a: Expression, b: Expression): boolean {
@@ -147,17 +147,19 @@ export function isVarying(e: Expression): e is ExpressionOf<"constant"> & { sour
 export function sharedObjects(root: Expression): Set<Expression> {
   const [placed, shared] = [new Set<Expression>(), new Set<Expression>()];
   for (const e of nodesOf(root)) {
-    const compares =
-      "name" in e && /^([=!]==?|Object\.is|includes|has|indexOf|lastIndexOf)$/.test(e.name);
     for (const it of e.kind === "field" || e.kind === "check"
       ? []
-      : compares
+      : comparesIdentity(e)
         ? childrenOf(e)
         : sourcesOf(e)) {
       if (isNewObject(it)) (placed.has(it) ? shared : placed).add(it);
     }
   }
   return shared;
+}
+
+export function comparesIdentity(e: Expression): boolean {
+  return "name" in e && /^([=!]==?|Object\.is|includes|has|indexOf|lastIndexOf)$/.test(e.name);
 }
 
 export function isNewObject(e: Expression): boolean {

@@ -219,14 +219,6 @@ export class CellWriter extends CodeWriter {
     return this.shared(`${lacks} ? ${lacks}[${codes}[${this.row(e)}]] === 0 : ${asked}`);
   }
 
-  /** The value of a column's decimal as a number. Undefined for anything else. */
-  protected decimal(e: Expression): string | undefined {
-    const scale = this.slot(e)?.scale;
-    if (scale === undefined) return undefined;
-    const digits = this.cell<ValueColumn>(e, "digits", (it) => it.decimals!.unscaled.values);
-    return this.unlessOrphan(e, "NaN", `${digits}[${this.row(e)}] / 1e${scale}`);
-  }
-
   /** Whether it is a column's date, or `new Date(value)`. */
   protected hasTime(e: Expression): boolean {
     return this.slot(e)?.kind === "date" || isDateOfValue(e);

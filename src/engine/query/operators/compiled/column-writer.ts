@@ -20,7 +20,7 @@ import { fixedNumber } from "../../expressions/quick/fixed-string.ts";
 import { isPrimitive, mayBeNull, NUMBER, type ValueType } from "../../expressions/value-type.ts";
 import { childrenOf, isMissing, sharedObjects } from "../../expressions/walk.ts";
 import { BLAME, type Bound } from "./cell-writer.ts";
-import { ItemWriter } from "./item-writer.ts";
+import { DecimalWriter } from "./decimal-writer.ts";
 import { isAbsent } from "./layout.ts";
 import {
   type Dependency,
@@ -45,7 +45,7 @@ import { clockOf, zoneOfGetter } from "./time-functions.ts";
 /** A list of up to so many constants is searched by comparing with each. */
 const COMPARED_MAX = 8;
 
-export class ColumnWriter extends ItemWriter {
+export class ColumnWriter extends DecimalWriter {
   /** For each, `counts` has the number of calls, and the sum. */
   readonly counters: string[] = [];
   readonly #sharedObjects: ReadonlySet<Expression>;
@@ -89,7 +89,7 @@ export class ColumnWriter extends ItemWriter {
     else if (this.hasTime(e) && !this.#sharedObjects.has(e)) this.time(e);
     else if ((e.kind === "array" || e.kind === "object") && !this.#sharedObjects.has(e))
       for (const each of childrenOf(e)) this.step(each);
-    else this.value(e);
+    else if (!this.stepDecimal(e)) this.value(e);
   }
 
   override truth(e: Expression): string {
@@ -106,7 +106,8 @@ export class ColumnWriter extends ItemWriter {
   protected override numeric(e: Expression): string {
     if (this.hasTime(e)) return this.time(e);
     if (this.slot(e)?.kind === "number") return this.number(e);
-    return isPrimitive(this.type(e)) ? this.value(e) : (this.decimal(e) ?? super.numeric(e));
+    if (isPrimitive(this.type(e))) return this.value(e);
+    return this.decimal(e, () => super.numeric(e)) ?? super.numeric(e);
   }
 
   protected override write(e: Expression): string {
@@ -236,7 +237,10 @@ export class ColumnWriter extends ItemWriter {
     return this.shared(`${this.isMissing(e)} ? ${test("undefined")} : ${whole}`);
   }
 
-  #call({ name, args }: ExpressionOf<"call">): string | undefined {
+  #call(whole: ExpressionOf<"call">): string | undefined {
+    const [{ name, args }, asObjects] = [whole, () => super.write(whole)];
+    const compared = this.comparison(whole, asObjects);
+    if (compared) return compared;
     const [e, ...rest] = args;
     if (name === "Object.hasOwn" && e && rest.length === 1) return this.hasField(e, rest[0]!, true);
     if (e?.kind === "constant" && rest.length === 1) {
@@ -252,8 +256,8 @@ export class ColumnWriter extends ItemWriter {
     const values = rest.flatMap((it) => (it.kind === "constant" ? [it.value] : []));
     if (!e || values.length < rest.length) return undefined;
     if (kind === "text") return this.#ofText(name, e, values);
-    const decimal = name === "Number" || name === "toNumber" ? this.decimal(e) : undefined;
-    if (decimal && name === "toNumber") this.line(`if (${decimal} !== ${decimal}) throw row;`);
+    const decimal =
+      name === "Number" || name === "toNumber" ? this.decimal(e, asObjects) : undefined;
     if (decimal) return decimal;
     if (name === "getTimezoneOffset" && this.hasTime(e)) {
       if (kind) this.require(e);

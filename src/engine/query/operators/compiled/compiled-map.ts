@@ -13,13 +13,20 @@ import { asBatch } from "../batches/columns.ts";
 import { gathered } from "../batches/gathered.ts";
 import { type HeldResults, ResultColumn } from "../batches/result-column.ts";
 import { ReusingBudget } from "../vectors/store.ts";
+import { ResultDecimals } from "./decimal-writer.ts";
 import { Layout, type Plans } from "./layout.ts";
 import { ENCODINGS, type Encoding, MapPlan, type Results } from "./map-plan.ts";
 import { ResultDictionary } from "./result-dictionary.ts";
 import { ResultTexts } from "./result-texts.ts";
 import { bind, type LoopHost } from "./row-loop.ts";
 
-type Result = Int32Array | Float64Array | ResultTexts | ResultDictionary | ResultColumn;
+type Result =
+  | Int32Array
+  | Float64Array
+  | ResultTexts
+  | ResultDictionary
+  | ResultDecimals
+  | ResultColumn;
 
 const plansByExpression = new WeakMap<Expression, Plans<MapPlan | undefined>>();
 /** The computed texts that an encoding could not hold, once for each such encoding. */
@@ -84,6 +91,8 @@ export function compiledMap(
     const rows = gives === "listed" ? rowRange(0, origins.length) : origins;
     const computed = results.map((it, at): Column => {
       if (it instanceof Float64Array) return { kind: "date", values: it, mayLack: true };
+      if (it instanceof ResultDecimals)
+        return { kind: "number", values: it.numbers, mayLack: true };
       if (plan.encodings[at] === "integers") return NO_COLUMN;
       return it instanceof Int32Array ? columnOfFlags(it) : it.take(rows);
     });
@@ -107,6 +116,7 @@ export function compiledMap(
 function resultFor(encoding: Encoding, held: HeldResults): Result {
   if (encoding === "flags" || encoding === "integers") return new Int32Array(BATCH_ROWS_MAX);
   if (encoding === "texts") return new ResultTexts();
+  if (encoding === "decimals") return new ResultDecimals();
   if (encoding === "times") return new Float64Array(BATCH_ROWS_MAX);
   return encoding === "dictionary" || encoding === "labels"
     ? new ResultDictionary()

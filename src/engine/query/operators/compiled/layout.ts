@@ -3,7 +3,7 @@
  * one layout, and serves all batches that have it, in all tasks of a thread.
  */
 
-import { type Batch, type Column, itemsOf } from "../../../../api/batch.ts";
+import { type Batch, type Column, itemsOf, type ValueColumn } from "../../../../api/batch.ts";
 import type { Expression, ExpressionOf } from "../../expressions/expression.ts";
 import { withoutDefault } from "../../expressions/loops.ts";
 import {
@@ -36,6 +36,8 @@ export interface Slot {
   readonly fields: ReadonlyMap<string, Slot>;
   /** Set for lists whose items are a column. */
   readonly item?: Slot | undefined;
+  /** Set if some values are null: the same values with `undefined` for these. */
+  readonly nonNull?: Slot | undefined;
   /** Set if its bigints or dates are `Longs`. */
   readonly isLong?: boolean | undefined;
   /** Set if its objects are `Decimals`. */
@@ -102,11 +104,12 @@ export class Layout {
         fields && !fields.present,
         column.items?.mayLack,
         column.items?.mayBeNull,
+        scalarsOf(column) !== undefined,
       );
     else if (column.kind === "text") signature.push(dictionaryOf(column));
     else if (column.kind !== "bigint") signature.push(column.mayLack);
-    const items = itemsOf(column);
-    if (items) this.#add(items.column);
+    const inner = itemsOf(column)?.column ?? scalarsOf(column);
+    if (inner) this.#add(inner);
     if (fields === undefined) return;
     const { names, columns } = fields;
     signature.push(columns.length, fields.isList === true);
@@ -153,6 +156,11 @@ export class Layout {
         type: { ...type, mayBeNull: column.items.mayBeNull === true },
       };
     }
+    if (scalarsOf(column)) {
+      const nonNull = this.#slot(cursor);
+      const kind = column.isPrimitive ? "primitives" : "objects";
+      return { index, fields, kind, nonNull, type: { ...DATA, nonNull: nonNull.type } };
+    }
     // Other objects may come from a user's function, and have getters or methods.
     if (inner === undefined)
       return {
@@ -172,6 +180,14 @@ export class Layout {
   }
 }
 
+/** The numbers or texts of a column with nulls. */
+function scalarsOf(column: Column): Column | undefined {
+  const { nonNull, flags, items } = column as ValueColumn;
+  return !flags && !items && (nonNull?.kind === "number" || nonNull?.kind === "text")
+    ? nonNull
+    : undefined;
+}
+
 function areEqual(one: readonly unknown[], other: readonly unknown[]): boolean {
   if (one.length !== other.length) return false;
   for (let i = 0; i < one.length; i++) if (one[i] !== other[i]) return false;
@@ -183,7 +199,8 @@ export function slotOf(root: Slot, e: Expression): Slot | undefined {
   if (e.kind === "input") return root;
   if (e.kind === "field") {
     const owner = slotOf(root, e.of);
-    return owner?.item && INDEX.test(e.name) ? owner.item : owner?.fields.get(e.name);
+    const slot = owner?.item && INDEX.test(e.name) ? owner.item : owner?.fields.get(e.name);
+    return e.ignoresNull ? slot!.nonNull : slot;
   }
   const isItem =
     e.kind === "variable"

@@ -6,7 +6,9 @@
 import {
   BATCH_ROWS_MAX,
   type Column,
+  columnOfDecimals,
   NO_COLUMN,
+  type NumberColumn,
   type Shape,
   type ValueColumn,
 } from "../../../../api/batch.ts";
@@ -46,6 +48,7 @@ export const ENCODINGS = [
   "texts",
   "dictionary",
   "labels",
+  "decimals",
   "dates",
   "any",
   "integers",
@@ -270,9 +273,10 @@ export class MapPlan {
     for (const each of reached) {
       const slot = slotOf(input, each);
       if (isPrimitive(inference.types.get(each)!) || /^(constant|scope)$/.test(each.kind)) continue;
+      const isDecimal = each.kind === "call" && !slot && this.#writer.scaleOf(each) !== undefined;
       if (slot && isOfRow(input, each)) this.#passedOn.push(slot.index);
-      else for (const source of sourcesOf(each)) reached.add(source);
-      if (/^(array|object)$/.test(each.kind) || isNewDate(each) || makesList(each))
+      else if (!isDecimal) for (const source of sourcesOf(each)) reached.add(source);
+      if (/^(array|object)$/.test(each.kind) || isNewDate(each) || makesList(each) || isDecimal)
         this.#noteObject(each);
     }
     const counts = nodesOf(e).some(({ kind }) => kind === "count");
@@ -282,12 +286,15 @@ export class MapPlan {
     const at = this.#computed.push(e) - 1;
     this.encodings.push(this.#encodingOf(e, type, at));
     this.#store(e, this.encodings[at]!, `result${at}`, `out${at}`);
-    return (made) => made.computed(at);
+    const scale = this.encodings[at] === "decimals" ? this.#writer.scaleOf(e) : undefined;
+    if (scale === undefined) return (made) => made.computed(at);
+    return (made) => columnOfDecimals(made.computed(at) as NumberColumn, scale);
   }
 
   #encodingOf(e: Expression, type: ValueType, at: number): Encoding {
     if (type.kind === "boolean" && !type.isNullable) return "flags";
     if (type.kind === "date" && this.#writer.isTime(e)) return "times";
+    if (this.#writer.scaleOf(e) !== undefined && !this.#varied.includes(at)) return "decimals";
     // What is looked up in a side mostly is one of a few strings.
     const mayBeLabel = type.kind === DATA.kind && (has(e, "scope") || isLookup(e));
     if (mayBeLabel && !this.#varied.includes(at)) return "dictionary";
@@ -306,6 +313,8 @@ export class MapPlan {
     if (encoding === "texts") return writer.storeText(e, result, out);
     if (encoding === "labels") return writer.storeLabels(e, result, out);
     if (encoding === "dictionary") return writer.storeCode(e, result, out);
+    if (encoding === "decimals")
+      return void writer.line(`${out}[${place}] = ${writer.storedDigits(e, result)};`);
     const value = writer.value(e);
     if (encoding === "flags") writer.line(`${out}[${place}] = ${value} & 1;`);
     else {

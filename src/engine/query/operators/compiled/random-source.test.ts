@@ -98,6 +98,10 @@ function randomRecords(next: () => number): Column {
       items: { places, mayLack, mayBeNull: missing === null, column },
     };
   };
+  const withNulls = (nonNull: Column): Column => {
+    const at = (row: number) => valueAt(nonNull, row) ?? (row % 3 ? null : undefined);
+    return { kind: "values", at, isPrimitive: true, nonNull };
+  };
   const others = some([null, undefined, NaN, true, false, 1, "a", 1n]);
   const all = record({
     ...{ n: numbers("number", false), m: numbers("number", true), s: texts(false), c: texts(true) },
@@ -110,12 +114,21 @@ function randomRecords(next: () => number): Column {
       },
       2,
     ),
+    rate: columnOfDecimals(
+      { kind: "number", mayLack: false, values: Float64Array.from(some([0, 5, -15, 1005])) },
+      3,
+    ),
+    nn: withNulls(numbers("number", true)),
+    sn: withNulls(texts(next() < 0.5)),
     big: { kind: "bigint", values: BigInt64Array.from(some([0n, 2n, 2n ** 62n])) },
     is: columnOfFlags(Int32Array.from(some([0, 1, 2]))),
     v: { kind: "values", at: (row) => others[row], isPrimitive: true },
     o: mayBePartial(
       record(
-        { n: numbers("number", false), c: texts(next() < 0.5), d: numbers("date", false) },
+        {
+          ...{ n: numbers("number", false), c: texts(next() < 0.5), d: numbers("date", false) },
+          ...{ nn: withNulls(numbers("number", true)), sn: withNulls(texts(true)) },
+        },
         Int32Array.from(some([0, 0, -1])),
       ),
     ),
@@ -211,9 +224,13 @@ const seen = {
   loops: 0,
   speculated: 0,
   chosen: 0,
+  decimals: 0,
+  nulls: 0,
 };
 onFastPath("compiled loop", () => seen.loops++);
 onFastPath("chosen records", () => seen.chosen++);
+onFastPath("decimal digits", () => seen.decimals++);
+onFastPath("ignored nulls", () => seen.nulls++);
 onFastPath("listed rows", () => seen.listed++);
 
 function check(f: UserFunction, e: Expression, records: Column): void {
@@ -352,8 +369,8 @@ test("expressions, types, used fields and compiled loops agree with the function
     functions.pop()!();
     for (const [at, f] of functions.entries()) check(f, expressions[at]!, randomRecords(next));
   }
-  const { opaque, total, flattened, listed, chosen, ...others } = seen;
-  expect(Math.min(opaque, total, flattened, listed, chosen)).toBeGreaterThan(
+  const { opaque, total, flattened, listed, chosen, decimals, nulls, ...others } = seen;
+  expect(Math.min(opaque, total, flattened, listed, chosen, decimals, nulls)).toBeGreaterThan(
     0.03 * ROUNDS * FUNCTIONS,
   );
   expect(Math.min(...Object.values(others))).toBeGreaterThan(0.35 * ROUNDS * FUNCTIONS);

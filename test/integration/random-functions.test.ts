@@ -6,7 +6,7 @@
 import process from "node:process";
 import { inspect } from "node:util";
 import fc from "fast-check";
-import { type Dataset, from, ndjson, parquet, run } from "sheaf";
+import { type Dataset, Decimal, from, ndjson, parquet, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
 import { onFastPath } from "../support/fast-paths.ts";
@@ -81,12 +81,13 @@ test.each([
       const F = ${randomSource(next)}, G = ${randomSource(next)};
       const small = from([0, 1, 2, 9].map((key) => ({ key, m: -key, c: "small" })));
       const result = ${query}.map((it) => inspect(it, { depth: 9, breakLength: Infinity, compact: true }));`;
-    const modelOf = new Function("from", "rows", "inspect", `${program} return result;`);
+    const modelOf = new Function("from", "rows", "inspect", "Decimal", `${program} return result;`);
     const onArray = (count: number) => {
       const model: Dataset<string> = modelOf(
         from,
         from(structuredClone(read.slice(0, count))),
         inspect,
+        Decimal,
       );
       return testDataset(model, {}).catch(() => undefined);
     };
@@ -96,7 +97,7 @@ test.each([
       continue;
     folder.write(
       "job.ts",
-      `import { inspect } from "node:util"; import { from, ndjson, parquet } from "sheaf";
+      `import { inspect } from "node:util"; import { Decimal, from, ndjson, parquet } from "sheaf";
       const rows = from(${format}, { path: ${JSON.stringify(path)} });
       ${program} export default result;`,
     );

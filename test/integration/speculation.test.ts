@@ -21,13 +21,13 @@ onFastPath("compiled loop", (rows) => {
 });
 
 function folderFor(query: string): RunFolder {
-  const job = `import { csv, from } from "sheaf";
+  const job = `import { csv, Decimal, from } from "sheaf";
 const columns = { id: "int", kind: "string", n: "int?", note: "string" } as const;
 const rows = from(csv({ columns }));
 const NET = { sale: (r) => r.id, refund: (r) => -r.id };
 const LABELS = new Map([["sale", (r) => \`+\${r.n}\`]]);
 const RULES = [{ name: "free", test: (r) => !r.n }, { name: "odd", test: (r) => r.id % 2 }];
-class Odd extends Error {}
+const ZERO = Decimal.from(0), VAT = { sale: Decimal.from("0.19") }; class Odd extends Error {}
 function decoded(text) { try { return decodeURIComponent(text); } catch { return "?"; } }
 export default ${query}.write({ format: "ndjson" });`;
   return new RunFolder({ in: `id,kind,n,note,a,b,c,d,e\n${lines.join("")}`, "job.ts": job });
@@ -40,6 +40,9 @@ test.each([
   "rows.map((r) => ({ id: r.id, more: r.n ? { n: r.n } : undefined }))",
   "rows.flatMap((r) => (r.n ? [{ id: r.id }, { id: r.n, again: true }] : []))",
   "rows.map((r) => { const copy = { ...r }; delete copy.note; if (r.n) copy.half = r.n / 2; return copy; })",
+  "rows.map((r) => ({ id: r.id, fee: r.n ? Decimal.from(r.n).times(2) : ZERO })).filter((r) => r.fee !== ZERO)",
+  'rows.groupBy((r) => ({ k: r.id % 900 })).aggregate((of) => ({ vat: of.sum((r) => Decimal.from(r.id).times(r.n ? VAT.sale : 1).round(1)) })).sortBy("k")',
+  'rows.filter((r) => r.id > VAT.sale).groupBy("kind").aggregate((of) => ({ all: of.sum((r) => Decimal.from(r.id).times(5e10)) })).sortBy("kind")',
   "rows.map((r) => ({ note: decoded(r.note) }))",
   "rows.map((r) => ({ net: NET[r.kind]?.(r), label: LABELS.get(r.kind)?.(r) ?? null }))",
   'rows.map((r) => ({ rule: RULES.find(({ test }) => test(r))?.name ?? "none" }))',

@@ -24,6 +24,7 @@ function must(v) { if (!v) throw new Error("missing"); return v; }
 function touch(o) { o.n = "touched"; return 1; }
 var BY = { a: (r) => r.n, ab: net, 2: Math.abs, é: () => moving }, BY_MAP = new Map([["a", BY.a], ["", (r) => [r.s]]]);
 var RULES = [{ name: "large", test: (r) => r.n > 1 }, { name: "short", test: (r) => r.s.length < 2 }];
+var ONE = Decimal.from("1.0"), VAT = { a: Decimal.from("0.19"), ab: Decimal.from("0.070") }, FX = { a: "1.08", é: 2.5, 2: "x" };
 var Late = class extends Error {};
 function parsed(v) { try { return JSON.parse(v); } catch { return "bad"; } }
 function tier(v) { for (const { from, name } of TIERS) if (v >= from) return name; }
@@ -38,7 +39,7 @@ const LEAVES: Record<string, string> = {
   N: "r.n § r.m § r.nn § r.o?.nn § it.n § v § v § x § r.o?.n § r.pair[0] § 0 § -0 § 1 § 2.5 § NaN § LIMIT § net(r) § r.o.n",
   S: 'r.s § r.c § r.sn § r.o?.sn § r.s § it.c § it?.c § r.o?.c § r.pair[1] § "a" § "" § "é" § "ab" § "\\ud83d" § "2"',
   D: 'r.d § r.e § it.d § r.d § r.o?.d § DAY § new Date("2020-03-01")',
-  M: "r.paid § r.paid § r.rate",
+  M: "r.paid § r.paid § r.rate § ONE § Decimal.from(2)",
   B: "r.nn § r.sn § r.o § r.s § r.n § r.e § r.v § r.is § r.is § true § false",
   A: "r.v § r.is § r.paid § r.big § r.none § r.o § y § null § void 0 § 2n § r.s § r.m § r.e § r.c § it § r.ts",
   L: "r.os",
@@ -80,7 +81,7 @@ const BRANCHES: Record<string, string> = {
     <S>.split("a").map((c, v) => ({ c, n: <N>, d: r.d })) § <S>.match(ALL)?.flatMap((c) => r.ns.map((n) => ({ c, n }))) ?? [] §
     r.ns.map((v) => ({ n: v, c: <S>, d: <D> })) § r.ts?.map((c) => ({ c, n: <N> })) ?? [] § <L>.flatMap((it) => <B> ? [it, it] : [])`,
   M: `<M>.plus(<M>) § <M>.minus(<N>) § <M>.times(<N>) § <M>.times("-1.075") § <M>.times(<M>) § <M>.plus("0.001") § <M>.round(1) § <M>.round(4) §
-    <M>.dividedBy(<N>, 2) § <M>.dividedBy(<M>, 3) § <M>.minus(<A>) § <B> ? <M> : <M> § <M> ?? <M> § (y = <M>, y === y ? y : null)`,
+    <M>.dividedBy(<N>, 2) § <M>.dividedBy(<M>, 3) § <M>.minus(<A>) § <M>.minus(r.paid ?? 0) § <M>.times(VAT[r.c] ?? 1) § VAT[r.c] § <M>.times(FX[<S>]).round(2) § Decimal.from(<A>) § <M>.plus(<B> ? 0.5 : <M>) § <B> ? <M> : <M> § <M> ?? <M> § (y = <M>, y === y ? y : null)`,
   R: `<B> ? <R> : <R> § <B> ? <R> : <R> § { ...<R>, n: <N> } § { s: <S>, ...<R> } § { n: <A>, ...(<B> && <R>), ...(<A> ? <R> : <R>) } § { a: <R>, b: <R> } §
     <B> ? [<N>, <R>] : [<A>, <R>] § (({ n, ...rest }) => rest)(<R> ?? {}) § Object.assign({ n: <N> }, <R>, <R>) § (y = <R>, { a: y, b: <B> ? y : <R> }) §
     typeof r.v === "string" ? { v: r.v, w: r.v + 1 } : { v: r.v, w: r.v + 1 } § r.o ? { c: r.o.c } : null § (count("a"), <R>) § <B> ? <R> : must(0)`,

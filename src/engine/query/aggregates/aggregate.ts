@@ -73,6 +73,8 @@ export interface Accumulator {
   remove?(value: unknown): boolean;
   /** It may be called again for a group. */
   write(group: number, to: StateWriter): void;
+  /** Writes a sum of decimals, or with a negative scale of bigints, as a state. */
+  writeDigits?(digits: number, scale: number, to: StateWriter): void;
   /** Whether the latest state has left out values. `writeMore` writes a state with the next ones. */
   readonly hasMore?: boolean;
   writeMore?(to: StateWriter): void;

@@ -2,7 +2,7 @@
 
 import type { MeasureNode } from "../../../api/dataset/nodes.ts";
 import { FLOAT64, INT64, tentative, UNKNOWN } from "../../../types/data-type.ts";
-import { DECIMAL_DIGITS_MAX } from "../../../types/decimal.ts";
+import { DECIMAL_DIGITS_MAX, Decimal } from "../../../types/decimal.ts";
 import type { AggregateFunction, StateReader, StateWriter, SumTyping } from "./aggregate.ts";
 import { Moments, REST_BYTES } from "./exact/moments.ts";
 import { type Exact, isExact, plus, totalOf } from "./exact/totals.ts";
@@ -27,11 +27,17 @@ const ROUNDED =
 /** Within these bounds, one division gives the result. */
 const [PLAIN_TOTAL_MAX, PLAIN_FACTOR_MAX] = [1e15, 1e22];
 
+/** In the place of a state's count: a scale and digits follow, and nothing else. */
+const DIGITS = -2;
+
 class Sum extends Moments {
   /** By group: the sum of its bigints and decimals. A state that has one has a negative count. */
   readonly #exact = new Map<number, Exact>();
   /** How many such addends there are. Without any, the sum is a number. */
   #exactCount = 0;
+  /** The digits that were merged and are not yet in `#exact`, and their scale. */
+  #digits = 0;
+  #scale: number | undefined;
   readonly #factor: number;
   readonly #onRounded: () => void;
 
@@ -48,6 +54,7 @@ class Sum extends Moments {
   override start(group: number): void {
     if (group === 0 && this.#exact.size > 0) this.#exact.clear();
     this.#exactCount = 0;
+    this.#scale = undefined;
     super.start(group);
   }
 
@@ -65,14 +72,35 @@ class Sum extends Moments {
   }
 
   override write(group: number, to: StateWriter): void {
+    this.#addDigits();
     const exact = this.#exact.get(group);
     if (exact !== undefined) this.counts[group] = -1;
     super.write(group, to);
     if (exact !== undefined) to.value(exact, this.measure.site);
   }
 
+  writeDigits(digits: number, scale: number, to: StateWriter): void {
+    to.number(DIGITS);
+    to.number(scale);
+    to.number(digits);
+  }
+
+  #mergeDigits(scale: number, digits: number): void {
+    if (scale !== this.#scale || !Number.isSafeInteger(this.#digits + digits)) this.#addDigits();
+    this.#digits = this.#scale === undefined ? digits : this.#digits + digits;
+    this.#scale = scale;
+  }
+
+  #addDigits(): void {
+    if (this.#scale === undefined) return;
+    const digits = BigInt(this.#digits);
+    this.add(0, this.#scale < 0 ? digits : new Decimal(digits, this.#scale));
+    this.#scale = undefined;
+  }
+
   override merge(from: StateReader): void {
     const count = from.number();
+    if (count === DIGITS) return this.#mergeDigits(from.number(), from.number());
     this.counts[0]! += Math.abs(count);
     this.sums.merge(from);
     if (count < 0) this.add(0, from.value());
@@ -89,6 +117,7 @@ class Sum extends Moments {
   }
 
   finish(): unknown {
+    this.#addDigits();
     if (this.measure.isNullable && this.counts[0] === 0 && this.#exact.size === 0) return undefined;
     const { total } = this.sums;
     const isPlain =

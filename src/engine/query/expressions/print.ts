@@ -1,5 +1,6 @@
 /** Shows expressions in plans. The text is short, and is not meant to be parsed. */
 
+import { Decimal } from "../../../types/decimal.ts";
 import { type Expression, type ExpressionOf, INPUT, isObject } from "./expression.ts";
 import { isEndless, partsOf } from "./loops.ts";
 import { isMethod } from "./standard.ts";
@@ -123,7 +124,7 @@ function operatorText({ name, args }: ExpressionOf<"operator">, outer: number): 
 function valueText(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(cut(value, STRING_CHARS_MAX));
   if (typeof value === "bigint") return `${value}n`;
-  if (!isObject(value) || value instanceof RegExp) return String(value);
+  if (!isObject(value) || value instanceof RegExp || value instanceof Decimal) return String(value);
   if (value instanceof Date)
     return (value.toJSON() ?? "Invalid Date").replace("T00:00:00.000Z", "");
   if (value instanceof Set) return `Set(${value.size})`;

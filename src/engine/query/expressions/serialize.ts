@@ -4,6 +4,7 @@
  * thread takes its own value.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import { deserialize, serialize } from "node:v8";
 import { crc32 } from "node:zlib";
 import { jobInvalid } from "../../../base/error.ts";
@@ -110,13 +111,19 @@ const DIFFERS =
   "it is, pass --no-optimize.";
 
 function constantIn(base64: string): Expression {
-  return constant(deserialize(Buffer.from(base64, "base64")));
+  return constant(valueIn(base64));
+}
+
+function valueIn(base64: string): unknown {
+  return deserialize(Buffer.from(base64, "base64"));
 }
 
 function smallBytesOf(value: unknown): string | undefined {
   try {
     const bytes = serialize(value).toString("base64");
-    return bytes.length <= VALUE_CHARS_MAX ? bytes : undefined;
+    // A decimal would come back as a plain object.
+    const fits = bytes.length <= VALUE_CHARS_MAX && isDeepStrictEqual(valueIn(bytes), value);
+    return fits ? bytes : undefined;
   } catch {
     // It has a symbol.
     return undefined;

@@ -4,6 +4,7 @@
  */
 
 import { dayIn, monthIn, weekIn } from "../../../api/calendar.ts";
+import { Decimal } from "../../../types/decimal.ts";
 import { formatted, formattedParts } from "./quick/locales.ts";
 import { quickSorted } from "./quick/parts.ts";
 import { urlParameter, urlPart } from "./quick/urls.ts";
@@ -175,6 +176,7 @@ export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
     sorted: quickSorted,
     reversed,
     requireColumns,
+    decimalFrom: Decimal.from,
     formatted,
     formattedParts,
     isDate,
@@ -231,6 +233,7 @@ define("date", "toLocaleString toLocaleDateString toLocaleTimeString", STRING, u
 export const DECIMAL_METHODS: readonly string[] =
   "plus minus times dividedBy round compare equals toNumber".split(" ");
 define("decimal", DECIMAL_METHODS.join(" "), DATA, never);
+define(undefined, "decimalFrom", DATA, never);
 define("regexp", "test", BOOLEAN, afterReceiver);
 define("regexp", "exec", MATCH, afterReceiver);
 define("array", "includes", BOOLEAN, afterNeedle);

@@ -2,6 +2,7 @@
 
 import type { Node } from "@babel/types";
 import { standIns } from "../../../../base/shipped-folder.ts";
+import { Decimal } from "../../../../types/decimal.ts";
 import { call, callOf, constant, type Expression, UNDEFINED } from "../expression.ts";
 import { loop, type Turn, turnOf, variable } from "../loops.ts";
 import { FORMATTERS, isFormatter } from "../quick/locales.ts";
@@ -37,6 +38,8 @@ const PROTOTYPES = [String, Number, BigInt, Date, RegExp, Array, Set, Map].map(
 
 /** A second call gives another time, but no other function has a part in that. */
 const CLOCK: Effects = { ...ANY_EFFECTS, reads: false };
+
+const decimalFrom = OWN_FUNCTIONS.get("decimalFrom");
 
 /** Node has it as JavaScript, so its text does not show that it is the standard one. */
 const STANDARD_URL = URL;
@@ -135,6 +138,13 @@ export function callMethod(
       (it) => callMethod(machine, it, name, values, maker, frame),
       frame,
     );
+  if (
+    of.kind === "captured" &&
+    of.value === Decimal &&
+    name === "from" &&
+    Decimal.from === decimalFrom
+  )
+    return callStandard(machine, "decimalFrom", values, maker);
   const entry = name === "get" && values.length === 1 && entryOf(machine, of, values[0]!, "Map");
   if (entry) return entry;
   const isOwn = of.kind === "captured" && typeof propertyOf(of, name)?.value === "function";

@@ -5,6 +5,7 @@
 
 import { types } from "node:util";
 import { contentsOf } from "../../../../base/contents.ts";
+import { Decimal } from "../../../../types/decimal.ts";
 import { isObject, type Source } from "../expression.ts";
 import { isFormatter } from "../quick/locales.ts";
 import { ANY_EFFECTS, type Effects, type Path, READS, READS_ACTIVE } from "../uses.ts";
@@ -23,6 +24,11 @@ export interface Captured {
 const DEPTH_MAX = 8;
 /** Each thread checks a constant, so a larger one is read as the function does it. */
 const OBJECTS_MAX = 50_000;
+
+/** No method changes one. */
+function isDecimal(value: object): boolean {
+  return !types.isProxy(value) && Object.getPrototypeOf(value) === Decimal.prototype;
+}
 
 function isPattern(value: object): value is RegExp {
   return types.isRegExp(value) && Object.getPrototypeOf(value) === RegExp.prototype;
@@ -121,7 +127,7 @@ export function effectsOfReading(root: unknown, changeable: readonly Path[]): Ef
   const visit = (value: unknown, paths: readonly Path[], depth: number): void => {
     if (!isObject(value) || isActive || ++objects > OBJECTS_MAX) return;
     // The front end refuses the methods that use the state of a global pattern.
-    if ((isPattern(value) && !value.sticky) || isFormatter(value)) return;
+    if ((isPattern(value) && !value.sticky) || isFormatter(value) || isDecimal(value)) return;
     const contents = depth < DEPTH_MAX ? contentsOf(value) : undefined;
     isActive = contents === undefined;
     const isRecord = !isActive && Object.getPrototypeOf(value) === Object.prototype;
@@ -139,10 +145,13 @@ export function effectsOfReading(root: unknown, changeable: readonly Path[]): Ef
   return isActive ? READS_ACTIVE : mayChange || objects > OBJECTS_MAX ? READS : undefined;
 }
 
-/** Whether it is a date, a pattern, a formatter, or a container of primitives. */
+/** Whether it is a date, a pattern, a formatter, a decimal, or a container of primitives. */
 export function isFlat(value: unknown): boolean {
   return (
     isObject(value) &&
-    (isPattern(value) || isFormatter(value) || contentsOf(value)?.some(isObject) === false)
+    (isPattern(value) ||
+      isFormatter(value) ||
+      isDecimal(value) ||
+      contentsOf(value)?.some(isObject) === false)
   );
 }

@@ -26,10 +26,12 @@ import { accumulatorsOf } from "./accumulators.ts";
 import type { Choice } from "./encoded-choices.ts";
 import {
   accumulates,
+  BIGINTS,
   exactOf,
   initialOf,
   STEP,
   STEPS,
+  safeSumAt,
   stepsOf,
   type TableStates,
   writeSteps,
@@ -290,8 +292,12 @@ export class GroupStates {
     if (typeof form === "number") {
       const exact = accumulatorsOf(this.#task, this.#operator)[measure]!;
       return (entry, to) => {
+        const at = (entry + offset) / 8;
+        const digits =
+          exact.writeDigits && form >= BIGINTS ? safeSumAt(this.#memory, at) : undefined;
+        if (digits !== undefined) return exact.writeDigits!(digits, form, to);
         exact.start(0);
-        exact.add(0, exactOf(this.#memory, (entry + offset) / 8, kind, form));
+        exact.add(0, exactOf(this.#memory, at, kind, form));
         exact.write(0, to);
       };
     }

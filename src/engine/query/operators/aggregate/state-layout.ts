@@ -92,3 +92,10 @@ export function exactOf(
   const digits = parts.reduce((sum, part) => sum + BigInt(part), 0n);
   return scale <= BIGINTS ? digits * powerOfTen(BIGINTS - scale) : new Decimal(digits, scale);
 }
+
+/** The digits of a sum's state; undefined if it has got none, or a double does not hold them. */
+export function safeSumAt({ doubles, rests }: TableStates, at: number): number | undefined {
+  const digits = doubles[at + 1]! + doubles[at + 2]!;
+  const hasRest = rests.size > 0 && rests.has(8 * (at + COUNT));
+  return doubles[at] !== 0 && !hasRest && Number.isSafeInteger(digits) ? digits + 0 : undefined;
+}

@@ -102,7 +102,7 @@ export class CellWriter extends CodeWriter {
   }
 
   protected isMissing(e: Expression): string {
-    const { kind, type, isLong, item } = this.slot(e)!;
+    const { kind, type, isLong, item, scale } = this.slot(e)!;
     if (!type.isNullable) return this.isOrphan(e);
     if (kind === "record")
       return this.unlessOrphan(
@@ -113,7 +113,8 @@ export class CellWriter extends CodeWriter {
     if (kind === "text" || item) return this.shared(`${this.length(e)} < 0`);
     if (kind === "flag") return this.shared(`${this.flag(e)} === 2`);
     if (isLong) return this.unlessOrphan(e, "true", this.#ofWords(e, lacksLong));
-    if (kind !== "number" && kind !== "date") return this.shared(`${this.value(e)} == null`);
+    if (kind !== "number" && kind !== "date" && scale === undefined)
+      return this.shared(`${this.value(e)} == null`);
     const number = this.number(e);
     return this.shared(`${number} !== ${number}`);
   }
@@ -131,13 +132,10 @@ export class CellWriter extends CodeWriter {
     return `${this.constant(read)}(${words}, ${this.row(e)})`;
   }
 
+  /** Of a decimal, its digits. */
   protected number(e: Expression): string {
     if (this.slot(e)!.isLong) return this.unlessOrphan(e, "NaN", this.#ofWords(e, timeOfNanos));
-    return this.unlessOrphan(
-      e,
-      "NaN",
-      `${this.cell<NumberColumn>(e, "values", (it) => it.values)}[${this.row(e)}]`,
-    );
+    return this.unlessOrphan(e, "NaN", `${this.cell(e, "values", numbersOf)}[${this.row(e)}]`);
   }
 
   /** The index in `FLAGS`. */
@@ -261,4 +259,8 @@ export class CellWriter extends CodeWriter {
     if (!this.#clocks.has(zone)) this.#clocks.set(zone, new WallClock(zone));
     return this.shared(`${this.constant(this.#clocks.get(zone))}.at(${this.time(e)})`);
   }
+}
+
+function numbersOf(column: Column): Float64Array {
+  return (column.kind === "values" ? column.decimals!.unscaled : (column as NumberColumn)).values;
 }

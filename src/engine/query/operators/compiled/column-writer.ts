@@ -97,7 +97,10 @@ export class ColumnWriter extends DecimalWriter {
     if (kind === "text") return this.shared(`${this.length(e)} > 0`);
     if (kind === "number") return this.number(e);
     if (kind === "flag") return this.shared(`${this.flag(e)} === 1`);
-    return kind === "record" || kind === "date" || this.slot(e)?.item
+    return kind === "record" ||
+      kind === "date" ||
+      this.slot(e)?.item ||
+      this.slot(e)?.scale !== undefined
       ? this.shared(`!${this.isMissing(e)}`)
       : this.value(e);
   }

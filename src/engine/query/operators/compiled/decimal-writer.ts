@@ -3,17 +3,19 @@
  * The digits are NaN where a value is missing or too long, and a `Decimal` then does the work.
  */
 
-import { BATCH_ROWS_MAX, type ValueColumn } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX } from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
-import { decimalOf, EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
-import type { Expression, ExpressionOf } from "../../expressions/expression.ts";
+import { EXACT_DIGITS, unscaledAt } from "../../../../types/decimal.ts";
 import {
-  allSourcesOf,
-  childrenOf,
-  comparesIdentity,
-  has,
-  nodesOf,
-} from "../../expressions/walk.ts";
+  type Expression,
+  type ExpressionOf,
+  operator,
+  resultOf,
+  stepsOf,
+  UNDEFINED,
+} from "../../expressions/expression.ts";
+import { allSourcesOf, childrenOf, comparesIdentity, nodesOf } from "../../expressions/walk.ts";
+import { type DecimalForm, DecimalForms } from "./decimal-forms.ts";
 import { ItemWriter } from "./item-writer.ts";
 
 const DIGITS_END = 10 ** EXACT_DIGITS;
@@ -30,70 +32,58 @@ function quotient(dividend: number, divisor: number): number {
 }
 
 export class DecimalWriter extends ItemWriter {
-  readonly #scales = new Map<Expression, number | undefined>();
+  readonly #forms = new DecimalForms(this.bound);
 
-  /** Undefined unless it is a decimal that `digits` takes. */
-  scaleOf(e: Expression): number | undefined {
-    if (!this.#scales.has(e)) {
-      const scale = this.slot(e)?.scale ?? this.#computedScale(e);
-      this.#scales.set(e, scale !== undefined && scale < EXACT_POWERS.length ? scale : undefined);
-    }
-    return this.#scales.get(e);
+  /** Undefined unless it is a decimal of one scale that `storedDigits` takes. */
+  scaleOf(e: Expression, mayCopy = false): number | undefined {
+    const form = this.#forms.ofDecimal(e);
+    return form?.isScale && (mayCopy || !form.mayBeShared) ? form.scale : undefined;
   }
 
-  #computedScale(e: Expression): number | undefined {
-    if (e.kind !== "call" && e.kind !== "operator") return undefined;
-    const [first, second, third] = e.args as [Expression, Expression?, Expression?];
-    const own = first && this.scaleOf(e.name === "?:" ? second! : first);
-    if (own === undefined || !second || has(e, "count")) return undefined;
-    if (e.name === "?:") return own === this.scaleOf(third!) ? own : undefined;
-    if (e.name === "round") return scaleIn(second);
-    const other = this.#operandScale(second);
-    if (other === undefined) return undefined;
-    if (e.name === "dividedBy") return scaleIn(third);
-    if (e.name === "times") return own + other;
-    return e.name === "plus" || e.name === "minus" ? Math.max(own, other) : undefined;
+  /** At a scale that is at least that of its form. */
+  #digits(e: Expression, scale = this.#forms.of(e)!.scale): string {
+    const form = this.#forms.of(e)!;
+    const digits = this.once(form, () => this.#ownDigits(e, form));
+    return scale === form.scale ? digits : this.#checked(`${digits} * 1e${scale - form.scale}`);
   }
 
-  /** A number is taken for an integer. */
-  #operandScale(e: Expression): number | undefined {
-    if (e.kind !== "constant") return this.type(e).kind === "number" ? 0 : this.scaleOf(e);
-    const scale = decimalOf(e.value)?.scale;
-    return scale !== undefined && scale < EXACT_POWERS.length ? scale : undefined;
-  }
-
-  protected digits(e: Expression): string {
-    if (!this.slot(e)) return this.once(childrenOf(e), () => this.#computed(e as never));
-    const digits = this.cell<ValueColumn>(e, "digits", (it) => it.decimals!.unscaled.values);
-    return this.unlessOrphan(e, "NaN", `${digits}[${this.row(e)}]`);
-  }
-
-  #computed({ name, args }: ExpressionOf<"call" | "operator">): string {
-    const [first, second, third] = args as [Expression, Expression, Expression?];
-    noteFastPath("decimal digits", 1);
-    if (name === "?:")
-      return this.#either(
-        this.truth(first),
-        () => this.digits(second),
-        () => this.digits(third!),
+  #ownDigits(e: Expression, { scale, values, isInteger }: DecimalForm): string {
+    if (this.slot(e)?.scale !== undefined) return this.number(e);
+    if (values) {
+      const all = new Map(
+        Array.from(values, ([key, it]) => [key, checked(Number(unscaledAt(it, scale)))]),
       );
-    for (const it of args.slice(name === "dividedBy" ? 3 : 2)) this.step(it);
-    const [own, other] = [this.scaleOf(first)!, name === "round" ? 0 : this.#operandScale(second)!];
-    const [a, b] = [this.digits(first), name === "round" ? "1" : this.#operand(second)];
-    if (name === "times") return this.shared(`${this.constant(checked)}(${a} * ${b})`);
-    if (name === "plus" || name === "minus") {
-      const sum = aligned(a, b, other - own).join(name === "plus" ? " + " : " - ");
-      return this.shared(`${this.constant(checked)}(${sum})`);
+      if (e.kind === "constant") return this.constant(all.get(e.value) ?? Number.NaN);
+      return this.shared(`${this.constant(all)}.get(${this.value(e)}) ?? NaN`);
     }
-    const shift = scaleIn(third && name === "dividedBy" ? third : second)! + other - own;
-    return this.shared(`${this.constant(quotient)}(${aligned(a, b, shift)})`);
+    if (isInteger) {
+      const number = this.numeric(e);
+      return this.#checked(`Number.isInteger(${number}) ? ${number} : NaN`);
+    }
+    for (const step of stepsOf(e)) this.step(step);
+    return e.kind === "sequence" ? this.#digits(resultOf(e)) : this.#computed(e as never, scale);
   }
 
-  #operand(e: Expression): string {
-    if (e.kind === "constant") return this.constant(checked(Number(decimalOf(e.value)!.unscaled)));
-    if (this.type(e).kind !== "number") return this.digits(e);
-    const number = this.numeric(e);
-    return this.shared(`Number.isInteger(${number}) ? ${this.constant(checked)}(${number}) : NaN`);
+  #computed({ name, args }: ExpressionOf<"call" | "operator">, scale: number): string {
+    const [first, second, third] = args as [Expression, Expression, Expression];
+    const at = (e: Expression) => () => this.#digits(e, scale);
+    noteFastPath("decimal digits", 1);
+    if (name === "decimalFrom") return this.#digits(first);
+    if (name === "?:") return this.#either(this.truth(first), at(second), at(third));
+    if (name === "??")
+      return this.#either(this.value(operator("==", first, UNDEFINED)), at(second), at(first));
+    if (name === "times") return this.#checked(`${this.#digits(first)} * ${this.#digits(second)}`);
+    if (name === "plus" || name === "minus")
+      return this.#checked(`${at(first)()} ${name === "plus" ? "+" : "-"} ${at(second)()}`);
+    const [by, byScale] =
+      name === "round" ? ["1", 0] : [this.#digits(second), this.#forms.of(second)!.scale];
+    const shift = scale + byScale - this.#forms.of(first)!.scale;
+    const dividend = `${this.#digits(first)} * 1e${Math.max(0, shift)}`;
+    return this.shared(`${this.constant(quotient)}(${dividend}, ${by} * 1e${Math.max(0, -shift)})`);
+  }
+
+  #checked(code: string): string {
+    return this.shared(`${this.constant(checked)}(${code})`);
   }
 
   #either(test: string, yes: () => string, no: () => string): string {
@@ -111,8 +101,8 @@ export class DecimalWriter extends ItemWriter {
 
   /** A decimal as a number. Undefined for anything else. */
   protected decimal(e: Expression, slow: () => string): string | undefined {
-    const scale = this.scaleOf(e);
-    return scale === undefined ? scale : this.#orElse(`${this.digits(e)} / 1e${scale}`, slow);
+    const form = this.#forms.ofDecimal(e);
+    return form && this.#orElse(`${this.#digits(e)} / 1e${form.scale}`, slow);
   }
 
   /** For `compare` and `equals`. Undefined for any other call. */
@@ -121,36 +111,28 @@ export class DecimalWriter extends ItemWriter {
     slow: () => string,
   ): string | undefined {
     if ((name !== "compare" && name !== "equals") || args.length !== 2) return undefined;
-    const [own, other] = [this.scaleOf(args[0]!), this.#operandScale(args[1]!)];
+    const [own, other] = [this.#forms.ofDecimal(args[0]!), this.#forms.of(args[1]!)];
     if (own === undefined || other === undefined) return undefined;
-    const difference = aligned(this.digits(args[0]!), this.#operand(args[1]!), other - own);
+    const both = args.map((it) => this.#digits(it, Math.max(own.scale, other.scale)));
     const of = (sign: string) => (name === "equals" ? `${sign} === 0` : sign);
-    return this.#orElse(`Math.sign(${difference.join(" - ")}) + 0`, slow, of);
+    return this.#orElse(`Math.sign(${both.join(" - ")}) + 0`, slow, of);
   }
 
   /** Makes a computed decimal only where that may fail. False for anything else. */
   protected stepDecimal(e: Expression): boolean {
     const compares = (it: Expression) =>
       comparesIdentity(it) && allSourcesOf(...childrenOf(it)).has(e);
-    if (this.scaleOf(e) === undefined || nodesOf(this.bound.e).some(compares)) return false;
-    this.#orElse(this.digits(e), () => this.value(e));
+    const form = this.#forms.of(e);
+    const isComputed = form && !form.values && this.type(e).kind !== "number";
+    if (!isComputed || nodesOf(this.bound.e).some(compares)) return false;
+    this.#orElse(this.#digits(e), () => this.value(e));
     return true;
   }
 
   /** The digits for a column, whose `ResultDecimals` has this name. */
   storedDigits(e: Expression, result: string): string {
-    return this.#orElse(this.digits(e), () => `${result}.digitsOf(${this.value(e)})`);
+    return this.#orElse(this.#digits(e), () => `${result}.digitsOf(${this.value(e)})`);
   }
-}
-
-/** Multiplies the first by this power of ten, or the second by its inverse. */
-function aligned(a: string, b: string, power: number): string[] {
-  return [`${a} * 1e${Math.max(0, power)}`, `${b} * 1e${Math.max(0, -power)}`];
-}
-
-function scaleIn(e: Expression | undefined): number | undefined {
-  const scale = e?.kind === "constant" ? e.value : undefined;
-  return typeof scale === "number" && Number.isInteger(scale) && scale >= 0 ? scale + 0 : undefined;
 }
 
 /** The digits of a map's computed decimals. */

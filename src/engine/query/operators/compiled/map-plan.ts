@@ -20,18 +20,18 @@ import {
   resultOf,
   stepsOf,
 } from "../../expressions/expression.ts";
-import { DATA, isPrimitive, type ValueType } from "../../expressions/value-type.ts";
+import { isPrimitive } from "../../expressions/value-type.ts";
 import { childrenOf, has, isSame, makesList, nodesOf, sourcesOf } from "../../expressions/walk.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
 import { addNested, columnOf, columnOfShapes, listOf, someOf } from "../batches/columns.ts";
 import type { Bound } from "./cell-writer.ts";
+import { type Encoding, encodingOf, isNewDate, store } from "./encodings.ts";
 import { type FlatMapParts, sitesOf } from "./flat-map-parts.ts";
 import { isAbsent, isOfRow, type Slot, slotOf } from "./layout.ts";
-import { isLookup } from "./memos.ts";
 import { ResultWriter } from "./result-writer.ts";
 import { RowLoop } from "./row-loop.ts";
 import { type Place, type Spelt, SpeltRecords } from "./spelt-records.ts";
-import { Spread } from "./spread-columns.ts";
+import { ChosenSpread, Spread } from "./spread-columns.ts";
 
 /** What the columns of the result are made of. */
 export interface Made {
@@ -42,19 +42,6 @@ export interface Made {
 }
 
 type Assemble = (made: Made) => Column;
-export const ENCODINGS = [
-  "flags",
-  "times",
-  "texts",
-  "dictionary",
-  "labels",
-  "decimals",
-  "dates",
-  "any",
-  "integers",
-] as const;
-export type Encoding = (typeof ENCODINGS)[number];
-
 /** What an expression gives for a row. */
 export type Results = "one" | FlatMapParts["gives"];
 
@@ -98,7 +85,7 @@ export class MapPlan {
     this.#copiesItems = gives === "listed";
     this.#varied = varied;
     this.isPossible = true;
-    const store = (value: Expression) => {
+    const storeRecord = (value: Expression) => {
       // Each place that makes a record comes to the same plan.
       for (const all of [this.encodings, this.#computed, this.#passedOn, this.#spreads])
         all.length = 0;
@@ -118,8 +105,8 @@ export class MapPlan {
     }
     if (gives === "listed") {
       const record = this.#records.ofSites(sitesOf(bound.e).map(resultOf));
-      writer.storeItems(bound.e, () => store(record));
-    } else store(gives === "one" ? bound.e : childrenOf(bound.e)[1]!);
+      writer.storeItems(bound.e, () => storeRecord(record));
+    } else storeRecord(gives === "one" ? bound.e : childrenOf(bound.e)[1]!);
     if (writer.statements === "") return;
     writer.line("kept++;");
     if (this.#mayHoldMuch) writer.line(`if (held.bytes > ${HELD_BYTES_MAX}) break;`);
@@ -156,7 +143,8 @@ export class MapPlan {
     }
     if (this.#copied(e)) return this.#copy(e);
     const spelt = this.#records.of(e, place);
-    if (spelt?.fields.size) return this.#placeFields(spelt);
+    const isAround = spelt?.base && spelt.shapes.length === 1 && e.kind === "object";
+    if (spelt?.fields.size && !isAround) return this.#placeFields(spelt);
     return (e.kind === "object" && this.#around(e)) || this.#compute(e);
   }
 
@@ -173,12 +161,18 @@ export class MapPlan {
     const all: readonly Shape[] = isRegular ? [names] : given;
     const places = shapes.map((it) => Math.max(0, all.indexOf(it!)));
     const hasNull = shapes.includes(null);
-    const codes = !isRegular || hasNull ? this.#storeByShape(spelt, places) : undefined;
+    const codes =
+      !isRegular || hasNull || spelt.base ? this.#storeByShape(spelt, places) : undefined;
     if (shapes.length > 1) noteFastPath("chosen records", 1);
+    const [base, spread] = [
+      spelt.base && this.#copy(spelt.base),
+      spelt.base && new ChosenSpread(all),
+    ];
     return (made) => {
       const columns = inner.map((assemble) => assemble(made));
       const own = { ...(isList ? listOf(columns) : { names, columns }), present: present?.(made) };
       if (codes === undefined) return columnOf(own);
+      if (spread) return spread.columnOf(base!(made) as ValueColumn, own, codes(made));
       return columnOfShapes(own, { all, codes: codes(made) }, hasNull ? () => null : undefined);
     };
   }
@@ -257,7 +251,7 @@ export class MapPlan {
   /** In the order of an object's keys. Undefined unless these parts always give the same fields. */
   #fieldsOf(parts: readonly Property[]): Record<string, Expression> | undefined {
     const spelt = this.#records.of({ kind: "object", parts }, "field");
-    return spelt?.shapes.length === 1 ? Object.fromEntries(spelt.fields) : undefined;
+    return spelt?.shapes.length === 1 && !spelt.base ? Object.fromEntries(spelt.fields) : undefined;
   }
 
   /** Each column makes objects of its own, so one object cannot be in two. */
@@ -284,50 +278,13 @@ export class MapPlan {
       isPrimitive(type) && !counts ? this.#computed.findIndex((it) => it && isSame(it, e)) : -1;
     if (known >= 0) return (made) => made.computed(known);
     const at = this.#computed.push(e) - 1;
-    this.encodings.push(this.#encodingOf(e, type, at));
-    this.#store(e, this.encodings[at]!, `result${at}`, `out${at}`);
-    const scale = this.encodings[at] === "decimals" ? this.#writer.scaleOf(e) : undefined;
+    const misses = this.#varied.filter((it) => it === at).length;
+    this.encodings.push(encodingOf(this.#writer, e, type, { misses, isLast: this.#isLast }));
+    store(this.#writer, e, this.encodings[at]!, at);
+    const scale = this.encodings[at] === "decimals" ? this.#writer.scaleOf(e, true) : undefined;
     if (scale === undefined) return (made) => made.computed(at);
     return (made) => columnOfDecimals(made.computed(at) as NumberColumn, scale);
   }
-
-  #encodingOf(e: Expression, type: ValueType, at: number): Encoding {
-    if (type.kind === "boolean" && !type.isNullable) return "flags";
-    if (type.kind === "date" && this.#writer.isTime(e)) return "times";
-    if (this.#writer.scaleOf(e) !== undefined && !this.#varied.includes(at)) return "decimals";
-    // What is looked up in a side mostly is one of a few strings.
-    const mayBeLabel = type.kind === DATA.kind && (has(e, "scope") || isLookup(e));
-    if (mayBeLabel && !this.#varied.includes(at)) return "dictionary";
-    if (type.kind !== "string") return this.#isLast || isNewDate(e) ? "dates" : "any";
-    const isBuilt = this.#writer.isBuilt(e);
-    const tried: Encoding[] = isBuilt ? ["texts"] : [];
-    // Slices are mostly prefixes, of which few differ.
-    if (!isBuilt || (e.kind === "call" && e.name === "slice")) tried.unshift("dictionary");
-    if (this.#writer.labelsOf(e)) tried.unshift("labels");
-    return tried[this.#varied.filter((it) => it === at).length] ?? "any";
-  }
-
-  #store(e: Expression, encoding: Encoding, result: string, out: string): void {
-    const [writer, { place }] = [this.#writer, this.#writer];
-    if (encoding === "times") return writer.storeTime(e, out);
-    if (encoding === "texts") return writer.storeText(e, result, out);
-    if (encoding === "labels") return writer.storeLabels(e, result, out);
-    if (encoding === "dictionary") return writer.storeCode(e, result, out);
-    if (encoding === "decimals")
-      return void writer.line(`${out}[${place}] = ${writer.storedDigits(e, result)};`);
-    const value = writer.value(e);
-    if (encoding === "flags") writer.line(`${out}[${place}] = ${value} & 1;`);
-    else {
-      writer.line(
-        `if (typeof ${value} === "number" && ${value} === ${value}) ${out}[${place}] = ${value};`,
-      );
-      writer.line(`else ${result}.keep(${place}, ${value});`);
-    }
-  }
-}
-
-function isNewDate(e: Expression): boolean {
-  return e.kind === "call" && e.name === "new Date";
 }
 
 /** The parts of a literal, with those of the literals that it spreads. */

@@ -31,6 +31,8 @@ export interface Spelt {
   /** A field is undefined where a record lacks it, and anything where there is no record. */
   readonly fields: ReadonlyMap<string, Expression>;
   readonly isList?: boolean | undefined;
+  /** A column of records with further fields, which are spread before those of each shape. */
+  readonly base?: Expression | undefined;
   /** The literals and columns that it stands for. */
   readonly objects: readonly Expression[];
 }
@@ -119,8 +121,9 @@ export class SpeltRecords {
 
   #ofColumn(e: Expression, place: Place): Spelt | undefined {
     const type = this.#copied(e)?.type;
-    if (type?.kind !== "object" || type.isOpen || (type.isNullable && place !== "spread"))
+    if (type?.kind !== "object" || (type.isNullable && (type.isOpen || place !== "spread")))
       return undefined;
+    if (type.isOpen) return { ...EMPTY, base: e };
     const names = [...type.fields.keys()];
     const fields = new Map(names.map((it) => [it, this.#noted(field(e, it), fieldType(type, it))]));
     const own = { shapes: [names], code: this.#after([e], ZERO), fields, objects: [] };
@@ -135,6 +138,7 @@ export class SpeltRecords {
           ? this.#of(value, "spread")
           : { ...EMPTY, shapes: [[name]], fields: new Map([[name, value]]) };
       if (part === undefined || all.shapes.length * part.shapes.length > SHAPES_MAX) return;
+      if (part.base && (all !== EMPTY || except.length > 0)) return undefined;
       all = this.#followedBy(all, part, except);
     }
     return { ...all, shapes: all.shapes.map((it) => asKeys(it!)), objects: [e] };
@@ -148,15 +152,22 @@ export class SpeltRecords {
       const old = fields.get(name);
       if (old || except.includes(name)) dropped.push(except.includes(name) ? value : old!);
       if (except.includes(name)) continue;
-      const has = old ? part.shapes.map((it) => it!.includes(name)) : [];
+      const earlier = old ?? (before.base && this.#lacking(before, name));
+      const has = earlier ? part.shapes.map((it) => it!.includes(name)) : [];
       const mayStay = has.includes(false);
-      fields.set(name, mayStay ? this.#branch(this.byShape(part, has), [value, old!]) : value);
+      fields.set(name, mayStay ? this.#branch(this.byShape(part, has), [value, earlier!]) : value);
     }
     const added = part.shapes.map((it) => it!.filter((name) => !except.includes(name)));
     const shapes = before.shapes.flatMap((shape) => added.map((it) => [...shape!, ...it]));
     const code = this.#plus(this.#times(before.code, added.length), part.code);
     const failing = dropped.filter((it) => this.#bound.inference.failing.has(it));
-    return { shapes, code: this.#after(failing, code), fields, objects: [] };
+    return {
+      shapes,
+      code: this.#after(failing, code),
+      fields,
+      base: before.base ?? part.base,
+      objects: [],
+    };
   }
 
   #ofChoice(values: readonly Expression[], place: Place, choose: Choose): Spelt | undefined {
@@ -169,9 +180,11 @@ export class SpeltRecords {
     const [shapes, isList] = [all.flatMap((it) => it.shapes), records.some((it) => it.isList)];
     const isLike = (it: Spelt) => it.isList && it.fields.size === records[0]!.fields.size;
     if (isList && (!records.every(isLike) || shapes.includes(null))) return undefined;
+    const { base } = all[0]!;
+    if (!all.every((it) => (base ? it.base && isSame(it.base, base) : !it.base))) return undefined;
     const fields = new Map<string, Expression>();
     for (const name of new Set(all.flatMap((it) => [...it.fields.keys()]))) {
-      const valueIn = (it: Spelt) => it.fields.get(name) ?? UNDEFINED;
+      const valueIn = (it: Spelt) => it.fields.get(name) ?? this.#lacking(it, name);
       const common = this.#common(records.map(valueIn));
       const isEverywhere = common && (records.length === all.length || this.#isSureColumn(common));
       fields.set(name, isEverywhere ? common : choose(all.map(valueIn)));
@@ -180,7 +193,13 @@ export class SpeltRecords {
       this.#plus(code, constant(all.slice(0, at).flatMap((it) => it.shapes).length)),
     );
     const objects = [...new Set(all.flatMap((it) => it.objects))];
-    return { shapes, code: choose(codes), fields, isList, objects };
+    return { shapes, code: choose(codes), fields, isList, base, objects };
+  }
+
+  /** The value of a field that a shape lacks. One of the base that is no column stays unknown. */
+  #lacking({ base }: Spelt, name: string): Expression {
+    const slot = base && this.#copied(field(base, name));
+    return slot ? this.#noted(field(base, name), slot.type) : UNDEFINED;
   }
 
   /** The one value that can stand for all. A test may have narrowed the type of each. */

@@ -85,3 +85,45 @@ export class Spread {
     return { kind: "values", at: Object.assign(at, { some: fields }) };
   }
 }
+
+/** The same for records that each have one of several `shapes` after the spread. */
+export class ChosenSpread {
+  readonly #shapes: readonly Shape[];
+  readonly #spreads: readonly Spread[];
+
+  constructor(shapes: readonly Shape[]) {
+    this.#shapes = shapes;
+    this.#spreads = shapes.map((it) => new Spread([], [], it));
+  }
+
+  /** `own` has the spread's value where a shape lacks a field, if that is a column. */
+  columnOf(record: ValueColumn, own: Fields, chosen: Int32Array): Column {
+    const [some, shapes] = [record.at.some!, this.#shapes];
+    const isKnown = (name: string) =>
+      some.areAll || some.names.includes(name) || shapes.every((it) => it.includes(name));
+    const names = asKeys([...some.names, ...own.names.filter(isKnown)]);
+    const columns = names.map((name) => columnNamed(own, name) ?? columnNamed(some, name)!);
+    const each = this.#spreads.map((spread, at) => {
+      const after = shapes[at]!.map((name) => columnNamed(own, name)!);
+      return (spread.columnOf(record, after) as ValueColumn).at;
+    });
+    let found: RecordShapes | undefined;
+    const allShapes = (): RecordShapes | undefined => {
+      const given = found ? undefined : some.shapes();
+      found ??= given && {
+        all: each.flatMap((it) => it.some!.shapes()!.all),
+        codes: combined(chosen, given),
+      };
+      return found;
+    };
+    const at = (row: number) => each[chosen[row]!]!(row);
+    const fields = { names, columns, areAll: some.areAll, shapes: allShapes };
+    return { kind: "values", at: Object.assign(at, { some: fields }) };
+  }
+}
+
+function combined(chosen: Int32Array, { all, codes }: RecordShapes): Int32Array {
+  const both = new Int32Array(Math.min(codes.length, chosen.length));
+  for (let row = 0; row < both.length; row++) both[row] = chosen[row]! * all.length + codes[row]!;
+  return both;
+}

@@ -58,14 +58,17 @@ test.each([
 });
 
 test("a rare branch with an effect has it once", async () => {
-  using warn = vi.spyOn(console, "warn").mockImplementation(() => {});
   using folder = folderFor(
-    'rows.map((r) => { if (r.note === "%") console.warn(r.id); return { id: r.id + 1 }; })',
+    `rows.filter((r) => { if (r.id < 0) console.error(r); return r.id > 0; })
+      .map((r) => { if (r.note === "%") console.warn(r.id); return { id: r.id + 1 }; })`,
   );
+  const warned: unknown[] = [];
+  // A bound function passes for a standard one.
+  vi.stubGlobal("console", { warn: warned.push.bind(warned), error: warned.push.bind(warned) });
   compiled = 0;
-  await folder.run(OPTIONS);
-  expect(warn.mock.calls).toEqual([[ODD]]);
-  expect(compiled).toBeGreaterThan(ROWS / 3);
+  await folder.run(OPTIONS).finally(() => vi.unstubAllGlobals());
+  expect(warned).toEqual([ODD]);
+  expect(compiled).toBeGreaterThan(ROWS);
 });
 
 test("a rare branch throws the program's own error, and names its record", async () => {

@@ -106,7 +106,7 @@ const BRANCHES: Record<string, string> = {
     typeof r.v === "string" && r.v.trim() § <B> ? false : <B> § <B> ? <B> : true § <B> ? true : <A> § count("b", 2), <B> §
     <L>.some((it) => <B>) § <L>.every((it, v) => <B>) § r.ts.includes("a") § r.ts?.includes(<S>) § r.ns.includes(-0) § r.ts §
     r.c.split("a").some((w) => w > <S>) § it === r.os[0] § it === r.os[<N>] § r.os.indexOf(it) > 0 § r.os.find((it) => <B>) === r.os[0] § it.d === r.os[1]?.d`,
-  A: `<M> § <M> § <M>.compare(<M>) § <M>.equals(<N>) § <M>.toNumber() § <M> > <N> § <R> § <R> § BY[<S>](r) § (BY[r.c] ?? BY.a)(<R>) § BY_MAP.get(<S>)?.(r) § RULES.find((it) => it.test(r))?.name § (<B> ? net : BY[<A>])(r) § parsed(<S>) §
+  A: `<R>.n § <R>?.s § ({ ...<R>, s: 1 }).n § <M> § <M> § <M>.compare(<M>) § <M>.equals(<N>) § <M>.toNumber() § <M> > <N> § <R> § <R> § BY[<S>](r) § (BY[r.c] ?? BY.a)(<R>) § BY_MAP.get(<S>)?.(r) § RULES.find((it) => it.test(r))?.name § (<B> ? net : BY[<A>])(r) § parsed(<S>) §
     (({ name = "none" } = {}) => name)(RULES.find(({ test }) => test(r))) § [<S>, <A>, r.s].sort() § [...r.ns].reverse() § (([, ...rest]) => rest)(<S>.split("a")) §
     <N> § <S> § <D> § <B> § [<A>, [<S>, <N>]] § { n: <N>, s: <S>, 1: <B> } § { ...r, n: <N> } § { n: <A>, ...r.o } §
     ({ m: <A>, s: <A>, ...r }).m § ({ c: <S>, ...r, n: <N> }).c § ({ ...r.o, ...r }).c § ({ c: <N>, ...{ ...r.o } }).c + 1 §

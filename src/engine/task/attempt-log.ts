@@ -6,6 +6,7 @@
 
 import { formatWithOptions } from "node:util";
 import { ATTEMPT_LOG_BYTES_MAX } from "../../base/limits.ts";
+import { standIns } from "../../base/shipped-folder.ts";
 
 const METHODS = ["debug", "error", "info", "log", "trace", "warn"] as const;
 const TAIL_LINES = 20;
@@ -20,6 +21,7 @@ export class AttemptLog {
   capture(): void {
     for (const method of METHODS) {
       console[method] = (...values: unknown[]) => this.#add(formatWithOptions({}, ...values));
+      standIns.set(console[method], `console.${method}`);
     }
     for (const stream of [process.stdout, process.stderr]) {
       stream.write = (chunk: Uint8Array | string) => {

@@ -17,6 +17,7 @@ import {
   isSame,
   isVarying,
   nodesOf,
+  pathOf,
   sharedObjects,
   transform,
 } from "./walk.ts";
@@ -58,9 +59,14 @@ export function partOf(
   if (of.kind === "array")
     return /^(0|[1-9]\d*)$/.test(name) ? (of.args[Number(name)] ?? UNDEFINED) : undefined;
   let optional: Expression | undefined;
-  for (const { name: own, value, except } of of.parts.toReversed()) {
+  for (const part of of.parts.toReversed()) {
+    const { name: own, value, except } = part;
     if (own === name) return optional ? undefined : value;
     if (own !== undefined || except?.includes(name) || isMissing(value)) continue;
+    if (part === of.parts[0] && !optional && isChoiceOfLiterals(value))
+      return ofChoice(value, (it) =>
+        partOf({ kind: "object", parts: [{ value: it }] }, name, inputType),
+      );
     const type = typeOf(value, inputType);
     if (type.kind !== "object" || (type.isOpen && !type.fields.has(name))) return undefined;
     if (!type.fields.has(name)) continue;
@@ -70,6 +76,27 @@ export function partOf(
     optional = { kind: "field", of: value, name, ...(type.isNullable && { isOptional: true }) };
   }
   return name in Object.prototype ? undefined : (optional ?? UNDEFINED);
+}
+
+function isChoiceOfLiterals(e: Expression): e is ExpressionOf<"operator"> & { name: "?:" } {
+  const isLiteral = (it: Expression) => it.kind === "object" || isChoiceOfLiterals(it);
+  return e.kind === "operator" && e.name === "?:" && e.args.slice(1).some(isLiteral);
+}
+
+function ofChoice(
+  { args: [test, ...sides] }: ExpressionOf<"operator">,
+  find: (side: Expression) => Expression | undefined,
+): Expression | undefined {
+  const [yes, no] = sides.map(find);
+  if (!yes || !no) return undefined;
+  return pathOf(yes) && isSame(yes, no) ? yes : operator("?:", test!, yes, no);
+}
+
+/** As `partOf`, for a record that is one of several, none of which is missing. */
+function chosenPartOf(of: Expression, name: string, inputType: ValueType): Expression | undefined {
+  if (isChoiceOfLiterals(of)) return ofChoice(of, (it) => chosenPartOf(it, name, inputType));
+  if (of.kind === "object" || of.kind === "array") return partOf(of, name, inputType);
+  return pathOf(of) && field(of, name);
 }
 
 /**
@@ -88,10 +115,10 @@ export function simplify(root: Expression, inputType: ValueType, scopeType = ANY
     const before = childrenOf(original);
     const first = before[0] && types.get(before[0]);
     if (e.kind === "field") {
-      const isLiteral = e.of.kind === "object" || e.of.kind === "array";
+      const isLiteral = e.of.kind === "object" || e.of.kind === "array" || isChoiceOfLiterals(e.of);
       const part =
-        isLiteral && !hasOpaque && !failing.has(original)
-          ? partOf(e.of, e.name, inputType)
+        isLiteral && !hasOpaque && !failing.has(original) && !first!.isNullable
+          ? chosenPartOf(e.of, e.name, inputType)
           : undefined;
       const isPresent = e.isOptional && !first!.isNullable && !nodesOf(e).some(isVarying);
       return part ?? (isPresent ? field(e.of, e.name) : e);

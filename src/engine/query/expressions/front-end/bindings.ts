@@ -42,7 +42,7 @@ export function read(
   const found = name === "undefined" ? "global" : program.lookUp(frame, name);
   if (found === "global") {
     if (/^(undefined|NaN|Infinity)$/.test(name)) return constant(globalNamed(name));
-    if (STANDARD_GLOBALS.has(name) || /^(process|\w+(8|16|32|64)Array)$/.test(name))
+    if (STANDARD_GLOBALS.has(name) || /^(process|console|\w+(8|16|32|64)Array)$/.test(name))
       return { kind: "standard", name };
   }
   if (typeof found !== "object") return build.opaque(`uses "${name}"`, [], READS_ACTIVE);

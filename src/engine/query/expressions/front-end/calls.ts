@@ -36,8 +36,8 @@ const PROTOTYPES = [String, Number, BigInt, Date, RegExp, Array, Set, Map].map(
   (it) => it.prototype,
 );
 
-/** A second call gives another time, but no other function has a part in that. */
-const CLOCK: Effects = { ...ANY_EFFECTS, reads: false };
+/** Those of reading the clock, and of printing. No other function has a part in either. */
+const UNSEEN: Effects = { ...ANY_EFFECTS, reads: false };
 
 const decimalFrom = OWN_FUNCTIONS.get("decimalFrom");
 
@@ -91,9 +91,11 @@ export function callStandard(
   }
   const readsClock = /^(new Date|Date\.now)$/.test(name) && args.length === 0;
   if (readsClock && isNative(name) && isNative("Date.now")) {
-    const time = machine.isSpeculative ? call("now") : build.opaque(`calls ${name}()`, [], CLOCK);
+    const time = machine.isSpeculative ? call("now") : build.opaque(`calls ${name}()`, [], UNSEEN);
     return name === "new Date" ? build.make(call(name, time), maker) : time;
   }
+  if (/^console\.(log|info|warn|error|debug)$/.test(name) && isNative(name))
+    return build.opaque(`calls ${name}()`, args, UNSEEN);
   const merged = name === "Object.assign" && isNative(name) && assigned(machine, args, maker);
   if (merged) return merged;
   if (!SIGNATURES.has(name) || readsClock || !(isNative(name) || OWN_FUNCTIONS.has(name)))

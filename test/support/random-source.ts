@@ -179,6 +179,8 @@ export function randomSource(next: () => number): string {
     const result = pick(["r", "r", "Object.assign(r, { s: r.n })", "{ ...r, y: 1 }", "r.n"]);
     return `(r) => { ${change()} ${change()} return ${result}; }`;
   }
+  if (style < 0.35)
+    return fill(`${start} return r.is ? <R> : { n: <N>, a: r.paid?.plus(<M>) }; }`, depth - 1);
   const results =
     "<R> § <R> § { a: <M>, b: <N> } § <A> § <B> § [<N>, <S>] § [<D>, <S>] § <B> ? [<A>] : [] § { x, y } § <L> § <N>";
   return fill(`${start} return ${pick(results.split("§"))}; }`, depth);

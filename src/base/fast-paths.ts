@@ -8,7 +8,7 @@ import { type Channel, channel } from "node:diagnostics_channel";
 export type FastPath =
   | "batch"
   | "beaten rows"
-  | "best texts"
+  | "best values"
   | "candidates"
   | "chosen records"
   | "collected probes"

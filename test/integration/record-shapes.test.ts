@@ -82,7 +82,7 @@ test.each<[FastPath, string, Query, object]>([
     { format: "csv" },
   ],
   [
-    "best texts",
+    "best values",
     "the least and the greatest of texts that may be null",
     (it) =>
       it

@@ -5,7 +5,7 @@
  * What always holds: a result does not depend on how the values were divided among states.
  */
 
-import type { Column, TextColumn } from "../../../api/batch.ts";
+import type { Column } from "../../../api/batch.ts";
 import type { MeasureNode, Site } from "../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../api/defined-in.ts";
 import type { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
@@ -13,6 +13,8 @@ import { SheafError } from "../../../base/error.ts";
 import { show } from "../../../base/wording/show.ts";
 import type { DataType } from "../../../types/data-type.ts";
 import { Decimal } from "../../../types/decimal.ts";
+import type { BestValues, EncodedValues } from "./values/best-values.ts";
+
 export interface AggregateFunction {
   /**
    * Its input: whether to count a row; numbers; values that it compares; or any values, of which
@@ -64,11 +66,8 @@ export interface Accumulator {
   addColumn?(groups: Int32Array, column: Column, rows: Int32Array): boolean;
   /** As `add`, for values that kernels have written as `context.writeValue` would. */
   addEncoded?(groups: Int32Array, values: EncodedValues): void;
-  /**
-   * The same, where these texts are the values, or their keys. It gets no other values until group
-   * 0 starts again.
-   */
-  addByTexts?(groups: Int32Array, values: EncodedValues, texts: TextColumn, rows: Int32Array): void;
+  /** Where it keeps one such value for each group. It then gets no others until group 0 starts. */
+  readonly best?: BestValues;
   /** For a moving window: takes a value out of group 0 again. False if that would not be exact. */
   remove?(value: unknown): boolean;
   /** It may be called again for a group. */
@@ -91,13 +90,6 @@ export interface Accumulator {
   snapshot?(): unknown;
   /** Removes its file. */
   close?(): void;
-}
-
-/** Value `i` is bytes[starts[i], ends[i]). They ascend. */
-export interface EncodedValues {
-  readonly bytes: Buffer;
-  readonly starts: Int32Array;
-  readonly ends: Int32Array;
 }
 
 export interface StateWriter {

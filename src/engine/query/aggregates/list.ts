@@ -10,10 +10,10 @@ import type {
   Accumulator,
   AggregateContext,
   AggregateFunction,
-  EncodedValues,
   StateReader,
   StateWriter,
 } from "./aggregate.ts";
+import type { EncodedValues } from "./values/best-values.ts";
 import { GroupedValues } from "./values/grouped-values.ts";
 
 export const list: AggregateFunction = {

@@ -6,7 +6,7 @@
  */
 
 import { ExactSum } from "../../../../api/aggregates/exact-sum.ts";
-import { type Column, type TextColumn, valueAt } from "../../../../api/batch.ts";
+import { type Column, valueAt } from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { KeyTable } from "../../../../base/bytes/key-table.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
@@ -16,9 +16,10 @@ import { ENTRY_HEAD_BYTES, GroupTable } from "../../../../kernels/group-table.ts
 import { LIST, RESTS, SLICE_ROWS } from "../../../../kernels/row-lists.ts";
 import type { Accumulator, Kernel } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
+import type { EncodedValues } from "../../aggregates/values/best-values.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { KeyCodes } from "../batches/key-codes.ts";
-import type { RowBytes } from "../batches/row-bytes.ts";
+import type { RowBytes, RowPlan } from "../batches/row-bytes.ts";
 import type { FlowTask } from "../flow-task.ts";
 import { tableBytesOf } from "../shuffle/channel.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
@@ -50,7 +51,7 @@ const TYPE_CHANGES_MAX = 8;
 const RESTS_MAX = 20_000;
 
 /** What a measure's states hold, if not numbers: digits with this scale, or encoded values. */
-export type StateForm = number | "encoded" | "by texts" | undefined;
+export type StateForm = number | "encoded" | `by ${string}` | undefined;
 
 export class GroupStates {
   readonly table: GroupTable;
@@ -191,30 +192,45 @@ export class GroupStates {
     }
   }
 
-  /** With `texts`, these are the measure's values or their keys. */
-  takesEncoded(measure: number, texts: TextColumn | undefined): boolean {
-    const accumulator = this.#accumulators[measure];
-    return (accumulator?.addEncoded ?? (texts && accumulator?.addByTexts)) !== undefined;
+  takesEncoded(measure: number): boolean {
+    return this.#accumulators[measure]?.addEncoded !== undefined;
   }
 
-  /** Adds the values that the lists have for the rows that were just looked up. */
-  addEncoded(measure: number, first: number, count: number, texts: TextColumn | undefined): void {
-    const { bytes, words } = this.#rows;
-    const listAt = (address: number) => words.subarray(address / 4, address / 4 + count);
-    const values = { bytes, starts: listAt(LIST.starts), ends: listAt(LIST.ends) };
-    const [accumulator, groups] = [this.#accumulators[measure]!, this.#groupsOf(count)];
-    if (accumulator.addEncoded) accumulator.addEncoded(groups, values);
-    else accumulator.addByTexts!(groups, values, texts!, listAt(first));
+  /** Adds the values of the rows that were just looked up. */
+  addEncoded(measure: number, first: number, count: number, values: RowPlan): void {
+    const groups = this.#groupsOf(count);
+    this.#accumulators[measure]!.addEncoded!(groups, this.#encoded(values, first, count));
     this.#fed.add(measure);
   }
 
-  /** Chooses among the values that the lists have for the rows that were just looked up. */
-  choose(measure: number, rows: number, count: number, { keys, areLongs, mayLack }: Choice): void {
+  /** Chooses among those values, if they are short. */
+  choose(measure: number, rows: number, count: number, choice: Choice): void {
+    const { values, keys, areLongs, mayLack } = choice;
     const sign = AGGREGATES[this.#operator.measures[measure]!.kind].chooses!;
     const places = [LIST.entries, this.#offsets[measure]!, rows, keys, +areLongs, +mayLack];
+    values.write(rows, count);
     this.#rows.memory
       .kernel<Functions>(choices)!
       .encoded(count, ...places, sign, LIST.starts, LIST.ends);
+  }
+
+  /** The same for any values. Without keys, the order of the rows decides. */
+  keepBest(measure: number, first: number, count: number, values: RowPlan, keys?: Column): void {
+    const [best, groups] = [this.#accumulators[measure]!.best!, this.#groupsOf(count)];
+    const [rows, chosen] = [this.#listAt(first, count), this.#listAt(LIST.chosen, count)];
+    const found = best.choose(groups, this.#folded, keys, rows, chosen);
+    if (found > 0) best.keep(groups, this.#encoded(values, LIST.chosen, found));
+    this.#fed.add(measure);
+  }
+
+  #encoded(values: RowPlan, first: number, count: number): EncodedValues {
+    values.write(first, count);
+    const [starts, ends] = [this.#listAt(LIST.starts, count), this.#listAt(LIST.ends, count)];
+    return { bytes: this.#rows.bytes, starts, ends };
+  }
+
+  #listAt(address: number, count: number): Int32Array {
+    return this.#rows.words.subarray(address >> 2, (address >> 2) + count);
   }
 
   /** The accumulators' numbers for the groups of the rows that were just looked up. */
@@ -233,7 +249,7 @@ export class GroupStates {
 
   #foldPlainly(first: number, count: number, columns: readonly (Column | undefined)[]): void {
     const groups = this.#groupsOf(count);
-    const rows = this.#rows.words.subarray(first >> 2, (first >> 2) + count);
+    const rows = this.#listAt(first, count);
     for (const [index, column] of columns.entries()) {
       const accumulator = this.#accumulators[index];
       if (column !== undefined) this.#fed.add(index);

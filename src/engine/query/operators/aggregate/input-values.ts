@@ -7,7 +7,6 @@ import {
   FLAGS,
   longsOf,
   NO_COLUMN,
-  type TextColumn,
   valueAt,
   withoutNull,
 } from "../../../../api/batch.ts";
@@ -16,7 +15,14 @@ import { copyDate, FineDate } from "../../../../base/fine-date.ts";
 import { lacksLong, nearestLong, wordsOf } from "../../../../base/longs.ts";
 import { Decimal, EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
-import { columnOf, innerOf, listOf, withNested } from "../batches/columns.ts";
+import {
+  columnOf,
+  innerOf,
+  listOf,
+  nearestOf,
+  scalarKindOf,
+  withNested,
+} from "../batches/columns.ts";
 import { ROW_BYTES_MAX } from "../batches/row-bytes.ts";
 import type { RecordCopier } from "../encoding/record-decoder.ts";
 import { isOfDate } from "../frozen-values.ts";
@@ -34,15 +40,28 @@ export function accumulatorTakes({ kind, key }: MeasureNode, column: Column): bo
   return isPlain(by) && withNested(value).every((it) => isPlain(it) || innerOf(it));
 }
 
-/** For a measure that compares texts: these, and its input, whose values each end in one. */
-export function textKeysOf(
-  { kind, key, order }: Measure,
-  column: Column,
-): readonly [texts: TextColumn, input: Column] | undefined {
-  const [value, given = column] = key === undefined ? [] : innerOf(column)!.columns;
-  const texts = withoutNull(given);
-  if (texts.kind !== "text" || order || (!value && !AGGREGATES[kind].kernel)) return undefined;
-  return [texts, value ? columnOf(listOf([value, texts])) : texts];
+/** What `BestValues` gets for a batch. */
+interface Rivals {
+  readonly input: Column;
+  /** Undefined if the order of the rows decides. */
+  readonly keys?: Column;
+  /** Keys of one type compare as they are. */
+  readonly type: string;
+}
+
+/** Undefined unless the measure keeps one value, and its keys are of one such type. */
+export function rivalsOf(measure: Measure, column: Column, rows: Int32Array): Rivals | undefined {
+  const { chooses, kernel, takes } = AGGREGATES[measure.kind];
+  if (chooses && measure.key === undefined) return { input: column, type: "order" };
+  if (!chooses && !(kernel && takes === "keys")) return undefined;
+  const [value, given] = chooses ? innerOf(column)!.columns : [undefined, column];
+  const keys = withoutNull(given!);
+  const input = value ? columnOf(listOf([value, keys])) : keys;
+  if (value && keys.kind === "values" && keys.decimals)
+    return { input, keys: nearestOf(keys.decimals, rows), type: "decimal" };
+  const isTaken =
+    keys.kind === "text" ? !measure.order : longsOf(keys) || (value && scalarKindOf(keys));
+  return isTaken ? { input, keys, type: `${scalarKindOf(keys)} ${!longsOf(keys)}` } : undefined;
 }
 
 /**

@@ -35,7 +35,7 @@ import {
   heldRecord,
   heldValue,
   nullsAsMissing,
-  textKeysOf,
+  rivalsOf,
   truthsOf,
   UNHELD,
 } from "./input-values.ts";
@@ -90,8 +90,7 @@ class BatchedAggregate implements Sink {
   readonly #nullable: Float64Array[] = [];
 
   constructor(parts: Parts) {
-    const { operator, writer } = parts;
-    const { measures } = operator;
+    const { measures } = parts.operator;
     this.#parts = parts;
     this.#numbers = measures.map(({ kind, by }) =>
       by === undefined || !(AGGREGATES[kind].kernel || AGGREGATES[kind].takes === "numbers")
@@ -103,7 +102,7 @@ class BatchedAggregate implements Sink {
         ? new Array(SLICE_ROWS).fill(undefined)
         : undefined,
     );
-    this.#choices = measures.map((it) => new EncodedChoices(it, parts.rows, writer.encoder));
+    this.#choices = measures.map((it) => new EncodedChoices(it, parts.rows, parts.writer.encoder));
     this.push = this.#generated();
   }
 
@@ -237,22 +236,20 @@ class BatchedAggregate implements Sink {
       const isCondition = takes === "conditions" && by !== undefined;
       const numbers = isCondition ? truthsOf(column, batch.rows) : (exact?.unscaled ?? column);
       const choice = this.#choices[index]!.of(column, keyTypes, batch.rows);
-      const [texts, ended] = textKeysOf(measures[index]!, column) ?? [];
+      const rivals = choice || exact ? undefined : rivalsOf(measures[index]!, column, batch.rows);
       if (choice) {
         forms[index] = "encoded";
-        adders.push((first, count) => {
-          choice.values.write(first, count);
-          states.choose(index, first, count, choice);
-        });
-      } else if (states.takesEncoded(index, texts)) {
-        const encoded = rows.plan(valueParts(ended ?? column, batch.rows, writer.encoder));
+        adders.push((first, count) => states.choose(index, first, count, choice));
+      } else if (rivals || states.takesEncoded(index)) {
+        const encoded = rows.plan(valueParts(rivals?.input ?? column, batch.rows, writer.encoder));
         if (encoded === undefined) return false;
-        if (texts) forms[index] = "by texts";
+        if (rivals) forms[index] = `by ${rivals.type}`;
         rowsMax = Math.min(rowsMax, encoded.rowsMax);
-        adders.push((first, count) => {
-          encoded.write(first, count);
-          states.addEncoded(index, first, count, texts);
-        });
+        adders.push((first, count) =>
+          rivals
+            ? states.keepBest(index, first, count, encoded, rivals.keys)
+            : states.addEncoded(index, first, count, encoded),
+        );
       } else if (numbers !== undefined && this.#kernelTakes(index, numbers)) {
         forms[index] = exact?.scale;
         addresses[index] = rows.placeRows(numbers.values);

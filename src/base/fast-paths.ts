@@ -12,6 +12,7 @@ export type FastPath =
   | "candidates"
   | "chosen records"
   | "collected probes"
+  | "collected rows"
   | "compiled loop"
   | "decimal digits"
   | "decoded shapes"

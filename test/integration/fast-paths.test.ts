@@ -32,8 +32,11 @@ type Sales = Dataset<(typeof sales)[number]>;
 
 // The test runner turns an import into a getter, which no expression reads.
 const localDay = dayIn;
+const LocalDecimal = Decimal;
 
-const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
+type Query = [FastPath, string, (rows: Sales) => unknown];
+
+const QUERIES: Query[] = [
   [
     "key codes",
     "integers and strings",
@@ -64,6 +67,44 @@ const QUERIES: [FastPath, string, (rows: Sales) => unknown][] = [
           dearest: of.maxBy("id", "price"),
           earliest: of.minBy((it) => `n${it.id}`, "at"),
           mixed: of.maxBy("id", (it) => (it.id === 8000 ? it.at : it.id % 3)),
+        })),
+  ],
+  ...[7, 3000].map(
+    (groups): Query => [
+      "best values",
+      `long values of ${groups} groups, chosen by their order or by keys of each type`,
+      (rows) =>
+        rows
+          .map(({ items: _, ...it }) => ({ ...it, note: "é".repeat(30 + (it.id % 23)) }))
+          .groupBy((it) => ({ key: it.id % 11 ? it.id % groups : it.id % 2 ? -0 : undefined }))
+          .aggregate((of) => ({
+            first: of.first((it) => it),
+            last: of.last("note"),
+            latest: of.maxBy((it) => it, "at"),
+            cheapest: of.minBy("note", "price"),
+            exact: of.maxBy("id", (it) => LocalDecimal.from(it.id % 13).times("0.5")),
+            long: of.minBy("note", (it) => BigInt((it.id % 19) - 9) * 2n ** 59n),
+            most: of.max((it) => BigInt((it.id % 19) - 9) * 2n ** 59n),
+          }))
+          .map((it) => ({ ...it, most: String(it.most) })),
+    ],
+  ),
+  [
+    "collected rows",
+    "a stored result of a function of groups, whose layout changes",
+    (rows) =>
+      rows
+        .groupBy((it) => ({ key: it.id % 900 }))
+        .sortBy("id")
+        .flatMap(({ key }, all) =>
+          [...all].map(({ id, at, price }) =>
+            id % 1000 ? { key, at, price, name: id % 7 ? `\ud83d${id}` : undefined } : { key, id },
+          ),
+        )
+        .groupBy((it) => ({ hasName: "name" in it, last: it.key % 10 }))
+        .aggregate((of) => ({
+          n: of.count(),
+          all: of.countDistinct((it) => JSON.stringify(it).length),
         })),
   ],
   [

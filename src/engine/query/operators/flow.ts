@@ -15,7 +15,7 @@ import { checkedTaker, leavesNoTrace } from "./batches/careful-batches.ts";
 import { type Branch, effectsAfter, intoBranches } from "./branches.ts";
 import { Calls } from "./calls.ts";
 import { CollectedProbes } from "./collect/collected-probes.ts";
-import { CollectingSink, takesBatches } from "./collect/collecting-sink.ts";
+import { CollectingSink, readingOf, takesBatches } from "./collect/collecting-sink.ts";
 import { drawSink } from "./draw.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
 import {
@@ -90,7 +90,7 @@ export class Flow {
       const open = () => files.open(output, task.work.outputs[output]!.location);
       const to = operator.id + (operator.kind === "write" ? 0 : STORE_ID);
       const connect = async () => {
-        const sink = await outputSink(task, operator, open);
+        const sink = await outputSink(task, operator, open, this.#allowsBatches);
         const push = this.#entryOf(sink);
         if (sink.firstPiece === undefined) return push;
         return this.#ways.add(push, this.#ways.changing(operator, sink.firstPiece, push));
@@ -218,7 +218,8 @@ export class Flow {
     // An aggregate takes no batches without WebAssembly, or without room for its table.
     const mayCollect = task.spec.kind === "map" && this.#allowsBatches && "picked" in operator;
     const timed = mayCollect && takesBatches(sink) ? this.profile.sink(edge, sink) : undefined;
-    this.#collecting = timed && mayCollect ? new CollectingSink(timed, operator, port) : undefined;
+    this.#collecting =
+      timed && mayCollect ? new CollectingSink(timed, readingOf(operator, port)) : undefined;
     const next = this.#entryOf(this.#collecting ?? sink);
     const hasFilter = operator.kind === "join" && isFiltered(task.work, operator, port);
     edge.isCounted = timed !== undefined && !hasFilter;

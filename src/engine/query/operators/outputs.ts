@@ -13,6 +13,7 @@ import { ExpectedShapes } from "../../../formats/records/expected-shapes.ts";
 import { openRecordWriter } from "../../../formats/records/record-writer.ts";
 import type { Shapes } from "../../../formats/records/shapes.ts";
 import { RunWriter } from "../../shuffle/run-file/run-writer.ts";
+import { STORE_ID } from "../../task/attempt-metrics.ts";
 import { valueTooLarge } from "../../task/emit/emitted-size.ts";
 import { openSink } from "../../task/reduce/reduce-sink.ts";
 import type { OpenFile } from "../../task/task-files.ts";
@@ -21,6 +22,7 @@ import { type Projection, storedProjection } from "../physical/projections.ts";
 import { mappedOf } from "./batches/batch-ways.ts";
 import { asBatch, asColumn } from "./batches/columns.ts";
 import { RowBytes } from "./batches/row-bytes.ts";
+import { CollectingSink, takesBatches } from "./collect/collecting-sink.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
 import { StoredRecordsWriter, storedCodecs } from "./encoding/stored-records.ts";
 import { type FlowTask, makerOf, type Push, type Sink } from "./flow-task.ts";
@@ -34,11 +36,15 @@ export async function outputSink(
   task: FlowTask,
   operator: Operator,
   open: () => OpenFile,
+  mayCollect: boolean,
 ): Promise<Sink> {
   const destination =
     operator.kind === "write" ? task.work.destinations[operator.output] : undefined;
-  if (destination === undefined || task.work.writesRuns === true)
-    return projected(storedProjection(task.graph, operator), runSink(task, operator, open()));
+  if (destination === undefined || task.work.writesRuns === true) {
+    const run = projected(storedProjection(task.graph, operator), runSink(task, operator, open()));
+    const reading = { id: operator.id + STORE_ID, port: 0, fields: [], isNarrow: false };
+    return mayCollect && takesBatches(run) ? new CollectingSink(run, reading) : run;
+  }
   if (destination.format === "sink" || destination.format === "records")
     return await encodedSink(task, operator as OperatorOf<"write">, open());
   const summaries: unknown[] = [];
@@ -157,7 +163,7 @@ function runSink({ progress }: FlowTask, operator: Operator, file: OpenFile): Si
     takeBatch(batch, base) {
       const column = asColumn(batch);
       for (const row of buffer.append(column, batch.rows)) {
-        progress.blame(base! + row);
+        if (base !== undefined) progress.blame(base + row);
         buffer.add(valueAt(column, row), site);
       }
       return true;

@@ -13,7 +13,7 @@ import type { ProgressCells } from "../../../task/progress.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { type BatchWays, type Collector, takeRepeated } from "../batches/batch-ways.ts";
 import type { Push, TakeBatch } from "../flow-task.ts";
-import { CollectingSink } from "./collecting-sink.ts";
+import { CollectingSink, readingOf } from "./collecting-sink.ts";
 
 export class CollectedProbes implements Collector {
   readonly sink: CollectingSink;
@@ -37,7 +37,7 @@ export class CollectedProbes implements Collector {
     const noted = { ordinal: progress.ordinal, ordinals: this.#ordinals };
     this.#progress = progress;
     this.#take = ways.into(push, join);
-    this.sink = new CollectingSink({ check() {}, push, takeBatch }, join, port, noted);
+    this.sink = new CollectingSink({ check() {}, push, takeBatch }, readingOf(join, port), noted);
     this.sink.pause();
     ways.add(this.sink.push, (batch, base) => this.sink.takeBatch(batch, base));
     ways.nearest.length -= ways.collectors.get(join.id)!.length;

@@ -1,7 +1,7 @@
 /**
- * Stands before a shuffle or a broadcast join, and makes batches of the records that come one by
- * one: from a `flatMap`, an opaque function, a function of groups. A record of another layout goes
- * to the sink as it is, after those that were collected.
+ * Stands before a shuffle, a stored result or a broadcast join, and makes batches of the records
+ * that come one by one: from a `flatMap`, an opaque function, a function of groups. A record of
+ * another layout goes to the sink as it is, after those that were collected.
  *
  * What always holds: the sink cannot refuse a collected record, which no message could name any
  * more without `NotedOrdinals`. A sink refuses a value for its type or its size, and it has taken
@@ -33,6 +33,24 @@ export function takesBatches(sink: Sink): sink is BatchSink {
   return sink.takeBatch !== undefined;
 }
 
+interface Reading {
+  readonly id: number;
+  readonly port: number;
+  /** The fields that the sink reads by name, and whether it reads nothing else. */
+  readonly fields: readonly string[];
+  readonly isNarrow: boolean;
+}
+
+export function readingOf(
+  operator: Operator & { picked: Picked | readonly Picked[] },
+  port: number,
+): Reading {
+  const { fields, others } = operator.reads[port]!;
+  const { recordIndex } = [operator.picked].flat()[port]!;
+  const isNarrow = others === "none" && recordIndex === undefined;
+  return { id: operator.id, port, fields: [...new Set(fields)], isNarrow };
+}
+
 export class CollectingSink implements Sink {
   readonly push: Push;
   /** What takes the records of the operator before: `push`, or the result of `picking`. */
@@ -44,7 +62,6 @@ export class CollectingSink implements Sink {
   readonly #noted: NotedOrdinals | undefined;
   readonly #sink: BatchSink;
   readonly #id: number;
-  /** The fields that the sink reads by name, and whether it reads nothing else. */
   readonly #fields: readonly string[];
   readonly #isNarrow: boolean;
   #picking: Picking | undefined;
@@ -55,20 +72,13 @@ export class CollectingSink implements Sink {
   #layouts = 0;
   #loss = 0;
 
-  constructor(
-    sink: BatchSink,
-    operator: Operator & { picked: Picked | readonly Picked[] },
-    port: number,
-    noted?: NotedOrdinals,
-  ) {
-    const { fields, others } = operator.reads[port]!;
-    const { recordIndex } = [operator.picked].flat()[port]!;
+  constructor(sink: BatchSink, { id, port, fields, isNarrow }: Reading, noted?: NotedOrdinals) {
     this.#sink = sink;
     this.#noted = noted;
-    this.#id = operator.id;
-    this.#fields = [...new Set(fields)];
-    this.#isNarrow = others === "none" && recordIndex === undefined;
-    this.push = ownCopy(`${operator.id} ${port}`, pushInto)(this, sink.push);
+    this.#id = id;
+    this.#fields = fields;
+    this.#isNarrow = isNarrow;
+    this.push = ownCopy(`${id} ${port}`, pushInto)(this, sink.push);
     this.entry = this.push;
   }
 
@@ -140,7 +150,7 @@ export class CollectingSink implements Sink {
     const count = this.rows?.count ?? 0;
     if (count === 0) return;
     const batch = this.rows!.take();
-    noteFastPath("batch", batch.rows.length);
+    noteFastPath("collected rows", count);
     if (this.#sink.takeBatch(batch)) {
       this.#loss = Math.max(0, this.#loss - count);
       return;
@@ -159,6 +169,10 @@ export class CollectingSink implements Sink {
   finish(): void | Promise<void> {
     this.#send();
     return this.#sink.finish?.();
+  }
+
+  discard(): void {
+    this.#sink.discard?.();
   }
 }
 

@@ -195,11 +195,7 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
     if (this.#failure !== undefined) throw this.#failure.error;
     try {
       const results = this.#channel!.reducer.reduce(this.#groups);
-      const held: unknown[] = [];
-      for (const result of this.#isGuarded ? results : []) {
-        if (held.push(result) > HELD_RECORDS_MAX) throw tooManyHeld();
-      }
-      this.#results = (this.#isGuarded ? held : results)[Symbol.iterator]();
+      this.#results = (this.#isGuarded ? allOf(results) : results)[Symbol.iterator]();
     } catch (error) {
       this.#failure = { error };
       throw error;
@@ -240,6 +236,12 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
   close(): void {
     for (const { reducer } of this.#channels) reducer.close?.();
   }
+}
+
+function allOf(results: Iterable<unknown>): unknown[] {
+  const held: unknown[] = [];
+  for (const result of results) if (held.push(result) > HELD_RECORDS_MAX) throw tooManyHeld();
+  return held;
 }
 
 /** Gives the rows of batches one by one, or all that are left of a batch. */

@@ -19,6 +19,7 @@ export type FastPath =
   | "distinct rows"
   | "hash shuffle"
   | "ignored nulls"
+  | "indexed lists"
   | "key codes"
   | "lazy lists"
   | "lines of one shape"

@@ -19,7 +19,7 @@ import { unconverged } from "../engine/plan/report/unconverged.ts";
 import { checkBatch } from "../engine/query/operators/calls.ts";
 import { priorities } from "../engine/query/operators/draw.ts";
 import { RecordCopier } from "../engine/query/operators/encoding/record-decoder.ts";
-import { freezeAll } from "../engine/query/operators/frozen-values.ts";
+import { freezeAll, OpenValues } from "../engine/query/operators/frozen-values.ts";
 import { checkGroupKey } from "../engine/query/operators/groups/groups.ts";
 import { iterableOf, settled } from "../engine/query/operators/narrow.ts";
 import { recordsByKey } from "../engine/query/operators/sides.ts";
@@ -91,7 +91,9 @@ export class DatasetModel {
     for (const [name, side] of sides) {
       const value = await this.#once(side, async () => {
         if (side.kind === "resource") return await side.open();
-        const records = (await this.shuffled(side.of)).map((each) => freezeAll(each, []));
+        const records = (await this.shuffled(side.of)).map((each) =>
+          freezeAll(each, new OpenValues()),
+        );
         return side.kind === "map" ? recordsByKey(side, records) : Object.freeze(records);
       });
       values.push([name, value]);

@@ -359,7 +359,7 @@ test.each([
 
 const SIDE = `const side = from([0, 1, 2]).map((n) => ({
     n, day: new Date(n * 864e5), inner: { days: [new Date(n)] }, numbers: [n, 1],
-    bytes: new Uint8Array(3), map: new Map([[1, { n }]]), set: new Set([n]),
+    bytes: new Uint8Array(3), map: new Map([[1, { n }]]), set: new Set([n]), long: Array(20).fill("a"),
   })).asMap("n");
   const rows = table().using({ side }).map((r, { side }) => ({ id: r.id, day: side.get(r.id % 3).day }));`;
 
@@ -393,6 +393,8 @@ long.each([
   "side.delete(0)",
   "side.get(0).numbers.push(1)",
   "(side.get(0).bytes[2] = 1)",
+  "side.get(0).long.sort()",
+  "(side.get(0).long[19] = 'b')",
 ])("a function cannot change a side: %s", async (change) => {
   using folder = new RunFolder({
     "table.csv": `id,key,v\n${ROWS.slice(0, 100).join("")}`,

@@ -108,6 +108,26 @@ const QUERIES: Query[] = [
         })),
   ],
   [
+    "indexed lists",
+    "searches of sides, whose keys repeat, are missing or NaN",
+    (rows) => {
+      const few = rows.filter((it) => it.id < 90).sortBy("id");
+      const shops = few.map((it) => (it.id % 9 ? (it.shop ?? -1) : Number.NaN));
+      return rows
+        .using({ all: few.asArray(), shops: shops.asArray() })
+        .map((it, { all, shops }) => ({
+          id: it.id,
+          first: all.find(({ shop }) => shop === it.shop)?.id,
+          dearer: all.filter((other) => it.shop === other.shop && other.price! > it.price!).length,
+          isKnown: shops.includes(it.id % 5 ? it.id % 50 : Number.NaN),
+          isSame: shops.some((shop) => shop === (it.id % 5 ? it.id % 50 : Number.NaN)),
+          atIndex: all.find((other, at) => other.shop === it.shop && at > 50)?.id,
+          cheaper: all.findIndex((other) => other.price! < it.price!),
+        }))
+        .sortBy("id");
+    },
+  ],
+  [
     "batch",
     "values that strings choose, which tie, are missing, or go beyond ASCII",
     (rows) =>
@@ -594,4 +614,24 @@ test("a function that changes a date of a side fails, also where lookups are joi
     .map((it, { all }) => ({ id: it.id, at: all.get(it.id)!.at }))
     .map((it) => ({ time: it.id === 6000 ? it.at.setTime(0) : 0 }));
   await expect(changed.toArray(OPTIONS)).rejects.toThrow(/frozen/);
+});
+
+test("a side that is a map has only the fields that are read, unless a record is used whole", async () => {
+  using folder = new RunFolder({ "a.csv": "id,name,bad\n1,a,x\n2,b,y\n" });
+  const columns = { id: "int", name: "string", bad: "number" } as const;
+  const table = from(csv({ columns }), { path: folder.at("a.csv") });
+  for (const side of [table.asMap("id"), table.asMap((it) => it.id)]) {
+    const ids = from([2, 3]).using({ side });
+    const names = ids.map((id, { side }) => [side.has(id), side.get(id)?.name]);
+    expect(await names.toArray()).toEqual([
+      [true, "b"],
+      [false, undefined],
+    ]);
+    for (const whole of [
+      names.map((_, { side }) => ({ ...side.get(1) })),
+      ids.map((id, { side }) => JSON.stringify(side.get(id))),
+      ids.map((_, { side }) => Math.max(...Array.from(side.values(), (it) => it.id))),
+    ])
+      await expect(whole.toArray({ maxAttempts: 1 })).rejects.toThrow(/"bad"/);
+  }
 });

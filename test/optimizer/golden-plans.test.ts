@@ -51,6 +51,7 @@ const QUERIES = {
   "the keys of a small side filter the input of an aggregate": `shops
     .join(totals(), "id", "shop").filter(([shop]) => shop.town === 1 && shop.name !== "")`,
   "the sides of a join scan a table separately": `sales.join(totals(), "shop", "shop")`,
+  "so do the inputs of a concat": `sales.select("shop").concat(sales.map((it) => ({ shop: -it.shop })))`,
 };
 
 test("the rules make the golden plans, and each has one", async () => {

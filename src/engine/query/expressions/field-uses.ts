@@ -5,7 +5,15 @@
  * What always holds: the function cannot tell such a record from the whole one.
  */
 
-import { type Expression, type ExpressionOf, resultOf, stepsOf } from "./expression.ts";
+import {
+  type Expression,
+  type ExpressionOf,
+  INPUT,
+  resultOf,
+  sequence,
+  stepsOf,
+  UNDEFINED,
+} from "./expression.ts";
 import {
   AS_LIST,
   bothUses,
@@ -14,7 +22,7 @@ import {
   NO_USES,
   type Returned,
 } from "./uses.ts";
-import { isMissing, pathOf } from "./walk.ts";
+import { has, isMissing, pathOf, transform } from "./walk.ts";
 
 /** Undefined for a value that is only evaluated. */
 type Wanted = FieldUse | undefined;
@@ -33,6 +41,24 @@ export function fieldUsesOf(e: Expression): FieldUses | undefined {
 /** The use of the record, if the value of `e` has the use `wanted`. */
 export function inputUse(e: Expression, wanted: Wanted): Wanted {
   return useIn(e, wanted, false);
+}
+
+/** The use of each record in the map that the scope has under this name. */
+export function sideUse(e: Expression, name: string): FieldUse {
+  const nameOf = (it?: Expression) => it?.kind === "field" && it.of.kind === "scope" && it.name;
+  const ofSide = transform(e, (it, original) => {
+    if (it.kind === "input" || (nameOf(it) !== false && nameOf(it) !== name)) return UNDEFINED;
+    if (it.kind === "sequence")
+      return sequence(
+        stepsOf(it).filter((step) => nameOf(step) !== name),
+        resultOf(it),
+      );
+    const isLookup = it.kind === "call" && /^(get|has)$/.test(it.name);
+    if (!isLookup || original.kind !== "call" || nameOf(original.args[0]) !== name) return it;
+    const keys: Expression = { kind: "opaque", reason: "", args: it.args.slice(1) };
+    return { kind: "sequence", args: [keys, it.name === "get" ? INPUT : UNDEFINED] };
+  });
+  return has(ofSide, "scope") ? "kept" : (inputUse(ofSide, "kept") ?? NO_USES);
 }
 
 /** The same for a record of the function's own, which has `undefined` for a lacking field. */

@@ -20,6 +20,13 @@ const SETTERS = Object.getOwnPropertyNames(Date.prototype).filter((name) => /^se
 const OF_DATE = refusals("Date", SETTERS);
 const OF_MAP = refusals("Map", ["set", "delete", "clear"]);
 const OF_SET = refusals("Set", ["add", "delete", "clear"]);
+const OF_LIST = refusals(
+  "list",
+  "push pop shift unshift splice sort reverse fill copyWithin".split(" "),
+);
+
+/** V8 searches a frozen list twenty times as slowly, so one of this length stays open. */
+const OPEN_LENGTH_MIN = 16;
 
 /** Dates get a prototype, since 16 properties of their own would take 10 µs for each. */
 const FROZEN_DATE: object = Object.create(Date.prototype, OF_DATE);
@@ -30,18 +37,44 @@ export function isOfDate(prototype: unknown): boolean {
   return prototype === Date.prototype || prototype === FROZEN_DATE;
 }
 
+/** What `freezeAll` has left open, so that a change can be found afterwards. */
+export class OpenValues {
+  readonly #numbers: ArrayLike<unknown>[] = [];
+  #checksum = 0;
+  readonly #lists: (readonly [list: readonly unknown[], copy: readonly unknown[]])[] = [];
+
+  addNumbers(list: ArrayLike<unknown>): void {
+    this.#numbers.push(list);
+    this.#checksum = checksumOf(this.#checksum, list);
+  }
+
+  addList(list: readonly unknown[]): void {
+    this.#lists.push([list, list.slice()]);
+  }
+
+  get areChanged(): boolean {
+    const differ = (list: readonly unknown[], copy: readonly unknown[]) =>
+      list.length !== copy.length || copy.some((it, at) => !Object.is(it, list[at]));
+    return (
+      this.#numbers.reduce(checksumOf, 0) !== this.#checksum ||
+      this.#lists.some(([list, copy]) => differ(list, copy))
+    );
+  }
+}
+
 /**
  * Freezes a decoded value and all that it holds. Bytes cannot be frozen, and V8 reads a frozen list
- * of numbers six times as slowly. These are added to `open`, for `checksumOf`.
+ * of numbers six times as slowly. These are added to `open`, and so are long lists.
  */
-export function freezeAll<V>(value: V, open: ArrayLike<unknown>[]): V {
+export function freezeAll<V>(value: V, open: OpenValues): V {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) {
     if (value.length > 0 && value.every((each) => typeof each === "number")) {
-      open.push(value);
+      open.addNumbers(value);
       return value;
     }
     for (const each of Object.values(value)) freezeAll(each, open);
+    return freezeList(value, open);
   } else if (value instanceof Date) {
     Object.setPrototypeOf(value, value instanceof FineDate ? FROZEN_FINE_DATE : FROZEN_DATE);
   } else if (value instanceof Map || value instanceof Set) {
@@ -53,10 +86,17 @@ export function freezeAll<V>(value: V, open: ArrayLike<unknown>[]): V {
   } else if (ArrayBuffer.isView(value)) {
     // Each has a buffer of its own.
     const { buffer } = value;
-    open.push(buffer.byteLength % 4 === 0 ? new Int32Array(buffer) : new Uint8Array(buffer));
+    open.addNumbers(buffer.byteLength % 4 === 0 ? new Int32Array(buffer) : new Uint8Array(buffer));
     return value;
   } else for (const name in value) freezeAll(value[name], open);
   return Object.freeze(value);
+}
+
+/** Freezes a list, but not what it holds. */
+export function freezeList<V extends readonly unknown[]>(list: V, open: OpenValues): V {
+  if (list.length < OPEN_LENGTH_MIN) return Object.freeze(list);
+  open.addList(list);
+  return Object.defineProperties(list, OF_LIST);
 }
 
 /** Freezes a map or a set, but not what it holds. */
@@ -67,17 +107,14 @@ export function freezeEntries<V extends Map<unknown, unknown> | Set<unknown>>(va
 const double = new Float64Array(1);
 const halves = new Int32Array(double.buffer);
 
-export function checksumOf(lists: readonly ArrayLike<unknown>[]): number {
-  let sum = 0;
-  for (const list of lists) {
-    for (let i = 0; i < list.length; i++) {
-      const item = list[i];
-      double[0] = typeof item === "number" ? item : Number.NaN;
-      sum = mixed(mixed(sum, halves[0]!), halves[1]!);
-    }
-    sum = mixed(sum, list.length);
+function checksumOf(before: number, list: ArrayLike<unknown>): number {
+  let sum = before;
+  for (let i = 0; i < list.length; i++) {
+    const item = list[i];
+    double[0] = typeof item === "number" ? item : Number.NaN;
+    sum = mixed(mixed(sum, halves[0]!), halves[1]!);
   }
-  return sum;
+  return mixed(sum, list.length);
 }
 
 function mixed(sum: number, word: number): number {

@@ -20,7 +20,7 @@ import { getterOf } from "../physical/graph-builder.ts";
 import type { NamedSide, Operator } from "../physical/operators.ts";
 import { asColumn } from "./batches/columns.ts";
 import type { FlowTask } from "./flow-task.ts";
-import { COPY_FIRST, checksumOf, freezeAll, freezeEntries } from "./frozen-values.ts";
+import { COPY_FIRST, freezeAll, freezeEntries, freezeList, OpenValues } from "./frozen-values.ts";
 import { batchOf } from "./vectors/chunks.ts";
 import { storedReader } from "./vectors/stored-chunks.ts";
 
@@ -43,9 +43,7 @@ interface Loaded {
 interface FrozenSide {
   readonly node: SideNode;
   readonly value: unknown;
-  /** What `freezeAll` has left open in it, and the checksum that this had. */
-  readonly open: readonly ArrayLike<unknown>[];
-  readonly checksum: number;
+  readonly open: OpenValues;
 }
 
 const IS_FROZEN = /^Cannot (assign to read only|delete) property|object is not extensible$/;
@@ -94,10 +92,10 @@ export async function sideValues(
 
 /** Fails if a function has changed what could not be frozen in a side of this task. */
 export function checkSides(task: FlowTask): void {
-  for (const { node, open, checksum } of given.get(task) ?? []) {
-    if (checksumOf(open) === checksum) continue;
+  for (const { node, open } of given.get(task) ?? []) {
+    if (!open.areChanged) continue;
     const message =
-      "A function has changed a list of numbers, or bytes, in this side. All rows get the same " +
+      "A function has changed a list, or bytes, in this side. All rows get the same " +
       "ones, so change a copy: [...list] or structuredClone(value).";
     throw new FinalSharedFailure(errorAt(node.site, new SheafError("USER_CODE", message)));
   }
@@ -211,11 +209,10 @@ async function loadRecords(task: FlowTask, node: SideNode, stored: Operator): Pr
     throw new FinalSharedFailure(errorAt(node.site, new SheafError("RECORD_TOO_LARGE", message)));
   }
   const records: unknown[] = [];
-  const open: ArrayLike<unknown>[] = [];
+  const open = new OpenValues();
   await readSide(task, stored, (record) => void records.push(freezeAll(record, open)));
-  const checksum = checksumOf(open);
-  const value = node.kind === "map" ? mapOf(node, records) : Object.freeze(records);
-  return { node, value, open, checksum };
+  const value = node.kind === "map" ? mapOf(node, records) : freezeList(records, open);
+  return { node, value, open };
 }
 
 /** @throws SheafError `VALUE_INVALID` if two records have one key. */

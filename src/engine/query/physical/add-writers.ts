@@ -7,7 +7,7 @@ import type { LookedAt } from "../../../api/batch.ts";
 import type { Destination } from "../../../formats/records/destination.ts";
 import { isTwin, twinOf } from "../../../formats/rows/twins.ts";
 import { fieldNames } from "../../../types/data-type.ts";
-import { fieldOf, inputUse } from "../expressions/field-uses.ts";
+import { fieldOf, inputUse, sideUse } from "../expressions/field-uses.ts";
 import {
   AS_LIST,
   bothUses,
@@ -111,7 +111,10 @@ export function usedFields(
   for (const operator of [...operators].reverse()) {
     const stored =
       operator.kind === "repeat" ? [...operator.needs, operator.after] : operator.needs;
-    for (const { id } of stored) used[id] = "kept";
+    for (const it of stored) {
+      const use = useOfStored(operator, it, graph);
+      used[it.id] = typeof use === "object" ? bothUses(used[it.id], use)! : "kept";
+    }
     const wanted = used[operator.id]!;
     const makesPairs =
       operator.kind === "join" ? !isFilter(operator.how) : operator.kind === "window";
@@ -127,6 +130,21 @@ export function usedFields(
     }
   }
   return used;
+}
+
+/** What an operator reads of the records that it `needs`. Only those of a map may be less. */
+function useOfStored(user: Operator, stored: Operator, { expressions }: Graph): FieldUse {
+  const e = "f" in user && user.kind !== "calls" ? expressions.get(user.f) : undefined;
+  if (e === undefined || !("sides" in user)) return "kept";
+  const uses = user.sides.map(({ name, node, stored: own }) => {
+    if (own !== stored) return NO_USES;
+    if (node.kind !== "map") return "kept";
+    const { by } = node;
+    const key =
+      typeof by === "string" ? useAt([by], "kept") : inputUse(expressions.get(by)!, "kept");
+    return bothUses(sideUse(e, name), key);
+  });
+  return uses.reduce(bothUses, NO_USES)!;
 }
 
 /** The fields that are `used`. Of records that are needed whole, those that are read before that. */

@@ -46,7 +46,10 @@ export async function factsOf(
       facts.groupUses.set(operator.each, await groupUseOf(operator.each, { remember, bundle }));
     const sides = "sides" in operator ? operator.sides : [];
     const names = sides.filter(({ node }) => node.kind === "resource").map(({ name }) => name);
-    for (const f of functionsAt(operator))
+    const keys = sides.flatMap(({ node }) =>
+      node.kind === "map" && typeof node.by === "function" ? node.by : [],
+    );
+    for (const f of [...functionsAt(operator), ...keys])
       resources.set(f, [...(resources.get(f) ?? []), ...names]);
   }
   for (const [f, lifted] of await liftAll([...resources.keys()], { remember, bundle })) {

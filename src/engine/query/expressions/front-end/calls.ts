@@ -75,7 +75,14 @@ export function callStandard(
   const { build } = machine;
   const [items, f, more] = name === "Array.from" ? values : [];
   const takesTwo = f?.kind === "closure" && f.node.params.every(isAmongTwo);
-  if (items && takesTwo && !more && isNative(name) && isExpression(items) && isOwnList(items)) {
+  if (
+    items &&
+    takesTwo &&
+    !more &&
+    isNative(name) &&
+    isExpression(items) &&
+    isOwnList(machine, items)
+  ) {
     // It is not folded, since a constant length may be huge.
     const mapped = methodLoop(machine, "map", call(name, items), [f], maker);
     if (mapped && !isReplacedMethod("map")) return mapped;
@@ -259,7 +266,7 @@ export function extremeOf(machine: Machine, name: string, list: Value, maker: No
   const items = machine.iterated(list);
   if (items) return callStandard(machine, name, items, maker);
   const all = machine.settle(list);
-  if (!isOwnList(all) || !isNative(name))
+  if (!isOwnList(machine, all) || !isNative(name))
     return callStandard(machine, name, [machine.build.opaque(SPREADS, [all])], maker);
   const [turn, state] = [turnOf(all), variable("number")];
   const body: Expression = { kind: "array", args: [call(name, state, turn.item)] };

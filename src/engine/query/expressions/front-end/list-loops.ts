@@ -50,9 +50,9 @@ export function isNumber(e: Expression): boolean {
   return type.kind === "number" && !type.isNullable;
 }
 
-/** A side or a resource may have methods of these names. */
-export function isOwnList(list: Expression): boolean {
-  return !has(list, "opaque", "scope");
+/** A resource may have methods of these names. No function that uses one is compiled. */
+export function isOwnList({ isSpeculative }: Machine, list: Expression): boolean {
+  return !has(list, "opaque") && (isSpeculative || !has(list, "scope"));
 }
 
 function bodyOf({ build }: Machine, evaluate: () => Expression): Expression | undefined {
@@ -81,7 +81,8 @@ export function methodLoop(
     return undefined;
   const list = machine.settle(of);
   const states = others.map((it) => ({ variable: variable("state"), start: machine.settle(it) }));
-  if (!isOwnList(list) || states.some(({ start }) => has(start, "opaque"))) return undefined;
+  if (!isOwnList(machine, list) || states.some(({ start }) => has(start, "opaque")))
+    return undefined;
   // In a turn, the list is not its default.
   const [turn, unknown] = [turnOf(list), variable("state")];
   const whole = pathOf(withoutDefault(list)) ? withoutDefault(list) : unknown;
@@ -104,7 +105,7 @@ export function statementLoop(
   run: () => void,
   exit?: number,
 ): Expression | undefined {
-  if (!isOwnList(turn.list)) return undefined;
+  if (!isOwnList(machine, turn.list)) return undefined;
   const before = frame.locals;
   const states = new Map<number, Variable>();
   // Each pass finds more states, or one that does not stay a number.

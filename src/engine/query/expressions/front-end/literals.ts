@@ -2,11 +2,10 @@
 
 import type { Node } from "@babel/types";
 import { constant, type Expression, type Property } from "../expression.ts";
-import { childrenOf } from "../walk.ts";
+import { childrenOf, has } from "../walk.ts";
 import { nameIn } from "./bindings.ts";
 import type { Builder } from "./builder.ts";
 import { joined } from "./list-drafts.ts";
-import { isOwnList } from "./list-loops.ts";
 
 export const SPREADS = "spreads a list";
 
@@ -16,7 +15,11 @@ export function listOfSegments(
   segments: readonly Expression[],
   maker: Node,
 ): Expression {
-  if (segments.every((it) => it.kind === "array" || (it.kind === "call" && isOwnList(it))))
+  if (
+    segments.every(
+      (it) => it.kind === "array" || (it.kind === "call" && !has(it, "opaque", "scope")),
+    )
+  )
     return build.make(joined(segments), maker);
   const values = segments.flatMap((it) =>
     it.kind === "array" ? it.args : build.opaque(SPREADS, childrenOf(it)),

@@ -21,6 +21,7 @@ import type { ColumnWriter } from "./column-writer.ts";
 import { withTimeStates } from "./date-states.ts";
 import { fusedLoops } from "./fused-loops.ts";
 import { withIgnoredNulls } from "./ignored-nulls.ts";
+import { withIndexedSearches } from "./indexed-searches.ts";
 import type { Slot } from "./layout.ts";
 
 export interface LoopHost {
@@ -31,7 +32,7 @@ export interface LoopHost {
 
 /** Undefined if the values of this layout may run code of the user's. */
 export function bind(given: Expression, input: Slot): Bound | undefined {
-  const fused = fusedLoops(simplify(given, input.type, DATA), input);
+  const fused = fusedLoops(withIndexedSearches(simplify(given, input.type, DATA)), input);
   const e = withIgnoredNulls(withIndices(withTimeStates(fused, input), input), input);
   const inference = infer(e, input.type, DATA);
   const isFixed = ([name, , more]: readonly Expression[]) =>

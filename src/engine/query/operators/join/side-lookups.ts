@@ -36,7 +36,7 @@ type Narrow = OperatorOf<"map" | "flatMap" | "filter">;
 type Side = ReadonlyMap<unknown, unknown>;
 
 /** The tables of one expression take at most this share of the slot's memory. */
-const TABLES_SHARE = 1 / 8;
+const TABLES_SHARE = 1 / 4;
 
 interface Lookup {
   readonly name: string;

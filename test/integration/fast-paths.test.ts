@@ -108,6 +108,26 @@ const QUERIES: Query[] = [
         })),
   ],
   [
+    "side lookups",
+    "records that are passed on or spread, of which a later function reads some fields",
+    (rows) => {
+      const few = rows.filter((it) => it.id < 30);
+      const whole = few.map(({ id, price }) => ({ id, price, town: `t${id % 4}` }));
+      const partial = few.map(({ id }) => (id % 2 ? { id, town: "odd" } : { id }));
+      return rows
+        .using({ whole: whole.asMap("id"), partial: partial.asMap("id") })
+        .map((it, { whole }) => ({
+          town: "none",
+          ...it,
+          own: whole.get(it.shop!),
+          ...whole.get(it.id % 40),
+        }))
+        .map((it, { partial }) => ({ ...it, ...partial.get(it.id % 35) }))
+        .groupBy((it) => ({ town: it.town, own: it.own?.town }))
+        .aggregate((of) => ({ ids: of.sum("id"), price: of.max("price") }));
+    },
+  ],
+  [
     "indexed lists",
     "searches of sides, whose keys repeat, are missing or NaN",
     (rows) => {

@@ -16,8 +16,6 @@ export const standardDeviation: AggregateFunction = {
   accumulator: (measure) => new StandardDeviation(measure),
 };
 
-const spread = new Sums();
-
 class StandardDeviation extends Moments {
   readonly #squares = new Sums();
 
@@ -57,7 +55,7 @@ class StandardDeviation extends Moments {
     if (count < 2) return undefined;
     // The count times the squares, minus the square of the sum. It is exact, so nothing cancels
     // out.
-    spread.start(0);
+    const spread = new Sums();
     const parts = this.sums.partsOf(0);
     for (const square of this.#squares.partsOf(0)) spread.addProduct(0, count, square);
     for (const a of parts) for (const b of parts) spread.addProduct(0, -a, b);

@@ -43,8 +43,8 @@ export function inputUse(e: Expression, wanted: Wanted): Wanted {
   return useIn(e, wanted, false);
 }
 
-/** The use of each record in the map that the scope has under this name. */
-export function sideUse(e: Expression, name: string): FieldUse {
+/** The same for each record of the map that the scope has under this name. */
+export function sideUse(e: Expression, wanted: Wanted, name: string): FieldUse {
   const nameOf = (it?: Expression) => it?.kind === "field" && it.of.kind === "scope" && it.name;
   const ofSide = transform(e, (it, original) => {
     if (it.kind === "input" || (nameOf(it) !== false && nameOf(it) !== name)) return UNDEFINED;
@@ -58,7 +58,7 @@ export function sideUse(e: Expression, name: string): FieldUse {
     const keys: Expression = { kind: "opaque", reason: "", args: it.args.slice(1) };
     return { kind: "sequence", args: [keys, it.name === "get" ? INPUT : UNDEFINED] };
   });
-  return has(ofSide, "scope") ? "kept" : (inputUse(ofSide, "kept") ?? NO_USES);
+  return has(ofSide, "scope") ? "kept" : (inputUse(ofSide, wanted) ?? NO_USES);
 }
 
 /** The same for a record of the function's own, which has `undefined` for a lacking field. */

@@ -55,7 +55,7 @@ export function narrowBatches(
     if (operator.kind === "flatMap") return compiledFlatMap(it, host, followers);
     return operator.kind === "filter" ? compiledFilter(it, host) : compiledMap(it, host, isLast);
   };
-  const [joining, compiled] = [withSideLookups(e, operator, host, compile), compile(e)];
+  const [joining, compiled] = [withSideLookups(e, operator, task.graph, host, compile), compile(e)];
   if (compiled === undefined) return undefined;
   const parsing = withParsedJson(e, operator, task.graph, compile);
   const ways = [parsing, joining, compiled].flatMap((it) => (it ? backingOff(it) : []));

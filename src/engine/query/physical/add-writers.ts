@@ -112,7 +112,7 @@ export function usedFields(
     const stored =
       operator.kind === "repeat" ? [...operator.needs, operator.after] : operator.needs;
     for (const it of stored) {
-      const use = useOfStored(operator, it, graph);
+      const use = useOfStored(operator, resultUse(used, operator), it, graph);
       used[it.id] = typeof use === "object" ? bothUses(used[it.id], use)! : "kept";
     }
     const wanted = used[operator.id]!;
@@ -132,8 +132,18 @@ export function usedFields(
   return used;
 }
 
+/** What later operators use of the value of this one's function. */
+export function resultUse(used: readonly FieldUse[], operator: Operator): FieldUse {
+  return operator.kind === "map" && !operator.pickers ? used[operator.id]! : "kept";
+}
+
 /** What an operator reads of the records that it `needs`. Only those of a map may be less. */
-function useOfStored(user: Operator, stored: Operator, { expressions }: Graph): FieldUse {
+function useOfStored(
+  user: Operator,
+  wanted: FieldUse,
+  stored: Operator,
+  { expressions }: Graph,
+): FieldUse {
   const e = "f" in user && user.kind !== "calls" ? expressions.get(user.f) : undefined;
   if (e === undefined || !("sides" in user)) return "kept";
   const uses = user.sides.map(({ name, node, stored: own }) => {
@@ -142,7 +152,7 @@ function useOfStored(user: Operator, stored: Operator, { expressions }: Graph): 
     const { by } = node;
     const key =
       typeof by === "string" ? useAt([by], "kept") : inputUse(expressions.get(by)!, "kept");
-    return bothUses(sideUse(e, name), key);
+    return bothUses(sideUse(e, wanted, name), key);
   });
   return uses.reduce(bothUses, NO_USES)!;
 }

@@ -2,8 +2,8 @@
  * Runs `side.get(key)` and `side.has(key)` of an expression as left joins. A `Map` needs a string
  * for each key, and has its records all over the heap. A join's table has them as columns.
  *
- * What always holds: the expression reads only values of which it cannot tell a copy from the
- * frozen original, and the keys of the map and of the batch are all strings, or all numbers.
+ * What always holds: the expression and later operators read only values of which they cannot tell a
+ * copy from the frozen original, and the keys of the map and of the batch are all strings, or all numbers.
  */
 
 import {
@@ -16,10 +16,11 @@ import {
 } from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { type Expression, INPUT, operator, UNDEFINED } from "../../expressions/expression.ts";
-import { fieldUsesOf } from "../../expressions/field-uses.ts";
+import { fieldUsesOf, inputUse } from "../../expressions/field-uses.ts";
 import { isOpen, mayNotEnd } from "../../expressions/loops.ts";
-import { type FieldUses, NO_USES } from "../../expressions/uses.ts";
-import { field, has, isSame, nodesOf, transform } from "../../expressions/walk.ts";
+import { type FieldUse, type FieldUses, NO_USES } from "../../expressions/uses.ts";
+import { field, has, isSame, nodesOf, pathOf, transform } from "../../expressions/walk.ts";
+import { resultUse, type WholeGraph } from "../../physical/add-writers.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { changeableColumns, hasAll } from "../batches/batch-loops.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
@@ -55,27 +56,36 @@ interface Rewritten {
   readonly e: Expression;
   readonly lookups: readonly Lookup[];
   readonly uses: FieldUses;
+  /** Whether it could tell a field that a record lacks from one that is undefined. */
+  readonly seesShapes: boolean;
 }
 
-/** Compiled loops and tables are kept by expression, so all tasks of a thread must get the same. */
-const rewritten = new WeakMap<Expression, Rewritten | undefined>();
+/** Compiled loops are kept by expression, so all tasks of a thread must get the same. */
+const rewritten = new WeakMap<Narrow, Rewritten | undefined>();
 
 /** Undefined if `given` has no such lookup. The result leaves other batches to the caller. */
 export function withSideLookups(
   given: Expression,
-  { kind, sides }: Narrow,
+  operator: Narrow,
+  { used }: WholeGraph,
   host: LoopHost & { readonly memoryBytes: number },
   compile: (e: Expression) => ChangeBatch | undefined,
 ): ChangeBatch | undefined {
+  const { kind, sides } = operator;
   const names = sides.flatMap(({ name, node }) => (node.kind === "map" ? name : []));
   if (names.length === 0) return undefined;
-  if (!rewritten.has(given)) rewritten.set(given, rewrite(given, names));
-  const { e, lookups = [], uses = NO_USES } = rewritten.get(given) ?? {};
+  if (!rewritten.has(operator))
+    rewritten.set(operator, rewrite(given, resultUse(used, operator), names));
+  const { e, lookups = [], uses = NO_USES, seesShapes = false } = rewritten.get(operator) ?? {};
   const change = e && compile(e);
   if (change === undefined) return undefined;
   const bytesMax = (TABLES_SHARE * host.memoryBytes) / lookups.length;
   const finders = lookups.map((it, at) =>
-    finderOf(it, (uses.get(String(at + 1)) ?? NO_USES) as FieldUses, host, bytesMax),
+    finderOf(it, host, (side) => {
+      const read = [...(uses.get(String(at + 1)) as FieldUses).keys()];
+      const names = seesShapes ? commonNames(side, read) : read;
+      return names ? tableOf(side, names, bytesMax) : null;
+    }),
   );
   const own = uses.get("0") ?? NO_USES;
   const ofFound = new Map([...uses].filter(([name]) => name !== "0"));
@@ -94,7 +104,11 @@ export function withSideLookups(
   };
 }
 
-function rewrite(given: Expression, names: readonly string[]): Rewritten | undefined {
+function rewrite(
+  given: Expression,
+  wanted: FieldUse,
+  names: readonly string[],
+): Rewritten | undefined {
   const lookups: Lookup[] = [];
   const record = field(INPUT, "0");
   const e = transform(given, (it, original) => {
@@ -110,24 +124,26 @@ function rewrite(given: Expression, names: readonly string[]): Rewritten | undef
     const found = field(INPUT, String(at + 1));
     return original.name === "get" ? found : operator("!==", found, UNDEFINED);
   });
-  const uses = fieldUsesOf(e);
-  const readsFields = lookups.every((_, at) => typeof uses?.get(String(at + 1)) !== "string");
+  const [whole, read] = [fieldUsesOf(e), inputUse(e, wanted)];
+  if (whole === undefined || typeof read !== "object" || lookups.length === 0) return undefined;
+  const found = lookups.map((_, at) => String(at + 1));
+  const uses = new Map([...whole, ...found.map((at) => [at, read.get(at) ?? NO_USES] as const)]);
+  if (found.some((at) => typeof uses.get(at) !== "object")) return undefined;
   // A spread tells a field that a record lacks from one that is undefined, and columns do not.
-  const spreadsColumns = nodesOf(e)
+  const spread = nodesOf(e)
     .flatMap((it) => (it.kind === "object" ? it.parts : []))
-    .some(
-      ({ name, value }) => name === undefined && (uses?.get("0") !== "kept" || value !== record),
-    );
-  const isJoin = readsFields && !spreadsColumns && lookups.length > 0;
-  return uses && isJoin ? { e, lookups, uses } : undefined;
+    .flatMap(({ name, value }) => (name === undefined ? value : []))
+    .filter((it) => it !== record || whole.get("0") !== "kept");
+  if (!spread.every((it) => pathOf(it)?.length === 1 && it !== record)) return undefined;
+  const seesShapes = spread.length > 0 || found.some((at) => whole.get(at) === "kept");
+  return { e, lookups, uses, seesShapes };
 }
 
 /** Gives the records that a batch finds: `NO_COLUMN` for none, undefined if it cannot be joined. */
 function finderOf(
   { name, key, tables }: Lookup,
-  uses: FieldUses,
   host: LoopHost,
-  bytesMax: number,
+  build: (side: Side) => SideTable | null,
 ): (batch: Batch, base: number) => Column | undefined {
   const side = Reflect.get(host.scope, name) as Side;
   const [keysOf, probe] = [compiledMap(key, host, false), new Probe("leftJoin", 0)];
@@ -135,7 +151,7 @@ function finderOf(
     const result = keysOf(batch, base);
     const keys = result && !result.left ? asColumn(result) : undefined;
     if (keys === undefined) return undefined;
-    if (!tables.has(side)) tables.set(side, tableOf(side, [...uses.keys()], bytesMax));
+    if (!tables.has(side)) tables.set(side, build(side));
     const { table, keyKind } = tables.get(side) ?? {};
     if (table === undefined || keys.kind !== keyKind) return undefined;
     const rows = probe.find(table, keys, batch.rows)!;
@@ -143,6 +159,14 @@ function finderOf(
     const found = pairs?.columns[1];
     return found?.kind === "values" && found.inner ? found : NO_COLUMN;
   };
+}
+
+/** Those that the records have. Undefined if some have one that others lack. */
+function commonNames(side: Side, names: readonly string[]): string[] | undefined {
+  const records = [...side.values()];
+  const countOf = (name: string) => records.filter((it) => name in Object(it)).length;
+  const given = names.filter((name) => countOf(name) > 0);
+  return given.every((name) => countOf(name) === records.length) ? given : undefined;
 }
 
 function tableOf(side: Side, names: readonly string[], bytesMax: number): SideTable | null {

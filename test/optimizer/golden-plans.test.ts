@@ -36,6 +36,8 @@ const QUERIES = {
     .filter(([a, b]) => (a.product === 1 && b.town === 2) || (a.product === 3 && b.town === 4))`,
   "a key function that reads a column becomes its name": `sales.join(shops, (it) => it.shop, "id")`,
   "a limit reaches its sort": `sales.sortBy("amount").map((it) => it.amount * 2).take(5)`,
+  "distinct after a sort keeps the first of each group": `sales
+    .sortBy({ descending: "amount" }).distinct("shop", (it) => it.product)`,
   "an aggregate that is spelt twice runs once": `totals().concat(totals().take(1))`,
   "small tables are joined first": `sold
     .join(towns, ([, shop]) => shop.town, "id").filter(([, town]) => town.country === "NO")`,

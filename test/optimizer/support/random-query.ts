@@ -167,6 +167,11 @@ export function randomQuery(below: (count: number) => number): string {
       () => flat(`${table().code}.asOfJoin(a, "k", "id", { as: "o" })`, "k", "o?.n", "s"),
       () =>
         flat(`${table().code}.rangeJoin(a, "k", "k", (r) => r.id, { as: "o" })`, "k", "o?.n", "s"),
+      () => {
+        const start = table();
+        const order = one(['"t"', '{ descending: "n" }', "(r) => r.n % 2"]);
+        return { ...start, code: `${start.code}.sortBy(${order}).distinct("k", (r) => r.s)` };
+      },
       () => same(`.concat(${filter(query).code})`),
       () => same(".sortBy((r) => JSON.stringify(r)).map((r) => r).take(20)"),
       () => ({

@@ -12,6 +12,7 @@ import { predicatePushdown } from "./predicate-pushdown.ts";
 import type { Rule } from "./rule.ts";
 import { runtimeFilters } from "./runtime-filters.ts";
 import { separateScans } from "./separate-scans.ts";
+import { sortedDistinct } from "./sorted-distinct.ts";
 import { spreadPruning } from "./spread-pruning.ts";
 import { subplanReuse } from "./subplan-reuse.ts";
 
@@ -22,6 +23,7 @@ export const HEURISTIC_RULES: readonly Rule[] = [
   predicatePushdown,
   disjunctionPushdown,
   limitPushdown,
+  sortedDistinct,
   subplanReuse,
   spreadPruning,
 ];

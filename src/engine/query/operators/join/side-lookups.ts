@@ -2,8 +2,9 @@
  * Runs `side.get(key)` and `side.has(key)` of an expression as left joins. A `Map` needs a string
  * for each key, and has its records all over the heap. A join's table has them as columns.
  *
- * What always holds: the expression and later operators read only values of which they cannot tell a
- * copy from the frozen original, and the keys of the map and of the batch are all strings, or all numbers.
+ * What always holds: the expression and later operators read only values of which they cannot tell
+ * a copy from the frozen original. The keys of the map and of the batch are all strings, or all
+ * numbers.
  */
 
 import {

@@ -655,3 +655,33 @@ test("a side that is a map has only the fields that are read, unless a record is
       await expect(whole.toArray({ maxAttempts: 1 })).rejects.toThrow(/"bad"/);
   }
 });
+
+test("a fold takes batches and single records in their order, and its error names the record", async () => {
+  // The reader leaves the rows around an empty line to the plain path.
+  const ids = Array.from({ length: 3 * ROWS }, (_, id) => id);
+  const lines = ids.map((id) => `${id},${id % 3 ? id % 2 : "-0"}\n${id % 5000 ? "" : "\n"}`);
+  using folder = new RunFolder({ "a.csv": `id,key\n${lines.join("")}` });
+  const table = from(csv({ columns: { id: "int", key: "number" } }), { path: folder.at("a.csv") });
+  const folded = (bad: number) =>
+    table.groupBy("key").aggregate((of) => ({
+      ids: of.fold("id", {
+        start: () => [] as number[],
+        add(all, id) {
+          if (id === bad) throw new Error("bad id");
+          all.push(id);
+          return all;
+        },
+        merge: (a, b) => a.concat(b),
+      }),
+    }));
+  let taken = 0;
+  onFastPath("folded rows", (rows) => {
+    taken += rows;
+  });
+  const groups = await folded(-1).sortBy("key").toArray(OPTIONS);
+  expect(taken).toBeGreaterThan(ROWS);
+  expect(taken).toBeLessThan(3 * ROWS);
+  const isOdd = (id: number) => id % 3 > 0 && id % 2 > 0;
+  expect(groups.map((it) => it.ids)).toEqual([ids.filter((it) => !isOdd(it)), ids.filter(isOdd)]);
+  await expect(folded(17_003).toArray({ ...OPTIONS, maxAttempts: 1 })).rejects.toThrow(/17003,1/);
+});

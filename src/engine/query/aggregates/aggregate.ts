@@ -23,7 +23,7 @@ export interface AggregateFunction {
   readonly takes: "conditions" | "numbers" | "keys" | "values";
   /** Whether its result depends on the order of the rows. */
   readonly isOrderSensitive?: boolean;
-  /** Set if its accumulator calls functions of the user's. It then gets one row at a time. */
+  /** Set if its accumulator calls functions of the user's. An error must then name its record. */
   readonly callsUser?: boolean;
   /** Set if its state grows with its values. Such measures share the memory. */
   readonly holdsValues?: boolean;

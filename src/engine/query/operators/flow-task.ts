@@ -54,6 +54,8 @@ export interface Sink {
   push: Push;
   /** False if it has taken no record of the batch, and must get them one by one. */
   takeBatch?(batch: Batch, base?: number): boolean;
+  /** Set if a function of the user's may fail in `takeBatch`, which then needs its `base`. */
+  readonly callsUser?: boolean;
   /** Set if it takes a batch in pieces. Gives the first of them. */
   readonly firstPiece?: (batch: Batch) => Batch & { readonly left?: Int32Array | undefined };
   /** Called after the last record. */

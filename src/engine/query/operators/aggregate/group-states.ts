@@ -166,17 +166,18 @@ export class GroupStates {
   /**
    * Folds the rows that were just looked up. `columns` has the address of each measure's
    * numbers: 0 to count all rows, and undefined for none. `others` has the columns for the
-   * accumulators.
+   * accumulators. Row 0 has the ordinal `base`.
    */
   fold(
     rows: number,
     count: number,
     columns: readonly (number | undefined)[],
     others: readonly (Column | undefined)[],
+    base = 0,
   ): void {
     const functions = this.#functions;
     this.table.noteHits(count);
-    if (others.some(Boolean)) this.#foldPlainly(rows, count, others);
+    if (others.some(Boolean)) this.#foldPlainly(rows, count, others, base);
     for (const [index, { kind }] of this.#operator.measures.entries()) {
       const [offset, values] = [this.#offsets[index]!, columns[index]];
       if (values === undefined) continue;
@@ -247,14 +248,23 @@ export class GroupStates {
     return groups;
   }
 
-  #foldPlainly(first: number, count: number, columns: readonly (Column | undefined)[]): void {
+  #foldPlainly(
+    first: number,
+    count: number,
+    columns: readonly (Column | undefined)[],
+    base: number,
+  ): void {
     const groups = this.#groupsOf(count);
     const rows = this.#listAt(first, count);
     for (const [index, column] of columns.entries()) {
       const accumulator = this.#accumulators[index];
       if (column !== undefined) this.#fed.add(index);
       if (column === undefined || accumulator!.addColumn?.(groups, column, rows)) continue;
-      for (let i = 0; i < count; i++) accumulator!.add(groups[i]!, valueAt(column, rows[i]!));
+      const { callsUser } = AGGREGATES[this.#operator.measures[index]!.kind];
+      for (let i = 0; i < count; i++) {
+        if (callsUser) this.#task.progress.blame(base + rows[i]!);
+        accumulator!.add(groups[i]!, valueAt(column, rows[i]!));
+      }
     }
   }
 

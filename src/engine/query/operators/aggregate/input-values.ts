@@ -29,9 +29,10 @@ import { isOfDate } from "../frozen-values.ts";
 import type { Measure } from "./accumulators.ts";
 import { accumulates, BIGINTS } from "./state-layout.ts";
 
-/** Whether a measure's accumulator takes this column, and cannot refuse a value of it. */
+/** Whether a measure's accumulator takes this column, and names any value of it that it refuses. */
 export function accumulatorTakes({ kind, key }: MeasureNode, column: Column): boolean {
   if (!accumulates(kind)) return false;
+  if (AGGREGATES[kind].callsUser) return true;
   if (AGGREGATES[kind].takes === "numbers") return column.kind === "number";
   const [value = column, by = NO_COLUMN] = key === undefined ? [] : innerOf(column)!.columns;
   const isPlain = (it: Column) =>

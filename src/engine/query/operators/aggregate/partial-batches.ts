@@ -15,6 +15,7 @@ import {
 } from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { compiled } from "../../../../base/compiled.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { LIST, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
@@ -50,12 +51,30 @@ export function aggregateSink(
   writer: ChannelWriter,
 ): Sink {
   const plain = new AggregateSink(task, operator, writer);
-  const functions = operator.measures.map(({ kind }) => AGGREGATES[kind]);
-  if (functions.some((it) => it.callsUser)) return plain;
   const rows = compiled([], "") === undefined ? undefined : RowBytes.current();
   const states = rows && GroupStates.of(task, operator, writer, rows);
   if (rows === undefined || states === undefined) return plain;
-  return new BatchedAggregate({ task, operator, writer, plain, rows, states });
+  const batched = new BatchedAggregate({ task, operator, writer, plain, rows, states });
+  const callsUser = operator.measures.some(({ kind }) => AGGREGATES[kind].callsUser);
+  return callsUser ? inTurns(plain, batched, states) : batched;
+}
+
+/** Single records are not held. Each form sends its states before the other gets a record. */
+function inTurns(plain: AggregateSink, batched: BatchedAggregate, states: GroupStates): Sink {
+  return {
+    callsUser: true,
+    check: (row) => plain.check(row),
+    push(row) {
+      if (states.table.count > 0) states.send();
+      plain.push(row);
+    },
+    takeBatch: (batch, base) =>
+      batched.takeBatch(batch, base, () => {
+        plain.finish();
+        noteFastPath("folded rows", batch.rows.length);
+      }),
+    finish: () => batched.finish(),
+  };
 }
 
 interface Parts {
@@ -203,7 +222,8 @@ class BatchedAggregate implements Sink {
     held.hasOthers = false;
   }
 
-  takeBatch(batch: Batch): boolean {
+  /** `onTake` is called once it will take the batch. */
+  takeBatch(batch: Batch, base?: number, onTake?: () => void): boolean {
     const { rows, states, operator, writer } = this.#parts;
     const { grouping, measures, picked } = operator;
     const values = this.#held.isOver ? undefined : pickedColumns(batch, picked)?.values;
@@ -260,10 +280,11 @@ class BatchedAggregate implements Sink {
     }
     const keys = states.codes.finder(parts);
     if (keys === undefined) return false;
+    onTake?.();
     rows.slices(Math.min(rowsMax, keys.rowsMax), (first, count) => {
       states.makeRoom(forms, keyTypes);
       keys.find(first, count);
-      states.fold(first, count, addresses, others);
+      states.fold(first, count, addresses, others, base);
       for (const add of adders) add(first, count);
     });
     return true;

@@ -23,7 +23,7 @@ export function leavesNoTrace({ expressions }: Graph, operator: Operator): boole
 
 /** Declines a batch of which the sink would refuse a row after it has taken others. */
 export function checkedTaker(sink: Sink, take: Taker): Taker {
-  return (batch, base) => fits(sink, batch) && take(batch, base);
+  return (batch, base) => !sink.callsUser && fits(sink, batch) && take(batch, base);
 }
 
 function fits(sink: Sink, batch: Batch): boolean {

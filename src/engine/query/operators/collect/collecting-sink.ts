@@ -30,7 +30,7 @@ const LOSS_MAX = 64 * BATCH_COST;
 export type BatchSink = Sink & Required<Pick<Sink, "takeBatch">>;
 
 export function takesBatches(sink: Sink): sink is BatchSink {
-  return sink.takeBatch !== undefined;
+  return sink.takeBatch !== undefined && !sink.callsUser;
 }
 
 interface Reading {

@@ -394,6 +394,8 @@ long.each([
   "side.get(0).numbers.push(1)",
   "(side.get(0).bytes[2] = 1)",
   "side.get(0).long.sort()",
+  "(side.get(0).long.seen = 1)",
+  "(side.get(0).long.length = 21)",
   "(side.get(0).long[19] = 'b')",
 ])("a function cannot change a side: %s", async (change) => {
   using folder = new RunFolder({

@@ -35,8 +35,8 @@ test("a filter skips row groups and pages, but no row that another branch needs"
     "job.js": `import { from, parquet } from "sheaf";
       const all = from(parquet(), { path: "t.parquet" });
       const near = (id, to) => id >= to - 1 && id <= to;
-      export default all.filter((row) => near(row.id, 16384))
-        .concat(all.filter("id", (id) => id === 90001)).select("id", "tag", "note");`,
+      export default all.filter((row) => near(row.id, 16384)).distinct("id")
+        .concat(all.filter("id", (id) => id === 90001).distinct("id")).select("id", "tag", "note");`,
   });
   const { stdout, stderr } = await analyzed(folder, "--map-tasks", "3");
   expect(stdout).toBe("id,tag,note\n16383,t3,\n16384,t4,note 16384\n90001,t1,note 90001\n");

@@ -152,7 +152,9 @@ function useOfStored(
     const { by } = node;
     const key =
       typeof by === "string" ? useAt([by], "kept") : inputUse(expressions.get(by)!, "kept");
-    return bothUses(sideUse(e, wanted, name), key);
+    // A replay shows all that the function returns, so the fields that it names are kept.
+    const named = sideUse(e, "kept", name);
+    return bothUses(typeof named === "object" ? named : sideUse(e, wanted, name), key);
   });
   return uses.reduce(bothUses, NO_USES)!;
 }

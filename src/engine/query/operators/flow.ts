@@ -15,7 +15,7 @@ import { checkedTaker, leavesNoTrace } from "./batches/careful-batches.ts";
 import { type Branch, effectsAfter, intoBranches } from "./branches.ts";
 import { Calls } from "./calls.ts";
 import { CollectedProbes } from "./collect/collected-probes.ts";
-import { CollectingSink, readingOf, takesBatches } from "./collect/collecting-sink.ts";
+import { CollectingSink, readingOf, takesCollected } from "./collect/collecting-sink.ts";
 import { drawSink } from "./draw.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
 import {
@@ -217,7 +217,7 @@ export class Flow {
     const sink = shuffleSink!(operator, port);
     // An aggregate takes no batches without WebAssembly, or without room for its table.
     const mayCollect = task.spec.kind === "map" && this.#allowsBatches && "picked" in operator;
-    const timed = mayCollect && takesBatches(sink) ? this.profile.sink(edge, sink) : undefined;
+    const timed = mayCollect && takesCollected(sink) ? this.profile.sink(edge, sink) : undefined;
     this.#collecting =
       timed && mayCollect ? new CollectingSink(timed, readingOf(operator, port)) : undefined;
     const next = this.#entryOf(this.#collecting ?? sink);

@@ -49,7 +49,7 @@ export class OpenValues {
   }
 
   addList(list: readonly unknown[]): void {
-    this.#lists.push([list, contentsOf(list)]);
+    this.#lists.push([list, snapshotOf(list)]);
   }
 
   get areChanged(): boolean {
@@ -57,7 +57,7 @@ export class OpenValues {
       list.length !== copy.length || copy.some((it, at) => !Object.is(it, list[at]));
     return (
       this.#numbers.reduce(checksumOf, 0) !== this.#checksum ||
-      this.#lists.some(([list, copy]) => differ(contentsOf(list), copy))
+      this.#lists.some(([list, copy]) => differ(snapshotOf(list), copy))
     );
   }
 }
@@ -92,8 +92,8 @@ export function freezeAll<V>(value: V, open: OpenValues): V {
   return Object.freeze(value);
 }
 
-/** With the properties that it has besides its items. */
-function contentsOf(list: readonly unknown[]): unknown[] {
+/** Its items, its other properties and its length. */
+function snapshotOf(list: readonly unknown[]): unknown[] {
   const all: unknown[] = Object.values(list);
   all.push(list.length);
   return all;

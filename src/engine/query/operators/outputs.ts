@@ -22,7 +22,7 @@ import { type Projection, storedProjection } from "../physical/projections.ts";
 import { mappedOf } from "./batches/batch-ways.ts";
 import { asBatch, asColumn } from "./batches/columns.ts";
 import { RowBytes } from "./batches/row-bytes.ts";
-import { CollectingSink, takesBatches } from "./collect/collecting-sink.ts";
+import { CollectingSink, takesCollected } from "./collect/collecting-sink.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
 import { StoredRecordsWriter, storedCodecs } from "./encoding/stored-records.ts";
 import { type FlowTask, makerOf, type Push, type Sink } from "./flow-task.ts";
@@ -43,7 +43,7 @@ export async function outputSink(
   if (destination === undefined || task.work.writesRuns === true) {
     const run = projected(storedProjection(task.graph, operator), runSink(task, operator, open()));
     const reading = { id: operator.id + STORE_ID, port: 0, fields: [], isNarrow: false };
-    return mayCollect && takesBatches(run) ? new CollectingSink(run, reading) : run;
+    return mayCollect && takesCollected(run) ? new CollectingSink(run, reading) : run;
   }
   if (destination.format === "sink" || destination.format === "records")
     return await encodedSink(task, operator as OperatorOf<"write">, open());

@@ -29,7 +29,7 @@ import { isOfDate } from "../frozen-values.ts";
 import type { Measure } from "./accumulators.ts";
 import { accumulates, BIGINTS } from "./state-layout.ts";
 
-/** Whether a measure's accumulator takes this column, and names any value of it that it refuses. */
+/** Whether a measure's accumulator takes this column. Only a `fold` may then fail on a value. */
 export function accumulatorTakes({ kind, key }: MeasureNode, column: Column): boolean {
   if (!accumulates(kind)) return false;
   if (AGGREGATES[kind].callsUser) return true;

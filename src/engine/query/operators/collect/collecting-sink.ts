@@ -29,7 +29,8 @@ const LOSS_MAX = 64 * BATCH_COST;
 
 export type BatchSink = Sink & Required<Pick<Sink, "takeBatch">>;
 
-export function takesBatches(sink: Sink): sink is BatchSink {
+/** Collected batches have no ordinals, so no function of the user's may get their rows. */
+export function takesCollected(sink: Sink): sink is BatchSink {
   return sink.takeBatch !== undefined && !sink.callsUser;
 }
 

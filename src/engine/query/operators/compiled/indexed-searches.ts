@@ -28,13 +28,13 @@ function isSide(list: Expression): boolean {
 
 function indexed(e: Loop): Expression | undefined {
   const { list, item, index, body } = partsOf(e);
+  if (!isSide(list) && list.kind !== "constant") return undefined;
   if (!/^(find|some|filter)$/.test(e.name) || nodesInBody(body).has(index)) return undefined;
   let test = resultOf(body);
   while (test.kind === "operator" && test.name === "&&") test = test.args[0]!;
   if (test.kind !== "operator" || test.name !== "===") return undefined;
   const isOfItem = (it: Expression) => it === item || (it.kind === "field" && it.of === item);
   const [own, key] = isOfItem(test.args[0]!) ? test.args : test.args.toReversed();
-  if (!isSide(list) && list.kind !== "constant") return undefined;
   if (!isOfItem(own!) || nodesInBody(key!).has(item) || has(key!, "count")) return undefined;
   // The other items take no steps, so these must not fail for them.
   const isHarmless = (it: Expression) =>

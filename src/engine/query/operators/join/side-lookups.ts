@@ -165,9 +165,9 @@ function finderOf(
 /** Those that the records have. Undefined if some have one that others lack. */
 function commonNames(side: Side, names: readonly string[]): string[] | undefined {
   const records = [...side.values()];
-  const countOf = (name: string) => records.filter((it) => name in Object(it)).length;
-  const given = names.filter((name) => countOf(name) > 0);
-  return given.every((name) => countOf(name) === records.length) ? given : undefined;
+  const counts = names.map((name) => records.filter((it) => name in Object(it)).length);
+  const areRegular = counts.every((count) => count === 0 || count === records.length);
+  return areRegular ? names.filter((_, at) => counts[at]! > 0) : undefined;
 }
 
 function tableOf(side: Side, names: readonly string[], bytesMax: number): SideTable | null {

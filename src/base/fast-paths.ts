@@ -31,6 +31,7 @@ export type FastPath =
   | "merged states"
   | "padded decimals"
   | "projected columns"
+  | "recent texts"
   | "scanned keys"
   | "side lookups"
   | "sort ranges"

@@ -24,6 +24,16 @@ const FEW: usize = 16;
 /** One pass uses at most 2^11 buckets, so that the array of their ends fits in the cache. */
 const BUCKET_BITS_MAX: u32 = 11;
 
+let spare: usize = 0;
+
+/**
+ * Names room for a copy of all entries; 0 if there is none. With it, entries keep their order
+ * within a bucket, so equal keys need not be sorted by their addresses afterwards.
+ */
+export function setSpare(address: usize): void {
+  spare = address;
+}
+
 /** Writes a record without a partition. Returns its end. */
 export function addRecord(
   at: usize,
@@ -223,6 +233,16 @@ function distribute(
     store<u32>(heads + bucket, start);
     start += load<u32>(ends + bucket);
     store<u32>(ends + bucket, start);
+  }
+  if (spare !== 0) {
+    memory.copy(spare, from, to - from);
+    for (let at = spare, end = spare + (to - from); at < end; at += ENTRY_BYTES) {
+      const head = heads + ((((load<u64>(at + offset) >> shift) & mask) as usize) << 2);
+      const target = load<u32>(head) as usize;
+      store<u32>(head, (target + ENTRY_BYTES) as u32);
+      v128.store(target, v128.load(at));
+    }
+    return;
   }
   // Each step swaps an entry into its bucket. The loop goes through all positions of a bucket
   // instead of following a chain of swaps, so the processor can overlap the steps.

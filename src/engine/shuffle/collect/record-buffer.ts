@@ -185,11 +185,13 @@ export class RecordBuffer {
 
   /** Sorts the records. Afterwards none can be added until `clear`. */
   sort(): SortedRecords {
+    const spareBytes = this.freeBytes;
     this.freeBytes = 0;
     return new SortedRecords({
       memory: this.memory,
       end: this.#end,
       count: this.count,
+      spareBytes,
       partitions: this.#partitions,
       partitionOf: this.#partitionOf,
       storesPartitions: this.#storesPartitions,

@@ -7,6 +7,13 @@ import { RecordBuffer } from "./record-buffer.ts";
 
 /** The indexes of the keys in sorted order, with a kernel or without. */
 function sortedIndexes(keys: readonly Buffer[], kernels: "on" | "off"): number[] {
+  const [roomy, full] = [false, true].map((isFull) => sortedIn(keys, kernels, isFull));
+  expect(full).toEqual(roomy);
+  return roomy!;
+}
+
+/** A full buffer is sorted in place. */
+function sortedIn(keys: readonly Buffer[], kernels: "on" | "off", isFull: boolean): number[] {
   vi.stubEnv("SHEAF_KERNELS", kernels);
   const memory = new SlotMemory(1 << 24);
   expect(memory.kernel(sortCode) !== undefined).toBe(kernels === "on");
@@ -17,6 +24,7 @@ function sortedIndexes(keys: readonly Buffer[], kernels: "on" | "off"): number[]
     index.writeInt32LE(i);
     buffer.add(key, 0, key.length, index, 0, 4);
   }
+  if (isFull) buffer.freeBytes = 0;
   return readAll(buffer.sort().source(0)).map(({ value }) => value.readInt32LE());
 }
 

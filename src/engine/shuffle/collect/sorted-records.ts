@@ -42,6 +42,7 @@ export interface SortKernel {
   enterRecords(from: number, to: number, entries: number, stored: boolean, hashed: number): number;
   sortByPartition(from: number, to: number, partitions: number, ends: number): void;
   sortByKey(from: number, to: number, scratch: number): void;
+  setSpare(address: number): void;
 }
 
 /** The records at the start of an arena. There must be room for their entries after them. */
@@ -50,6 +51,8 @@ export interface CollectedRecords {
   /** The address after the last record. */
   readonly end: number;
   readonly count: number;
+  /** How much more of the arena the sort may use, after the entries. */
+  readonly spareBytes?: number;
   readonly partitions: number;
   /** Undefined if there is one partition. */
   readonly partitionOf: PartitionOf | undefined;
@@ -123,6 +126,7 @@ export class SortedRecords implements RecordSource {
     const [from, to] = [this.#addressOf(0), this.#addressOf(count)];
     const by = partitionOf?.by;
     const hashed = by === "hash" ? partitions : 1;
+    kernel.setSpare((records.spareBytes ?? 0) >= to - from ? to : 0);
     kernel.enterRecords(memory.arenaOffset, end, from, storesPartitions, hashed);
     if (partitionOf === undefined || by === "range") {
       kernel.sortByKey(from, to, SORT_SCRATCH.offset);

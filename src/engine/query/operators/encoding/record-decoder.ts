@@ -8,17 +8,14 @@ import { readWtf8 } from "../../../../api/codec/wtf8.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import { assert } from "../../../../base/assert.ts";
 import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
-import { compiled } from "../../../../base/compiled.ts";
 import { dateAt, FineDate } from "../../../../base/fine-date.ts";
-import { literal, rowMaker } from "../../../../formats/rows/make-row.ts";
 import { Decimal } from "../../../../types/decimal.ts";
 import { RecordEncoder } from "./record-encoder.ts";
 import { BYTE_ARRAYS, isNumberTag, SHAPES, SMALL_NUMBERS, TAG } from "./record-format.ts";
+import { type ReadShape, shapeReader } from "./shape-reader.ts";
 
 /** A shape gets a generated function after this many objects. Most rare shapes never do. */
 const PLAIN_READS_MAX = 32;
-
-type ReadShape = (decoder: RecordDecoder, reader: ByteReader) => object;
 
 export class RecordDecoder {
   /** The shapes of the encoder, by their numbers. It may grow. */
@@ -146,14 +143,7 @@ export class RecordDecoder {
     assert(shape !== undefined, "a shape is known before its first record");
     let reads = 0;
     const readPlainly: ReadShape = (decoder, reader) => {
-      if (++reads === PLAIN_READS_MAX) {
-        // This tells V8 that the fields may hold anything. If a field of integers got a fraction
-        // later, it could go on making objects of the old hidden class, and migrate each of them.
-        for (const value of [null, 0, 0.5]) rowMaker(shape)(shape.map(() => value));
-        const values = shape.map(() => "decoder.read(reader)");
-        const code = `return ${literal(shape, values)};`;
-        this.#readers[number] = compiled<ReadShape>(["decoder", "reader"], code) ?? readPlainly;
-      }
+      if (++reads === PLAIN_READS_MAX) this.#readers[number] = shapeReader(shape) ?? readPlainly;
       return Object.fromEntries(shape.map((name) => [name, decoder.read(reader)]));
     };
     this.#readers[number] = readPlainly;

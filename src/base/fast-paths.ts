@@ -17,6 +17,7 @@ export type FastPath =
   | "decimal digits"
   | "decoded shapes"
   | "distinct rows"
+  | "eliminated sorts"
   | "folded rows"
   | "hash shuffle"
   | "ignored nulls"

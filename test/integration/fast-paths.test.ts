@@ -69,6 +69,33 @@ const QUERIES: Query[] = [
           mixed: of.maxBy("id", (it) => (it.id === 8000 ? it.at : it.id % 3)),
         })),
   ],
+  ...(["id", "note"] as const).flatMap((value) =>
+    (["number", "date", "text", "long", "sparse", "sparseText", "odd"] as const).map(
+      (by): Query => [
+        "eliminated sorts",
+        `the first and the last ${value} in both orders of a ${by} key with ties`,
+        (rows) => {
+          const keyed = rows.map(({ id, shop, at }) => ({
+            ...{
+              id,
+              key: id % 499,
+              note: `${"é".repeat(40)}${id}`,
+              number: (id % 7) * (id % 2 ? -1 : 1),
+            },
+            ...{ date: new Date(at.getTime() - (at.getTime() % 1e10)), text: `t${id % 5}` },
+            ...{ long: BigInt(id % 5) * 2n ** 59n, odd: id < 8500 ? id % 3 : (id % 2) / (id % 3) },
+            ...{
+              sparse: id < 8500 ? id % 3 : shop,
+              sparseText: id > 8500 && id % 3 ? undefined : "t",
+            },
+          }));
+          const ends = (of) => ({ first: of.first(value), last: of.last(value) });
+          const rising = keyed.sortBy(by).groupBy("key").aggregate(ends);
+          return rising.concat(keyed.groupBy("key").sortBy({ descending: by }).aggregate(ends));
+        },
+      ],
+    ),
+  ),
   ...[7, 3000].map(
     (groups): Query => [
       "best values",

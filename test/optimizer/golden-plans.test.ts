@@ -38,6 +38,12 @@ const QUERIES = {
   "a limit reaches its sort": `sales.sortBy("amount").map((it) => it.amount * 2).take(5)`,
   "distinct after a sort keeps the first of each group": `sales
     .sortBy({ descending: "amount" }).distinct("shop", (it) => it.product)`,
+  "first and last after a sort are chosen by its key": `sales.sortBy({ descending: "amount" })
+    .groupBy("shop").aggregate((of) => ({ a: of.first("note"), z: of.last("note"), n: of.count() }))`,
+  "a list needs its sort": `sales.groupBy("shop").sortBy("amount")
+    .aggregate((of) => ({ a: of.first("note"), all: of.list("note") }))`,
+  "many distinct values get a shuffle of their own, and few do not": `sales.aggregate((of) => ({
+    shops: of.countDistinct("shop"), notes: of.countDistinct("note"), n: of.countDistinct("amount") }))`,
   "an aggregate that is spelt twice runs once": `totals().concat(totals().take(1))`,
   "small tables are joined first": `sold
     .join(towns, ([, shop]) => shop.town, "id").filter(([, town]) => town.country === "NO")`,

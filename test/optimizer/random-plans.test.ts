@@ -14,9 +14,22 @@ const QUERIES = Number(process.env.SHEAF_TEST_GRAPHS ?? 400);
 class PlanModel extends DatasetModel {
   override async records(node: DatasetNode): Promise<unknown[]> {
     if (node.kind === "join" && node.as) return await super.records({ ...node, as: undefined });
+    if (node.kind === "aggregate" && node.measures.some(({ end }) => end))
+      return await super.records(withSort(node));
     const records = await super.records(node);
     return node.kind === "window" ? records.map((merged) => [merged, merged]) : records;
   }
+}
+
+/** What `end` means. */
+function withSort(node: DatasetNode & { kind: "aggregate" }): DatasetNode {
+  const { kind, key, end } = node.measures.find((it) => it.end)!;
+  const orders = [{ by: key!, isDescending: (kind === "maxBy") === (end === "first") }];
+  return {
+    ...node,
+    orders,
+    measures: node.measures.map((it) => ({ ...it, kind: it.end ?? it.kind })),
+  };
 }
 
 test("optimized plans give the records, counters and failures of the array model", async () => {

@@ -23,7 +23,7 @@ export class ExactSum {
   special = 0;
 
   clear(): void {
-    this.parts.length = 0;
+    this.#keep(0);
     this.#large = 0n;
     this.special = 0;
   }
@@ -46,8 +46,13 @@ export class ExactSum {
       const lost = small - (sum - large);
       if (lost !== 0) parts[count++] = lost;
     }
-    parts.length = count;
-    if (sum !== 0) parts.push(sum);
+    if (sum !== 0) parts[count++] = sum;
+    this.#keep(count);
+  }
+
+  /** Setting the length of an array would call the runtime, and free its memory. */
+  #keep(count: number): void {
+    while (this.parts.length > count) this.parts.pop();
   }
 
   get isZero(): boolean {

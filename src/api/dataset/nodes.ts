@@ -69,6 +69,11 @@ export interface MeasureNode {
   readonly isNullable?: boolean;
   /** For `minBy` and `maxBy`: what is compared. */
   readonly key?: Picker;
+  /**
+   * Set by the optimizer if one of these stands for `first` or `last` after a sort. Missing keys
+   * then come last, and equal ones stay in their order.
+   */
+  readonly end?: "first" | "last";
   readonly fold?: FoldNode;
   /** In a window; without it, the whole group. A duration is in milliseconds. */
   readonly frame?: Frame;

@@ -123,8 +123,9 @@ export function release(
 
 /**
  * Keeps one of the encoded values [starts[i], ends[i]) for each group: that of the first row with
- * the greatest of `sign` times the keys. Without keys, that of the first row if `sign` is negative,
- * and otherwise that of the last. See `Choice` in `encoded-choices.ts`.
+ * the greatest of `sign` times the keys, or with `takesLast` the last such row. Without keys, that
+ * of the first row if `sign` is negative, and otherwise that of the last.
+ * See `Choice` in `encoded-choices.ts`.
  */
 export function encoded(
   size: usize,
@@ -135,6 +136,7 @@ export function encoded(
   areLongs: bool,
   mayLack: bool,
   sign: f64,
+  takesLast: bool,
   starts: usize,
   ends: usize,
 ): void {
@@ -144,11 +146,12 @@ export function encoded(
     if (areLongs) {
       const given = load<i64>(keys + (load<u32>(rows + i) << 3));
       const key = sign < 0 ? ~given : given;
-      if ((mayLack && given === i64.MIN_VALUE) || !(isFirst || key > load<i64>(at))) continue;
+      const wins = takesLast ? key >= load<i64>(at) : key > load<i64>(at);
+      if ((mayLack && given === i64.MIN_VALUE) || !(isFirst || wins)) continue;
       store<i64>(at, key);
     } else {
       const key = keys === 0 ? sign * Infinity : sign * valueAt(keys, rows + i);
-      const isLater = keys === 0 && sign > 0;
+      const isLater = keys === 0 ? sign > 0 : takesLast && key === load<f64>(at);
       if (Number.isNaN(key) || !(isLater || isFirst || key > load<f64>(at))) continue;
       store<f64>(at, key);
     }

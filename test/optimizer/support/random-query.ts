@@ -172,6 +172,23 @@ export function randomQuery(below: (count: number) => number): string {
         const order = one(['"t"', '{ descending: "n" }', "(r) => r.n % 2"]);
         return { ...start, code: `${start.code}.sortBy(${order}).distinct("k", (r) => r.s)` };
       },
+      () => {
+        const order = one(['"t"', '{ descending: "n" }', "(r) => r.n % 2", '{ descending: "s" }']);
+        const calls = [`.sortBy(${order})`, '.groupBy("k")'];
+        const ends = '.aggregate((of) => ({ n: of.last("id"), s: of.first("s"), m: of.count() }))';
+        return flat(
+          `${table().code}${one([calls, calls.toReversed()]).join("")}${ends}`,
+          "k",
+          "n",
+          "s",
+        );
+      },
+      () => {
+        const [k, s] = [false, true].map((isText) => `(r) => ${value(query, isText)}`);
+        const [n, m] = [0, 1].map(() => one([`of.countDistinct(${s})`, `of.sum(${k})`]));
+        const all = `(of) => ({ n: ${n}, k: of.countDistinct(${k}), s: of.max(${s}), m: ${m} })`;
+        return flat(`${query.code}.aggregate(${all})`, "k", "n", "s");
+      },
       () => same(`.concat(${filter(query).code})`),
       () => same(".sortBy((r) => JSON.stringify(r)).map((r) => r).take(20)"),
       () => ({

@@ -17,6 +17,7 @@ import { typeName } from "../../../types/type-names.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import type { Cardinality } from "../../query/logical/cardinality.ts";
 import {
+  countsAllValues,
   isScan,
   joinedNodes,
   type LogicalPlan,
@@ -121,6 +122,9 @@ function mayGain(nodes: readonly PlanNode[]): boolean {
   const isOpen = (node: PlanNode) =>
     nodeInputs(node).length > 1 ||
     (node.kind === "filter" && !isScan(node) && node.parent.kind !== "records") ||
+    (/^(aggregate|distinct)$/.test(node.kind) && nodeInputs(node)[0]!.kind === "sort") ||
+    (node.kind === "aggregate" && node.orders.length > 0) ||
+    countsAllValues(node) ||
     (node.kind === "take" && /^(map|select)$/.test(node.parent.kind));
   return nodes.length <= OPTIMIZED_NODES_MAX && nodes.some(isOpen);
 }

@@ -22,6 +22,7 @@ import {
 import { Properties } from "../../query/logical/properties.ts";
 import type { Source } from "../../query/physical/operators.ts";
 import { recordTypeOf } from "../../query/physical/schema/record-type.ts";
+import { largeCounts } from "../../query/rules/distinct-aggregation.ts";
 import {
   COST_BASED_RULES,
   HEURISTIC_RULES,
@@ -74,13 +75,19 @@ export class Optimizer {
     let cardinality = new Cardinality(properties, () => undefined);
     const pushed = optimize(this.#written, HEURISTIC_RULES, { properties, cardinality, mayRescan });
     if (sizeOf([...this.#tables.values()].flatMap(({ files }) => files)) >= SAMPLED_BYTES_MIN)
-      cardinality = await this.cardinalityOf(joinedNodes(pushed));
+      cardinality = await this.cardinalityOf(joinedNodes(pushed), nodesOf(pushed));
     const best = optimize(pushed, COST_BASED_RULES, { properties, cardinality, mayRescan });
     return { plans: [...new Set([best, pushed])], cardinality };
   }
 
-  /** Estimates once without statistics, to learn which of them these nodes need. */
-  async cardinalityOf(nodes: readonly PlanNode[]): Promise<Cardinality> {
+  /**
+   * Estimates once without statistics, to learn which of them the rows of `nodes` need, and the
+   * distinct counts among `others`.
+   */
+  async cardinalityOf(
+    nodes: readonly PlanNode[],
+    others: readonly PlanNode[] = [],
+  ): Promise<Cardinality> {
     const wanted = new Map<Site, Map<string, ColumnUse>>();
     const trial = new Cardinality(this.properties, ({ site }, columns, isKey) => {
       const uses = wanted.get(site) ?? new Map<string, ColumnUse>();
@@ -90,6 +97,8 @@ export class Optimizer {
       return undefined;
     });
     for (const node of nodes) trial.rowsOf(node);
+    for (const node of others)
+      largeCounts(node, { properties: this.properties, cardinality: trial });
     const found = new Map<Site, Statistics>();
     for (const [site, columns] of wanted) {
       const { source, files } = this.#tables.get(site)!;

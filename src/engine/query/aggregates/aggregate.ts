@@ -61,7 +61,8 @@ export interface Accumulator {
   check(value: unknown): void;
   /** Gives a group the state of no values. Groups start in order, and 0 ends all earlier ones. */
   start(group: number): void;
-  add(group: number, value: unknown): void;
+  /** With `isOwn`, it may keep and change the value without a copy. */
+  add(group: number, value: unknown, isOwn?: boolean): void;
   /** As `add`, for each of these rows and its group. False if it needs them one by one. */
   addColumn?(groups: Int32Array, column: Column, rows: Int32Array): boolean;
   /** As `add`, for values that kernels have written as `context.writeValue` would. */

@@ -22,12 +22,12 @@ export class Chosen implements Accumulator {
 
   /** `sign` is -1 if it keeps the least or the first value, and 1 for the greatest or the last. */
   constructor(
-    { site }: MeasureNode,
+    { site, end }: MeasureNode,
     { copier }: AggregateContext,
     sign: number,
     replaces: Replaces,
   ) {
-    this.best = new BestValues(sign);
+    this.best = new BestValues(sign, end === "last");
     this.#site = site;
     this.#copier = copier;
     this.#replaces = replaces;

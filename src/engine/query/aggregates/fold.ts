@@ -30,7 +30,7 @@ class UserFold implements Accumulator {
   readonly #site: Site;
   readonly #copier: AggregateContext["copier"];
   #states: unknown[] = [];
-  /** For each group: how many values it has, and the size of its state when that was measured. */
+  /** For each group: how many values have given a state that is no number, and the size of its state when that was measured. */
   #counts = new Int32Array(16);
   #sizes = new Int32Array(16);
 
@@ -53,8 +53,8 @@ class UserFold implements Accumulator {
   }
 
   /** The state may keep the value, so it gets a copy that is no slice of the input. */
-  #added(state: unknown, value: unknown): unknown {
-    const own = typeof value === "number" ? value : this.#copier.copy(value, this.#site);
+  #added(state: unknown, value: unknown, isOwn = typeof value === "number"): unknown {
+    const own = isOwn ? value : this.#copier.copy(value, this.#site);
     return this.#returned("add", state, this.#fold.add(state, own));
   }
 
@@ -64,11 +64,13 @@ class UserFold implements Accumulator {
     throw errorAt(this.#site, new SheafError("VALUE_INVALID", message));
   }
 
-  add(group: number, value: unknown): void {
-    this.#states[group] = this.#added(this.#states[group], value);
+  add(group: number, value: unknown, isOwn?: boolean): void {
+    const state = this.#added(this.#states[group], value, isOwn || undefined);
+    this.#states[group] = state;
+    if (typeof state === "number") return;
     const count = ++this.#counts[group]!;
     if ((count & (count - 1)) !== 0) return;
-    const size = this.#copier.check(this.#states[group], this.#site);
+    const size = this.#copier.check(state, this.#site);
     this.extraBytes += SIZE_FACTOR * (size - this.#sizes[group]!);
     this.#sizes[group] = size;
   }

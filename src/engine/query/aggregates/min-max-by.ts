@@ -1,6 +1,7 @@
 /** `minBy` and `maxBy`: the value of the first row with the least or the greatest key. */
 
 import type { MeasureNode } from "../../../api/dataset/nodes.ts";
+import { noteFastPath } from "../../../base/fast-paths.ts";
 import type { AggregateContext, AggregateFunction } from "./aggregate.ts";
 import { Chosen, NONE } from "./chosen.ts";
 
@@ -21,12 +22,17 @@ function extremeBy(sign: -1 | 1): AggregateFunction {
 
 class ExtremeBy extends Chosen {
   constructor(measure: MeasureNode, context: AggregateContext, sign: number) {
+    const { end } = measure;
     super(measure, context, sign, (old, pair) => {
       const key = (pair as Pair)[1];
-      if (key === undefined || key === null) return false;
       const other = old === NONE ? key : (old as Pair)[1];
-      return (sign * context.compare(key, other) > 0 && key !== other) || old === NONE;
+      if (key === undefined || key === null)
+        return end === "last" || (end === "first" && old === NONE);
+      if (other === undefined || other === null) return end === "first";
+      const order = sign * context.compare(key, other);
+      return old === NONE || (order === 0 || key === other ? end === "last" : order > 0);
     });
+    if (end !== undefined) noteFastPath("eliminated sorts", 1);
   }
 
   override finish(): unknown {

@@ -1,5 +1,6 @@
 /** `standardDeviation` of a sample, from exact sums of the values and of their squares. */
 
+import { ExactSum } from "../../../api/aggregates/exact-sum.ts";
 import { FLOAT64 } from "../../../types/data-type.ts";
 import {
   type AggregateFunction,
@@ -8,7 +9,7 @@ import {
   type StateWriter,
 } from "./aggregate.ts";
 import { Moments, REST_BYTES } from "./exact/moments.ts";
-import { Sums } from "./exact/sums.ts";
+import { lostInProduct, Sums } from "./exact/sums.ts";
 export const standardDeviation: AggregateFunction = {
   takes: "numbers",
   kernel: "squares",
@@ -55,10 +56,17 @@ class StandardDeviation extends Moments {
     if (count < 2) return undefined;
     // The count times the squares, minus the square of the sum. It is exact, so nothing cancels
     // out.
-    const spread = new Sums();
+    spread.clear();
     const parts = this.sums.partsOf(0);
-    for (const square of this.#squares.partsOf(0)) spread.addProduct(0, count, square);
-    for (const a of parts) for (const b of parts) spread.addProduct(0, -a, b);
+    for (const square of this.#squares.partsOf(0)) addProduct(count, square);
+    for (const a of parts) for (const b of parts) addProduct(-a, b);
     return Math.sqrt(Math.max(0, spread.total) / count / (count - 1));
   }
+}
+
+const spread = new ExactSum();
+
+function addProduct(a: number, b: number): void {
+  spread.add(a * b);
+  spread.add(lostInProduct(a * b, a, b));
 }

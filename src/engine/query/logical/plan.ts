@@ -84,6 +84,12 @@ export function joinedNodes(plan: LogicalPlan): PlanNode[] {
   return nodesUnder(...nodesOf(plan).filter(({ kind }) => kind === "join"));
 }
 
+/** Whether a node has a `countDistinct` over all its records. */
+export function countsAllValues(node: PlanNode): node is NodeOf<"aggregate"> {
+  if (node.kind !== "aggregate" || node.key !== undefined) return false;
+  return node.measures.some(({ kind }) => kind === "countDistinct");
+}
+
 /** Whether a node is a scan, or filters one directly. */
 export function isScan(node: PlanNode): boolean {
   return node.kind === "filter" ? isScan(node.parent) : node.kind === "files";

@@ -71,8 +71,8 @@ function wordsOf(node: PlanNode, properties: Properties): (string | undefined)[]
         by ? shown(properties.picked(by, node.parent)) : "";
       const measures = node.measures
         .map(
-          ({ kind, frame, by, key }) =>
-            `${frame ? `${frame} ` : ""}${kind}(${(key === undefined ? [by] : [by, key]).map(text).join(", ")})`,
+          ({ kind, frame, by, key, end }) =>
+            `${frame || end ? `${frame ?? end} ` : ""}${kind}(${(key === undefined ? [by] : [by, key]).map(text).join(", ")})`,
         )
         .join(", ");
       return [node.kind, measures, node.key && `by ${[node.key.by].flat().map(text).join(", ")}`];

@@ -159,7 +159,8 @@ export class Properties {
     const results = measures.map(({ name, kind, by }): [string, ValueType] => {
       if (kind === "count" || kind === "countDistinct") return [name, { kind: "number" }];
       const of = by === undefined ? ANY : typeOf(this.picked(by, parent), input);
-      if (/^(min|max|first|last)$/.test(kind)) return [name, { ...of, isNullable: true }];
+      if (/^(min|max|minBy|maxBy|first|last)$/.test(kind))
+        return [name, { ...of, isNullable: true }];
       const isNumber =
         of.kind === "number" && /^(sum|average|standardDeviation|quantile)$/.test(kind);
       return [name, isNumber ? { kind: "number", isNullable: true } : DATA];

@@ -4,6 +4,7 @@ import type { Cardinality } from "../logical/cardinality.ts";
 import { inputsOf, type LogicalPlan, mapInputs, nodesOf, type PlanNode } from "../logical/plan.ts";
 import type { Properties } from "../logical/properties.ts";
 import { disjunctionPushdown } from "./disjunction-pushdown.ts";
+import { distinctAggregation } from "./distinct-aggregation.ts";
 import { joinOrder } from "./join-order.ts";
 import { keySimplification } from "./key-simplification.ts";
 import { limitPushdown } from "./limit-pushdown.ts";
@@ -12,6 +13,7 @@ import { predicatePushdown } from "./predicate-pushdown.ts";
 import type { Rule } from "./rule.ts";
 import { runtimeFilters } from "./runtime-filters.ts";
 import { separateScans } from "./separate-scans.ts";
+import { sortElimination } from "./sort-elimination.ts";
 import { sortedDistinct } from "./sorted-distinct.ts";
 import { spreadPruning } from "./spread-pruning.ts";
 import { subplanReuse } from "./subplan-reuse.ts";
@@ -24,11 +26,17 @@ export const HEURISTIC_RULES: readonly Rule[] = [
   disjunctionPushdown,
   limitPushdown,
   sortedDistinct,
+  sortElimination,
   subplanReuse,
   spreadPruning,
 ];
 
-export const COST_BASED_RULES: readonly Rule[] = [joinOrder, partialAggregation, runtimeFilters];
+export const COST_BASED_RULES: readonly Rule[] = [
+  joinOrder,
+  partialAggregation,
+  runtimeFilters,
+  distinctAggregation,
+];
 
 export interface Optimized extends LogicalPlan {
   /** The names of the rules that have changed it. */

@@ -41,15 +41,11 @@ export class Sums {
     this.rests.get(at)!.add(value);
   }
 
-  /** Adds a product without rounding it (Dekker, 1971). */
+  /** Adds a product without rounding it. */
   addProduct(at: number, a: number, b: number): void {
     const product = a * b;
     this.add(at, product);
-    const aHigh = upperHalf(a);
-    const bHigh = upperHalf(b);
-    const aLow = a - aHigh;
-    const bLow = b - bHigh;
-    const lost = aLow * bLow - (product - aHigh * bHigh - aLow * bHigh - aHigh * bLow);
+    const lost = lostInProduct(product, a, b);
     if (lost !== 0) this.add(at, lost);
   }
 
@@ -86,6 +82,15 @@ export class Sums {
 function lostIn(sum: number, a: number, b: number): number {
   const taken = sum - a;
   return a - (sum - taken) + (b - taken);
+}
+
+/** What rounding has lost in `product`, which is `a * b` (Dekker, 1971). */
+export function lostInProduct(product: number, a: number, b: number): number {
+  const aHigh = upperHalf(a);
+  const bHigh = upperHalf(b);
+  const aLow = a - aHigh;
+  const bLow = b - bHigh;
+  return aLow * bLow - (product - aHigh * bHigh - aLow * bHigh - aHigh * bLow);
 }
 
 /** The upper 26 bits of a number. */

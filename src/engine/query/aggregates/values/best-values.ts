@@ -29,12 +29,15 @@ const ROOM_BYTES = 4;
 
 export class BestValues {
   readonly #sign: number;
+  /** Whether the last of equal keys wins, and not the first. */
+  readonly #takesLast: boolean;
   readonly #data = new ByteWriter();
   #words: Int32Array = new Int32Array(0);
   #doubles: Float64Array = new Float64Array(0);
   #groups = 0;
 
-  constructor(sign: number) {
+  constructor(sign: number, takesLast: boolean) {
+    this.#takesLast = takesLast;
     this.#sign = sign;
   }
 
@@ -49,7 +52,7 @@ export class BestValues {
 
   /**
    * Lists the rows that win in `chosen`, keeps only their `groups`, which are below `count`, and
-   * returns how many these are. Of equal keys the first wins; without keys, the first or last row.
+   * returns how many these are. Without keys, the first or the last row wins.
    */
   choose(
     groups: Int32Array,
@@ -84,24 +87,27 @@ export class BestValues {
 
   #byNumbers(groups: Int32Array, keys: Float64Array, rows: Int32Array): void {
     const [words, doubles, sign] = [this.#words, this.#doubles, this.#sign];
+    const takesLast = this.#takesLast;
     for (let i = 0; i < rows.length; i++) {
       const at = GROUP_WORDS * groups[i]!;
       const key = sign * keys[rows[i]!]!;
-      if (isEmpty(words, at) ? Number.isNaN(key) : !(key > doubles[(at + KEY) >> 1]!)) continue;
+      const best = doubles[(at + KEY) >> 1]!;
+      const wins = key > best || (takesLast && key === best);
+      if (isEmpty(words, at) ? Number.isNaN(key) : !wins) continue;
       doubles[(at + KEY) >> 1] = key;
       words[at + WINNER] = i + 1;
     }
   }
 
   #byLongs(groups: Int32Array, keys: Int32Array, rows: Int32Array, mayLack: boolean): void {
-    const [words, sign] = [this.#words, this.#sign];
+    const [words, sign, least] = [this.#words, this.#sign, Number(!this.#takesLast)];
     for (let i = 0; i < rows.length; i++) {
       if (mayLack && lacksLong(keys, rows[i]!)) continue;
       const at = GROUP_WORDS * groups[i]!;
       const low = keys[2 * rows[i]!]!;
       const high = keys[2 * rows[i]! + 1]!;
       const order = high - words[at + KEY + 1]! || (low >>> 0) - (words[at + KEY]! >>> 0);
-      if (sign * order <= 0 && !isEmpty(words, at)) continue;
+      if (sign * order < least && !isEmpty(words, at)) continue;
       words[at + KEY] = low;
       words[at + KEY + 1] = high;
       words[at + WINNER] = i + 1;
@@ -111,6 +117,7 @@ export class BestValues {
   /** The second word of the key says where the text of the slice's winner begins. */
   #byTexts(groups: Int32Array, { bytes, places, codes }: TextColumn, rows: Int32Array): void {
     const [words, kept, sign] = [this.#words, this.#data.bytes, this.#sign];
+    const least = Number(!this.#takesLast);
     for (let i = 0; i < rows.length; i++) {
       const place = 2 * (codes === undefined ? rows[i]! : codes[rows[i]!]!);
       const at = GROUP_WORDS * groups[i]!;
@@ -121,8 +128,8 @@ export class BestValues {
         const isKept = words[at + WINNER] === 0;
         const from = isKept ? words[at + END]! - words[at + KEY]! : words[at + KEY + 1]!;
         const to = from + words[at + KEY]!;
-        if (sign * compareBytes(bytes, start, start + length, isKept ? kept : bytes, from, to) <= 0)
-          continue;
+        const order = compareBytes(bytes, start, start + length, isKept ? kept : bytes, from, to);
+        if (sign * order < least) continue;
       }
       words[at + KEY] = length;
       words[at + KEY + 1] = start;

@@ -25,6 +25,7 @@ import { tableBytesOf } from "../shuffle/channel.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { accumulatorsOf } from "./accumulators.ts";
 import type { Choice } from "./encoded-choices.ts";
+import { givesOwnValues } from "./input-values.ts";
 import {
   accumulates,
   BIGINTS,
@@ -207,12 +208,13 @@ export class GroupStates {
   /** Chooses among those values, if they are short. */
   choose(measure: number, rows: number, count: number, choice: Choice): void {
     const { values, keys, areLongs, mayLack } = choice;
-    const sign = AGGREGATES[this.#operator.measures[measure]!.kind].chooses!;
+    const { kind, end } = this.#operator.measures[measure]!;
+    const order = [AGGREGATES[kind].chooses!, Number(end === "last")];
     const places = [LIST.entries, this.#offsets[measure]!, rows, keys, +areLongs, +mayLack];
     values.write(rows, count);
     this.#rows.memory
       .kernel<Functions>(choices)!
-      .encoded(count, ...places, sign, LIST.starts, LIST.ends);
+      .encoded(count, ...places, ...order, LIST.starts, LIST.ends);
   }
 
   /** The same for any values. Without keys, the order of the rows decides. */
@@ -261,9 +263,10 @@ export class GroupStates {
       if (column !== undefined) this.#fed.add(index);
       if (column === undefined || accumulator!.addColumn?.(groups, column, rows)) continue;
       const { callsUser } = AGGREGATES[this.#operator.measures[index]!.kind];
+      const isOwn = givesOwnValues(column);
       for (let i = 0; i < count; i++) {
         if (callsUser) this.#task.progress.blame(base + rows[i]!);
-        accumulator!.add(groups[i]!, valueAt(column, rows[i]!));
+        accumulator!.add(groups[i]!, valueAt(column, rows[i]!), isOwn);
       }
     }
   }

@@ -41,6 +41,25 @@ export function accumulatorTakes({ kind, key }: MeasureNode, column: Column): bo
   return isPlain(by) && withNested(value).every((it) => isPlain(it) || innerOf(it));
 }
 
+/** Whether its objects are new each time, and its strings keep no block of the input in memory. */
+export function givesOwnValues(column: Column): boolean {
+  if (column.kind !== "values") return column.kind !== "text" || column.codes !== undefined;
+  return column.inner?.columns.every(givesOwnValues) === true && !column.inner.present;
+}
+
+/** Whether a key may be missing that the measure must not skip. Only its accumulator ranks these. */
+export function ranksMissing({ end }: MeasureNode, column: Column, rows: Int32Array): boolean {
+  if (end === undefined) return false;
+  const keys = withoutNull(innerOf(column)!.columns[1]!);
+  if (keys.kind === "bigint") return false;
+  if (keys.kind === "text")
+    return rows.some((row) => keys.places[2 * (keys.codes?.[row] ?? row) + 1]! < 0);
+  if (keys.kind !== "values")
+    return keys.mayLack && rows.some((row) => Number.isNaN(keys.values[row]));
+  const words = keys.longs && wordsOf(keys.longs.values);
+  return words === undefined || rows.some((row) => lacksLong(words, row));
+}
+
 /** What `BestValues` gets for a batch. */
 interface Rivals {
   readonly input: Column;

@@ -20,6 +20,8 @@ const PAIR_HEAD_BYTES = 2;
 
 export class MergedChoices {
   readonly #sign: number;
+  /** Whether the last of equal keys wins. */
+  readonly #takesLast: boolean;
   /** Whether it compares values, and whether each has a key of its own. */
   readonly #compares: boolean;
   readonly #hasKey: boolean;
@@ -29,9 +31,10 @@ export class MergedChoices {
   readonly #ends = new Int32Array(this.#columns.cursors.length);
   readonly #reader = new ByteReader();
 
-  constructor({ kind, key, order }: Measure) {
+  constructor({ kind, key, order, end }: Measure) {
     const { chooses, kernel } = AGGREGATES[kind];
     this.#sign = chooses ?? (kernel === "least" ? -1 : 1);
+    this.#takesLast = end === "last";
     this.#ordersTexts = !order;
     this.#hasKey = key !== undefined;
     this.#compares = this.#hasKey || chooses === undefined;
@@ -80,7 +83,7 @@ export class MergedChoices {
         if (chosen >= 0 && this.#compares && tag !== bestTag) return -1;
         const order = chosen < 0 ? sign : this.#compares ? this.#compare(tag, key, best) : 1;
         if (Number.isNaN(order)) return -1;
-        if (sign * order > 0) {
+        if (sign * order > 0 || (order === 0 && this.#takesLast)) {
           chosen = value;
           best = key;
           bestTag = tag;

@@ -36,6 +36,7 @@ import {
   heldRecord,
   heldValue,
   nullsAsMissing,
+  ranksMissing,
   rivalsOf,
   truthsOf,
   UNHELD,
@@ -255,8 +256,10 @@ class BatchedAggregate implements Sink {
       if (decimals && !exact) column = nearestOf(decimals, batch.rows);
       const isCondition = takes === "conditions" && by !== undefined;
       const numbers = isCondition ? truthsOf(column, batch.rows) : (exact?.unscaled ?? column);
-      const choice = this.#choices[index]!.of(column, keyTypes, batch.rows);
-      const rivals = choice || exact ? undefined : rivalsOf(measures[index]!, column, batch.rows);
+      const skips = !ranksMissing(measures[index]!, column, batch.rows);
+      const choice = this.#choices[index]!.of(column, skips ? keyTypes : undefined, batch.rows);
+      const rivals =
+        choice || exact || !skips ? undefined : rivalsOf(measures[index]!, column, batch.rows);
       if (choice) {
         forms[index] = "encoded";
         adders.push((first, count) => states.choose(index, first, count, choice));

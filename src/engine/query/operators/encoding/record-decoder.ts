@@ -7,6 +7,7 @@ import type { Shape } from "../../../../api/batch.ts";
 import { readWtf8 } from "../../../../api/codec/wtf8.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import { assert } from "../../../../base/assert.ts";
+import { ByteViews } from "../../../../base/bytes/byte-views.ts";
 import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { dateAt, FineDate } from "../../../../base/fine-date.ts";
 import { Decimal } from "../../../../types/decimal.ts";
@@ -151,6 +152,8 @@ export class RecordDecoder {
   }
 }
 
+const views = new ByteViews();
+
 /** Reads what `writeNumber` has written. */
 export function readNumber(reader: ByteReader): number {
   const { bytes, position } = reader;
@@ -161,7 +164,7 @@ export function readNumber(reader: ByteReader): number {
   }
   if (tag === TAG.double) {
     reader.position = position + 9;
-    return bytes.readDoubleLE(position + 1);
+    return views.of(bytes).getFloat64(position + 1, true);
   }
   const low = bytes[position + 1]! | (bytes[position + 2]! << 8);
   reader.position = position + (tag === TAG.uint16 ? 3 : 5);

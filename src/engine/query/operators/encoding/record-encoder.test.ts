@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { onFastPath } from "../../../../../test/support/fast-paths.ts";
 import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { FineDate } from "../../../../base/fine-date.ts";
 import { RecordCopier, RecordDecoder } from "./record-decoder.ts";
@@ -33,6 +34,23 @@ describe("RecordEncoder", () => {
       }),
       { numRuns: 40 },
     );
+  });
+
+  test("finds texts that repeat, and tells those apart that have the same bytes as code units", () => {
+    const texts = ["Ã©", "é", "", "a", "b", "ab", "ba", "\ud800", "x".repeat(41)];
+    const all = Array.from({ length: 80_000 }, (_, n) => ({
+      same: n < 600 ? texts[n % texts.length] : texts[2 + (n % 5)],
+      other: n % 3 ? `t${n}` : [-n, n / 2, n][(n % 9) / 3],
+    }));
+    const [encoder, writer] = [new RecordEncoder(), new ByteWriter()];
+    for (const record of all) encoder.write(writer, record, SITE);
+    const [decoder, reader] = [new RecordDecoder(encoder.shapes), new ByteReader(writer.bytes)];
+    let found = 0;
+    onFastPath("recent texts", (count) => {
+      found += count;
+    });
+    expect(JSON.stringify(all.map(() => decoder.read(reader)))).toBe(JSON.stringify(all));
+    expect(found).toBeGreaterThan(0);
   });
 
   test("keeps what JSON loses", () => {

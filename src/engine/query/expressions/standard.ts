@@ -7,7 +7,7 @@ import { dayIn, monthIn, weekIn } from "../../../api/calendar.ts";
 import { Decimal } from "../../../types/decimal.ts";
 import { formatted, formattedParts } from "./quick/locales.ts";
 import { matching } from "./quick/matching.ts";
-import { quickSorted } from "./quick/parts.ts";
+import { quickSorted, quickSortedBy } from "./quick/parts.ts";
 import { urlParameter, urlPart } from "./quick/urls.ts";
 import {
   arrayOf,
@@ -154,7 +154,7 @@ const rest = (items: Iterable<unknown>, first: number) => [...items].slice(first
 const reversed = (list: readonly unknown[]) => list.slice().reverse();
 define(undefined, "rest", itemsOf, ([it]) => isIterable(it!));
 const sameList = (it: ValueType) => (formOf(it) === "array" ? arrayOf(elementOf(it)) : DATA);
-define(undefined, "sorted reversed matching", sameList, never);
+define(undefined, "sorted sortedBy reversed matching", sameList, never);
 
 /** Only a compiled loop can show that nothing else refers to a record. */
 function requireColumns(): never {
@@ -175,6 +175,7 @@ export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
     spread,
     rest,
     sorted: quickSorted,
+    sortedBy: quickSortedBy,
     reversed,
     matching,
     requireColumns,

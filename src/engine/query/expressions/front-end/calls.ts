@@ -20,6 +20,7 @@ import { ANY_EFFECTS, type Effects, NO_EFFECTS, READS_ACTIVE } from "../uses.ts"
 import { allSourcesOf, field, has, makesList } from "../walk.ts";
 import { propertyOf } from "./captured.ts";
 import { entryOf, forEachSide } from "./choices.ts";
+import { sortedBy } from "./comparators.ts";
 import { append } from "./list-drafts.ts";
 import { isOwnList, methodLoop } from "./list-loops.ts";
 import { ofLiteral, SPREADS } from "./literals.ts";
@@ -178,6 +179,11 @@ export function callMethod(
     if (name === "sort" || name === "reverse")
       return build.make(call(name === "sort" ? "sorted" : "reversed", of), maker);
   }
+  const isSort = values.length === 1 && /^(sort|toSorted)$/.test(name) && isExpression(of);
+  const isCopy =
+    name === "sort" ? isOnNewList(machine, maker, of) : isSort && isOwnList(machine, of);
+  const sorted = isSort && isCopy && sortedBy(machine, of, values[0]!, maker);
+  if (sorted) return sorted;
   const time = DATE_SETTERS.test(name) && setInPlace(machine, name, values, maker, frame);
   if (time) return time;
   const items = ITERATES.test(name) ? machine.itemsOf(of) : undefined;
@@ -222,7 +228,7 @@ export function callMethod(
 }
 
 const MAKES_LIST =
-  /^(split|spread|concat|sorted|reversed|Array\.from|Object\.(keys|values|entries))$/;
+  /^(split|spread|concat|sorted(By)?|reversed|Array\.from|Object\.(keys|values|entries))$/;
 
 /** Whether the call is such as `text.split(...).method()`, so that no other code has its receiver. */
 function isOnNewList({ build }: Machine, call: Node, of: Value): of is Expression {

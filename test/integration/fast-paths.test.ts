@@ -476,7 +476,7 @@ test("an opaque function of dictionaries runs once for each value, unless that c
   const table = from(parquet({ columns }), { path: folder.at("a.parquet") });
   const total = (version: string) => {
     let sum = 0;
-    for (const [part] of version.matchAll(/\d+/g)) sum += Number(part);
+    for (const part of version.split(".").values()) sum += Number(part);
     return sum;
   };
   let taken = 0;
@@ -506,6 +506,27 @@ test("an opaque function of dictionaries runs once for each value, unless that c
   });
   const { counters } = await run(counting, { ...OPTIONS, output: folder.at("none.csv") });
   expect(counters.user.calls).toBe(ROWS);
+});
+
+test("a loop over the characters of a column makes its string once", async () => {
+  const rows = ["é".repeat(900_000), "ab"].map((text) => ({ text, parts: [{ text }] }));
+  using folder = new RunFolder({});
+  await run(from(rows), { output: folder.at("a.parquet"), slots: 1 });
+  const table = from(parquet<(typeof rows)[number]>(), { path: folder.at("a.parquet") });
+  const hash = (text: string) => {
+    let sum = 0;
+    for (let i = 0; i < text.length; i++)
+      sum = (sum * 31 + text.charCodeAt(text.length - 1 - i)) | 0;
+    return sum;
+  };
+  const hashes = (it) => ({ own: hash(it.text), parts: it.parts.map((part) => hash(part.text)) });
+  let taken = 0;
+  onFastPath("compiled loop", (count) => {
+    taken += count;
+  });
+  const found = await table.map(hashes).sortBy("own").toArray(OPTIONS);
+  expect(found).toEqual(rows.map(hashes).sort((a, b) => a.own - b.own));
+  expect(taken).toBeGreaterThan(0);
 });
 
 test("a map of plain values is made on request, whatever its keys are", async () => {

@@ -108,8 +108,10 @@ const BRANCHES: Record<string, string> = {
     r.c.split("a").some((w) => w > <S>) § it === r.os[0] § it === r.os[<N>] § r.os.indexOf(it) > 0 § r.os.find((it) => <B>) === r.os[0] § it.d === r.os[1]?.d`,
   A: `<R>.n § <R>?.s § ({ ...<R>, s: 1 }).n § <M> § <M> § <M>.compare(<M>) § <M>.equals(<N>) § <M>.toNumber() § <M> > <N> § <R> § <R> § BY[<S>](r) § (BY[r.c] ?? BY.a)(<R>) § BY_MAP.get(<S>)?.(r) § RULES.find((it) => it.test(r))?.name § (<B> ? net : BY[<A>])(r) § parsed(<S>) §
     (({ name = "none" } = {}) => name)(RULES.find(({ test }) => test(r))) § [<S>, <A>, r.s].sort() § [...r.ns].reverse() §
-    [<N>, <A>, r.n].sort((a, b) => a - b) § r.ns.toSorted((a, b) => b - a) § [{ v: <N>, s: 1 }, { v: <N> }, { v: <A> }].sort((a, b) => b.v - a.v) §
-    (() => { let k = 0; return [[<N>, 1, 2].sort((a, b) => (k++, a - b)), k]; })() § (([, ...rest]) => rest)(<S>.split("a")) §
+    [<N>, <A>, r.n].sort((a, b) => a - b) § <A>.toSorted() § r.ns.toSorted((a, b) => b - a) § [{ v: <N>, s: 1 }, { v: <N> }, { v: <A> }].sort((a, b) => b.v - a.v) §
+    (() => { let k = 0; return [[<N>, 1, 2].sort((a, b) => (k++, a - b)), k]; })() §
+    [...<S>.matchAll(/(a)(?<b>b)?|é/g)].map((m) => [m[1], m.index, m.groups.b]) § Array.from(<A>.matchAll(/a*/gu), (m) => m[0]) § [...r.s.matchAll(<A>)].length §
+    (() => { let n = 0; for (const [w] of <S>.matchAll(/\\w+/g)) n += w.length; return n; })() § (([, ...rest]) => rest)(<S>.split("a")) §
     <N> § <S> § <D> § <B> § [<A>, [<S>, <N>]] § { n: <N>, s: <S>, 1: <B> } § { ...r, n: <N> } § { n: <A>, ...r.o } §
     ({ m: <A>, s: <A>, ...r }).m § ({ c: <S>, ...r, n: <N> }).c § ({ ...r.o, ...r }).c § ({ c: <N>, ...{ ...r.o } }).c + 1 §
     { x: <A>, ...r, e: <D> } § { m: <N>, ...r } § { ...{ ...r, s: <S> }, 1: r.s } §

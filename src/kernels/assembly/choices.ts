@@ -140,6 +140,13 @@ export function encoded(
   starts: usize,
   ends: usize,
 ): void {
+  // The states are read first, so that their cache misses overlap.
+  let all: u32 = 0;
+  for (let i: usize = 0; i < size << 2; i += 4) {
+    const at = load<u32>(entries + i) + offset;
+    all ^= load<u32>(at) ^ load<u32>(at, 36);
+  }
+  touched = all;
   for (let i: usize = 0; i < size << 2; i += 4) {
     const at = load<u32>(entries + i) + offset;
     const isFirst = load<u8>(at, 8) === 0;

@@ -9,6 +9,7 @@ import { check } from "./interpret.ts";
 import {
   addedBy,
   exitOf,
+  invariantsOf,
   isEndless,
   type Loop,
   methodOf,
@@ -41,6 +42,8 @@ export class CodeWriter {
   #names = 0;
   readonly #conditions: string[] = [];
   readonly #computed = new Map<object | string, Computed[]>();
+  /** Within a loop: the variables that keep these values from the turn that first needs them. */
+  #invariants: ReadonlyMap<Expression, string> = new Map();
 
   /** The statements so far. They read `record` and `scope`. */
   get statements(): string {
@@ -49,7 +52,19 @@ export class CodeWriter {
 
   /** Adds the statements that evaluate `e`, and returns the name or the literal of its value. */
   value(e: Expression): string {
-    return this.once(e, () => this.write(e));
+    return this.once(e, () => {
+      const name = this.#invariants.get(e);
+      if (name === undefined) return this.write(e);
+      this.block(`if (${name} === undefined)`, this.newName(), () =>
+        this.line(`${name} = ${this.write(e)};`),
+      );
+      return name;
+    });
+  }
+
+  /** Whether it is a primitive that a loop should not compute in each turn. */
+  protected isCostly(e: Expression): boolean {
+    return e.kind === "call" && givesPrimitive(e.name);
   }
 
   constant(value: unknown): string {
@@ -170,6 +185,22 @@ export class CodeWriter {
     this.line("}");
   }
 
+  /** The statement of a loop. `write` adds those of a turn. */
+  protected repeat(e: Loop, { head, enter, tail }: Turns, write: () => void): void {
+    const outer = this.#invariants;
+    const own = invariantsOf(e, (it) => this.isCostly(it)).filter((it) => !outer.has(it));
+    this.#invariants = new Map([
+      ...outer,
+      ...own.map((it) => [it, this.variable("undefined")] as const),
+    ]);
+    this.block(head, this.newName(), () => {
+      enter();
+      write();
+    });
+    if (tail) this.line(tail);
+    this.#invariants = outer;
+  }
+
   protected loop(e: Loop): string {
     const { list, item, index, body, states } = partsOf(e);
     if (e.name === "for" || e.name === "collect") return this.fold(e);
@@ -177,13 +208,13 @@ export class CodeWriter {
     const starts = states.map(({ start }) => this.value(start));
     const parameters = [...states.map(({ variable }) => variable), item, index];
     const [names, result] = [parameters.map(() => this.newName()), this.variable()];
-    this.block(`${result} = ${all}.${e.name}((${names}) =>`, this.newName(), () => {
+    const enter = () => parameters.map((it, at) => this.once(it, () => names[at]!));
+    const head = `${result} = ${all}.${e.name}((${names}) =>`;
+    this.repeat(e, { head, enter, tail: `, ${starts});` }, () => {
       this.#variables.push([]);
-      for (const [at, it] of parameters.entries()) this.once(it, () => names[at]!);
       this.line(`return ${this.value(body)};`);
       for (const name of this.#variables.pop()!) this.line(`var ${name};`);
     });
-    this.line(`, ${starts});`);
     return result;
   }
 
@@ -207,11 +238,10 @@ export class CodeWriter {
 
   /** A loop with states, or a "collect", whose lists `add` may take in the place of an array. */
   protected fold(e: Loop, add?: (list: Expression) => void): string {
-    const [{ body, states }, { head, enter, tail }] = [partsOf(e), this.turns(e)];
+    const [{ body, states }, turns] = [partsOf(e), this.turns(e)];
     const names = states.map(({ start }) => this.variable(this.value(start)));
     const all = e.name === "collect" && !add ? this.variable("[]") : "undefined";
-    this.block(head, this.newName(), () => {
-      enter();
+    this.repeat(e, turns, () => {
       for (const [at, { variable }] of states.entries()) this.once(variable, () => names[at]!);
       for (const step of stepsOf(body)) this.step(step);
       if (add) add(resultOf(addedBy(e)));
@@ -221,7 +251,6 @@ export class CodeWriter {
       for (const [at, name] of names.entries()) this.line(`${name} = ${next[at]};`);
       if (exitOf(e) >= 0) this.line(`if (${names[exitOf(e)]}) break;`);
     });
-    if (tail) this.line(tail);
     if (e.name === "collect") return all;
     return e.name === "reduce" ? names[0]! : this.variable(`[${names}]`);
   }

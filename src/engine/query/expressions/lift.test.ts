@@ -257,6 +257,11 @@ test.each([
   expect(opaqueReasons((await lifted(module, `(r) => ${body}`)).e)).not.toEqual([]);
 });
 
+test("a table is a constant even if its keys are the names of methods", async () => {
+  const module = "var T = { flat: { day: 1 }, search: 60 * 1000, map: -1 };";
+  expect(opaqueReasons((await lifted(module, "(r) => T[r.s] + 1")).e)).toEqual([]);
+});
+
 test("Object.assign runs as written, since a field named __proto__ sets the prototype", async () => {
   const { e } = await lifted("", "(r) => Object.assign({}, r).n > 1");
   expect(opaqueReasons(e)).toEqual(["calls Object.assign()"]);

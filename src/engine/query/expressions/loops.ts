@@ -128,14 +128,27 @@ export function nodesInBody(body: Expression): Set<Expression> {
 /** Whether it has a variable of a loop around it. */
 export function isOpen(e: Expression): boolean {
   const nodes = [...nodesInBody(e)];
-  const bound = new Set(
-    nodes.flatMap((it) => {
-      if (it.kind !== "loop") return [];
-      const { item, index, states } = partsOf(it);
-      return [item, index, ...states.map((state) => state.variable)];
-    }),
-  );
+  const bound = new Set(nodes.filter((it) => it.kind === "loop").flatMap(variablesOf));
   return nodes.some((it) => it.kind === "variable" && !bound.has(it));
+}
+
+/** The largest parts of its body that are wanted, and have the same value in each turn. */
+export function invariantsOf(e: Loop, isWanted: (part: Expression) => boolean): Expression[] {
+  const { body } = partsOf(e);
+  const loops = [e, ...nodesInBody(body)].filter((it) => it.kind === "loop");
+  const own = new Set(loops.flatMap(variablesOf));
+  const varies = (it: Expression) => own.has(it) || it.kind === "count" || it.kind === "throw";
+  const [parts, found] = [new Set([body]), [] as Expression[]];
+  for (const part of parts) {
+    if (isWanted(part) && ![...nodesInBody(part)].some(varies)) found.push(part);
+    else if (part.kind !== "variable") for (const it of childrenOf(part)) parts.add(it);
+  }
+  return found;
+}
+
+function variablesOf(e: Loop): Expression[] {
+  const { item, index, states } = partsOf(e);
+  return [item, index, ...states.map((state) => state.variable)];
 }
 
 /** The list in `list ?? []`, or else `e`. */

@@ -7,7 +7,7 @@ import { dayIn, monthIn, weekIn } from "../../../api/calendar.ts";
 import { Decimal } from "../../../types/decimal.ts";
 import { formatted, formattedParts } from "./quick/locales.ts";
 import { matching } from "./quick/matching.ts";
-import { quickSorted, quickSortedBy } from "./quick/parts.ts";
+import { allMatches, quickSorted, quickSortedBy } from "./quick/parts.ts";
 import { urlParameter, urlPart } from "./quick/urls.ts";
 import {
   arrayOf,
@@ -178,6 +178,7 @@ export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
     sortedBy: quickSortedBy,
     reversed,
     matching,
+    allMatches,
     requireColumns,
     decimalFrom: Decimal.from,
     formatted,
@@ -219,6 +220,7 @@ define(
   (args) => coercible(args) || withPattern(args),
 );
 define("string", "match", MATCH, withPattern);
+define(undefined, "allMatches", arrayOf({ ...MATCH, isNullable: false, mayBeNull: false }), never);
 define("string", "search", NUMBER, withPattern);
 define("number", "toFixed", STRING, upTo(100));
 define("number", "toString toPrecision toLocaleString", STRING, upTo(-1));

@@ -27,7 +27,7 @@ import { ofLiteral, SPREADS } from "./literals.ts";
 import { setInPlace } from "./local-dates.ts";
 import { type Frame, Inexact, isExpression, type Machine, type Value } from "./machine.ts";
 import { assigned } from "./object-drafts.ts";
-import { receiverOf } from "./parsed.ts";
+import { type Listed, receiverOf } from "./parsed.ts";
 import { unrolled } from "./unrolled-methods.ts";
 import { urlParameterOf } from "./urls.ts";
 
@@ -179,10 +179,10 @@ export function callMethod(
     if (name === "sort" || name === "reverse")
       return build.make(call(name === "sort" ? "sorted" : "reversed", of), maker);
   }
-  const isSort = values.length === 1 && /^(sort|toSorted)$/.test(name) && isExpression(of);
-  const isCopy =
-    name === "sort" ? isOnNewList(machine, maker, of) : isSort && isOwnList(machine, of);
-  const sorted = isSort && isCopy && sortedBy(machine, of, values[0]!, maker);
+  const isCopied = name === "toSorted" && isExpression(of) && isOwnList(machine, of);
+  if (isCopied && values.length === 0) return build.make(call("sorted", of), maker);
+  const isSorted = isCopied || (name === "sort" && isOnNewList(machine, maker, of));
+  const sorted = isSorted && values.length === 1 && sortedBy(machine, of, values[0]!, maker);
   if (sorted) return sorted;
   const time = DATE_SETTERS.test(name) && setInPlace(machine, name, values, maker, frame);
   if (time) return time;
@@ -200,6 +200,8 @@ export function callMethod(
       at === calledAt ? callback(machine, it, maker) : machine.settle(it),
     ),
   ];
+  if (name === "matchAll" && listsMatches(machine, args, maker, frame))
+    return build.make(call("allMatches", ...args), maker);
   const parameter = urlParameterOf(receiver, name, args.slice(1));
   if (parameter) return parameter;
   if (/^format(ToParts)?$/.test(name) && args.length === 2 && givesFormatter(receiver))
@@ -225,6 +227,16 @@ export function callMethod(
   // A resource may have a method of this name.
   if (comesFrom(receiver, "scope")) build.escape(args.slice(1));
   return build.make(call(name, ...args), maker);
+}
+
+/** `matchAll` begins at the `lastIndex` of its pattern, which other code may set unless it is new. */
+function listsMatches(machine: Machine, args: Expression[], maker: Listed, frame: Frame): boolean {
+  const [{ listedBy }, pattern] = [maker, args[1]];
+  if (!listedBy || args.length !== 2 || args.some((it) => has(it, "opaque", "scope"))) return false;
+  const lister = listedBy === true ? undefined : machine.value(listedBy, frame);
+  const isNew = pattern!.kind === "call" && pattern!.name === "new RegExp";
+  const isStandard = !lister || (lister.kind === "standard" && lister.name === "Array");
+  return isStandard && isNative("Array.from") && (isNew || machine.isSpeculative);
 }
 
 const MAKES_LIST =

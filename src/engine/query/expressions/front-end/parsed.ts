@@ -53,6 +53,12 @@ export interface Name extends Identifier {
 /** `this.name`, where a constructor assigns it whatever its arguments are. */
 export type FieldTarget = Node & { isField?: true };
 
+/** A call of `matchAll` whose iterator is only read to its end, as by a spread or `Array.from`. */
+export type Listed = Node & {
+  /** For `Array.from`: the name, which must turn out to be the global. */
+  listedBy?: true | Node;
+};
+
 /** A statement after which these lists are no longer drafts. */
 export type Finishing = Node & { finishes?: readonly number[] };
 

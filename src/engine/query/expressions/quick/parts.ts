@@ -1,4 +1,7 @@
-/** Split strings, and sort and join their parts. For few parts, V8's runtime takes over twice as long. */
+/**
+ * Split and search strings, and sort, join and name their parts. For few parts, V8's runtime takes
+ * over twice as long.
+ */
 
 const FEW_PARTS = 16;
 
@@ -13,6 +16,40 @@ export function quickSplit(text: string, separator: string): string[] {
   }
   parts.push(text.slice(start));
   return parts;
+}
+
+/** `[...text.matchAll(pattern)]`, without its copy of the pattern. */
+export function allMatches(text: string, pattern: RegExp): RegExpExecArray[] {
+  const isUsual = pattern?.constructor === RegExp && pattern.global && pattern.lastIndex === 0;
+  if (typeof text !== "string" || !isUsual) return [...text.matchAll(pattern)];
+  const all: RegExpExecArray[] = [];
+  for (let match = pattern.exec(text); match !== null; match = pattern.exec(text)) {
+    if (match[0] === "") {
+      pattern.lastIndex = 0;
+      return [...text.matchAll(pattern)];
+    }
+    all.push(match);
+  }
+  return all;
+}
+
+/** The names that the latest object had. V8 finds a property sooner by a string that it has seen. */
+const latestNames = new Array<unknown>(FEW_PARTS).fill("");
+
+export function quickFromEntries(entries: readonly (readonly [string, unknown])[]): object {
+  if (!Array.isArray(entries) || entries.length > FEW_PARTS) return Object.fromEntries(entries);
+  const object: Record<string, unknown> = {};
+  for (let i = 0; i < entries.length; i++) {
+    const entry = entries[i];
+    if (!Array.isArray(entry)) return Object.fromEntries(entries);
+    const name: unknown = entry[0];
+    if (name !== latestNames[i]) {
+      if (typeof name !== "string" || name in Object.prototype) return Object.fromEntries(entries);
+      latestNames[i] = name;
+    }
+    object[latestNames[i] as string] = entry[1];
+  }
+  return object;
 }
 
 export function quickJoin(parts: readonly unknown[], separator: string): string {

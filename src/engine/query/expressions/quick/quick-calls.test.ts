@@ -19,6 +19,7 @@ const time = orOther(
   ),
 );
 const text = fc.stringMatching(/^[a,é]{0,20}$/);
+const name = orOther(fc.constantFrom("a", "b", "1", "0", "__proto__", "toString"));
 const separator = orOther(fc.constantFrom(",", ",,", "a", "é"));
 
 const locale = fc.constantFrom(undefined, "en-US", "de", "ja-JP-u-ca-japanese", "no locale");
@@ -44,6 +45,7 @@ test.each([
   ["parseFloat", [numeral]],
   ["parseInt", [numeral]],
   ["parseInt", [numeral, orOther(fc.constantFrom(10, 16))]],
+  ["Object.fromEntries", [orOther(fc.array(orOther(fc.tuple(name, other)), { maxLength: 4 }))]],
   ["Date.parse", [time]],
   ["new Date", [time]],
   ["toLocaleDateString", [orOther(fc.date()), locale, ofDates]],

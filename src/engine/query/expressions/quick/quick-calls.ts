@@ -8,7 +8,7 @@ import { fixedString } from "./fixed-string.ts";
 import { isoString } from "./iso-string.ts";
 import { FORMATTERS, sharedFormatters, withFormatter, withFormatters } from "./locales.ts";
 import { quickDate, quickFloat, quickInteger, quickNumber, quickTime } from "./parsers.ts";
-import { quickJoin, quickSplit } from "./parts.ts";
+import { quickFromEntries, quickJoin, quickSplit } from "./parts.ts";
 
 /** Each with the numbers of arguments that it takes. */
 const QUICK_CALLS = new Map<string, readonly [f: unknown, ...counts: number[]]>([
@@ -20,6 +20,7 @@ const QUICK_CALLS = new Map<string, readonly [f: unknown, ...counts: number[]]>(
   ["Date.parse", [quickTime, 1]],
   ["new Date", [quickDate, 1]],
   ["split", [quickSplit, 2]],
+  ["Object.fromEntries", [quickFromEntries, 1]],
   ["join", [quickJoin, 2]],
 ]);
 

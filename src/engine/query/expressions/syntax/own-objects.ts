@@ -110,7 +110,7 @@ export function hasThis(literal: ObjectExpression): boolean {
     (it) =>
       it.type === "ObjectProperty" &&
       isReading(nameOf(it.key, it.computed) ?? "") &&
-      !/Literal$|^Arr/.test(it.value.type),
+      !/Literal$|^(Arr|Object|Unary|Binary)/.test(it.value.type),
   );
   return (
     mayPose || [...treeOf(literal).parents.keys()].some(({ type }) => type === "ThisExpression")

@@ -1,7 +1,14 @@
 /** Parses functions for the front end, and asks their module what may happen to their captures. */
 
 import type { Identifier, Node } from "@babel/types";
-import type { Finishing, GroupUses, Inline, Name, ParsedFunction } from "../front-end/parsed.ts";
+import type {
+  Finishing,
+  GroupUses,
+  Inline,
+  Listed,
+  Name,
+  ParsedFunction,
+} from "../front-end/parsed.ts";
 import { STANDARD_GLOBALS } from "../standard.ts";
 import type { Path } from "../uses.ts";
 import { constructorOf } from "./constructors.ts";
@@ -40,8 +47,11 @@ export class FunctionParser {
     if (root === undefined) return null;
     const variables = new Variables(tree);
     const fixed = new Map<string, readonly Path[] | undefined>();
-    for (const node of variables.parents.keys())
+    for (const node of variables.parents.keys()) {
       if (mayBeInline(node, variables)) (node as Inline).isInline = true;
+      const listedBy = methodOf(node) === "matchAll" && listerOf(node, variables);
+      if (listedBy) (node as Listed).listedBy = listedBy;
+    }
     for (const [node, variable] of variables.named) {
       const id = node as Name;
       if (variable !== undefined) {
@@ -89,6 +99,22 @@ export class FunctionParser {
       }),
     );
   }
+}
+
+function methodOf(node: Node): string | undefined {
+  return isCall(node) && "object" in node.callee
+    ? memberName(node.callee, node.callee.object)
+    : undefined;
+}
+
+function listerOf(node: Node, { parents }: Variables): Listed["listedBy"] {
+  const parent = parents.get(node)!;
+  if (parent.type === "SpreadElement")
+    return parents.get(parent)!.type !== "ObjectExpression" || undefined;
+  if (parent.type === "ForOfStatement") return parent.right === node || undefined;
+  const isFirst = isCall(parent) && parent.arguments[0] === node && methodOf(parent) === "from";
+  const owner = isFirst && "object" in parent.callee ? parent.callee.object : undefined;
+  return owner?.type === "Identifier" ? owner : undefined;
 }
 
 function mayBeInline(node: Node, variables: Variables): boolean {

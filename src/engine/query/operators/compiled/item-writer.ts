@@ -13,7 +13,7 @@ import {
   partsOf,
   rangeOf,
 } from "../../expressions/loops.ts";
-import { formOf } from "../../expressions/value-type.ts";
+import { formOf, isPrimitive } from "../../expressions/value-type.ts";
 import { CellWriter } from "./cell-writer.ts";
 import { isIndexed, ownerOf } from "./layout.ts";
 
@@ -27,6 +27,13 @@ export class ItemWriter extends CellWriter {
   /** Whether the values of a record decide how many turns a loop has. */
   get mayTakeLong(): boolean {
     return mayNotEnd(this.bound.e);
+  }
+
+  /** Each read of a column's text makes a string, and its `length` counts the characters. */
+  protected override isCostly(e: Expression): boolean {
+    const owner = e.kind === "field" && e.name === "length" ? e.of : e;
+    if (/^(text|primitives)$/.test(this.slot(owner)?.kind ?? "")) return true;
+    return e.kind === "call" && isPrimitive(this.type(e));
   }
 
   protected override row(e: Expression): string {
@@ -56,10 +63,9 @@ export class ItemWriter extends CellWriter {
       const index = this.variable(`${found} < 0 ? -1 : ${found} - ${this.start(list)}`);
       return e.name === "find" ? this.variable(`${this.value(list)}?.[${index}]`) : index;
     }
-    const { head, enter } = this.turns(e);
+    const turns = this.turns(e);
     const all = this.variable("[]");
-    this.block(head, this.newName(), () => {
-      enter();
+    this.repeat(e, turns, () => {
       if (e.name === "filter") this.line(`if (!${this.truth(body)}) continue;`);
       this.line(`${all}.push(${this.value(e.name === "filter" ? item : body)});`);
     });
@@ -69,10 +75,9 @@ export class ItemWriter extends CellWriter {
   /** The row of the first item for which the body has this truth, or -1. */
   #search(e: Loop, truth: boolean): string {
     const { item, body } = partsOf(e);
-    const { head, enter } = this.turns(e);
+    const turns = this.turns(e);
     const found = this.variable("-1");
-    this.block(head, this.newName(), () => {
-      enter();
+    this.repeat(e, turns, () => {
       const test = `${truth ? "" : "!"}${this.truth(body)}`;
       this.line(`if (${test}) { ${found} = ${this.row(item)}; break; }`);
     });

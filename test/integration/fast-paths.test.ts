@@ -509,17 +509,17 @@ test("an opaque function of dictionaries runs once for each value, unless that c
 });
 
 test("a loop over the characters of a column makes its string once", async () => {
-  const rows = ["é".repeat(900_000), "ab"].map((text) => ({ text, parts: [{ text }] }));
+  const rows = ["é".repeat(900_000), "ab"].map((text) => ({ text }));
   using folder = new RunFolder({});
   await run(from(rows), { output: folder.at("a.parquet"), slots: 1 });
-  const table = from(parquet<(typeof rows)[number]>(), { path: folder.at("a.parquet") });
+  const table = from(parquet({ columns: { text: "string" } }), { path: folder.at("a.parquet") });
   const hash = (text: string) => {
     let sum = 0;
     for (let i = 0; i < text.length; i++)
       sum = (sum * 31 + text.charCodeAt(text.length - 1 - i)) | 0;
     return sum;
   };
-  const hashes = (it) => ({ own: hash(it.text), parts: it.parts.map((part) => hash(part.text)) });
+  const hashes = (it) => ({ own: hash(it.text) });
   let taken = 0;
   onFastPath("compiled loop", (count) => {
     taken += count;

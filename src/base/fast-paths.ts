@@ -44,6 +44,7 @@ export type FastPath =
   | "decoded lists"
   | "shredded columns"
   | "split pickers"
+  | "listed fields"
   | "listed rows"
   | "window rows"
   | "written shapes";

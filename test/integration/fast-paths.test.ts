@@ -43,6 +43,28 @@ const QUERIES: Query[] = [
     (rows) => rows.groupBy((it) => ({ shop: it.shop, size: it.id % 7 ? "s" : "l" })).count(),
   ],
   [
+    "listed fields",
+    "records and pairs, whose names change between the inputs",
+    (rows) => {
+      const narrow = rows.map((it) => ({ id: it.id, 7: ` ${it.shop} `, price: it.price }));
+      return narrow
+        .concat(rows.map((it) => ({ id: it.id + ROWS, 7: "", at: it.at, shop: it.shop })) as never)
+        .map((it) => {
+          const clean = {};
+          for (const [name, value] of Object.entries(it))
+            clean[name.toUpperCase()] = typeof value === "string" ? value.trim() : value;
+          return clean;
+        })
+        .join(narrow, (it) => it.ID % ROWS, "id")
+        .groupBy(([left]) => ({
+          gaps: Object.keys(left)
+            .filter((name) => !left[name])
+            .join(),
+        }))
+        .aggregate((of) => ({ all: of.sum(([, right]) => Object.values(right).length) }));
+    },
+  ],
+  [
     "merged states",
     "numbers and dates",
     (rows) =>

@@ -111,7 +111,12 @@ const BRANCHES: Record<string, string> = {
     [<N>, <A>, r.n].sort((a, b) => a - b) § <A>.toSorted() § r.ns.toSorted((a, b) => b - a) § [{ v: <N>, s: 1 }, { v: <N> }, { v: <A> }].sort((a, b) => b.v - a.v) §
     (() => { let k = 0; return [[<N>, 1, 2].sort((a, b) => (k++, a - b)), k]; })() §
     [...<S>.matchAll(/(a)(?<b>b)?|é/g)].map((m) => [m[1], m.index, m.groups.b]) § Array.from(<A>.matchAll(/a*/gu), (m) => m[0]) § [...r.s.matchAll(<A>)].length §
-    (() => { let n = 0; for (const [w] of <S>.matchAll(/\\w+/g)) n += w.length; return n; })() § (([, ...rest]) => rest)(<S>.split("a")) §
+    (() => { let n = 0; for (const [w] of <S>.matchAll(/\\w+/g)) n += w.length; return n; })() §
+    Object.entries(<R>).filter(([, w]) => w != null).map(([k]) => k) § Object.values({ 1: <A>, ...r, n: <N> }).some((w) => w === <A>) § Object.keys(r).map((k) => r[k]) §
+    Object.fromEntries(Object.entries(r).map(([k, w]) => [k.toUpperCase(), typeof w === "string" ? w.trim() : w])) § (({ n, o, ...rest }) => Object.values(rest))(r) §
+    (() => { const o = { a: 1 }; for (const k in r) if (k < "d") o[k + k] = r[k]; return o; })() § Object.values(r).includes(r.d) § [r.d, r.o][+!r.n] === [r][+!r.n]?.d § typeof <A> !== "number" § typeof r.nn === "number" § typeof r.sn == "string" §
+    (() => { const o = { a: 1, ab: <A> }; o[<S>] = <A>; delete o[<S>]; return [o.a, o.ab, o[<S>]][v]; })() § (() => { const o = { a: <A> }; o[<S>] = 5; return o.a; })() §
+    (() => { const o = { a: 1 }; for (const k of ["b", "__proto__"]) o[k] = <R>; return o.n; })() § (([, ...rest]) => rest)(<S>.split("a")) §
     <N> § <S> § <D> § <B> § [<A>, [<S>, <N>]] § { n: <N>, s: <S>, 1: <B> } § { ...r, n: <N> } § { n: <A>, ...r.o } §
     ({ m: <A>, s: <A>, ...r }).m § ({ c: <S>, ...r, n: <N> }).c § ({ ...r.o, ...r }).c § ({ c: <N>, ...{ ...r.o } }).c + 1 §
     { x: <A>, ...r, e: <D> } § { m: <N>, ...r } § { ...{ ...r, s: <S> }, 1: r.s } §

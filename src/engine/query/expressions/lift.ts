@@ -8,9 +8,9 @@ import { effectsOf } from "./effects.ts";
 import { type Expression, INPUT, SCOPE, UNDEFINED, yieldedBy } from "./expression.ts";
 import { Closures } from "./front-end/closures.ts";
 import { evaluateFunction } from "./front-end/evaluator.ts";
-import type { Program } from "./front-end/machine.ts";
+import type { FieldsAt, Program } from "./front-end/machine.ts";
 import type { ParsedFunction } from "./front-end/parsed.ts";
-import { loadedModules } from "./loaded-modules.ts";
+import { type LoadedModule, loadedModules } from "./loaded-modules.ts";
 import type { FunctionParser } from "./syntax/parse-functions.ts";
 import { bothUses, type FieldUse, NO_USES, useAt } from "./uses.ts";
 import { has, nodesOf } from "./walk.ts";
@@ -37,6 +37,7 @@ interface Known {
   /** By the source of a function. */
   readonly parsed: Map<string, ParsedFunction | null>;
   readonly isSealed: boolean;
+  readonly read: LoadedModule["read"];
   parser?: FunctionParser;
 }
 
@@ -60,6 +61,10 @@ const KEPT_MAX = 1000;
 const SHARED = [UNDEFINED, INPUT, SCOPE];
 const origins = new WeakMap<Expression, Origin>();
 const speculations = new WeakMap<Expression, Expression>();
+const byFields = new WeakMap<Expression, LiftByFields>();
+
+/** Gives a speculative expression for records with these fields. It may have opaque parts. */
+export type LiftByFields = (fieldsAt: FieldsAt) => Expression | undefined;
 
 /** Every function gets an expression, at worst an opaque one. */
 export async function liftAll(
@@ -81,10 +86,10 @@ function knownOf(context: LiftContext): Promise<Known> {
 
 /** If no function changes anything while all captured values are constant, then they all are. */
 async function begin(context: LiftContext): Promise<Known> {
-  const { isSealed = false, functions } = loadedModules.get(context.bundle) ?? {};
+  const { isSealed = false, functions, read } = loadedModules.get(context.bundle) ?? {};
   if (withoutModule.size > KEPT_MAX) withoutModule = new Map();
   const parsed = context.bundle.code === "" ? withoutModule : new Map();
-  const known: Known = { expressions: new WeakMap(), parsed, isSealed };
+  const known: Known = { expressions: new WeakMap(), parsed, isSealed, read };
   const all = functions?.();
   if (all === undefined) return known;
   const sealed = { ...known, expressions: new WeakMap(), isSealed: true };
@@ -98,7 +103,7 @@ async function liftWith(
   context: LiftContext,
 ): Promise<Map<object, Expression>> {
   const expressionOf = (f: object) => generatedFrom(f) ?? known.expressions.get(f);
-  const closures = new Closures(loadedModules.get(context.bundle)?.read);
+  const closures = new Closures(known.read);
   try {
     // Each round finds the helpers of the functions that the round before has parsed.
     for (;;) {
@@ -115,14 +120,19 @@ async function liftWith(
 
 /** Returns the sources that must be parsed first. */
 function lift(f: object, known: Known, closures: Closures): string[] {
-  const { e, missing, captures, hasVarying } = evaluate(f, known, closures, false);
+  let asksForFields = false;
+  const ask = (): undefined => {
+    asksForFields = true;
+  };
+  const { e, missing, captures, hasVarying } = evaluate(f, known, closures, false, ask);
   if (missing.length > 0) return missing;
   if (has(e, "opaque")) {
-    const speculative = evaluate(f, known, closures, true);
+    const speculative = evaluate(f, known, closures, true, ask);
     if (speculative.missing.length > 0) return speculative.missing;
     const isExact = !has(yieldedBy(speculative.e) ?? speculative.e, "opaque");
     if (isExact) speculations.set(e, speculative.e);
   }
+  if (asksForFields) byFields.set(e, (fieldsAt) => liftByFields(f, known, fieldsAt));
   known.expressions.set(f, e);
   const origin = { f, nodes: nodesOf(e), captures, hasVarying, isSealed: known.isSealed };
   for (const node of origin.nodes)
@@ -131,7 +141,24 @@ function lift(f: object, known: Known, closures: Closures): string[] {
   return [];
 }
 
-function evaluate(f: object, known: Known, closures: Closures, isSpeculative: boolean) {
+/** It runs within a task, which cannot wait for the parser. */
+function liftByFields(f: object, known: Known, fieldsAt: FieldsAt): Expression | undefined {
+  const closures = new Closures(known.read);
+  try {
+    const { e, missing } = evaluate(f, known, closures, true, fieldsAt);
+    return missing.length === 0 ? e : undefined;
+  } finally {
+    closures.close();
+  }
+}
+
+function evaluate(
+  f: object,
+  known: Known,
+  closures: Closures,
+  isSpeculative: boolean,
+  fieldsAt: FieldsAt,
+) {
   const missing: string[] = [];
   const captures = new Map<object, Map<string, unknown>>();
   let hasVarying = false;
@@ -149,7 +176,7 @@ function evaluate(f: object, known: Known, closures: Closures, isSpeculative: bo
     if (!known.parsed.has(text)) missing.push(text);
     return known.parsed.get(text) ?? undefined;
   };
-  const program = { parsed, lookUp, isSealed: known.isSealed, isSpeculative };
+  const program = { parsed, lookUp, isSealed: known.isSealed, isSpeculative, fieldsAt };
   const e =
     parsed(f) || missing.length === 0 ? evaluateFunction(f, [INPUT, SCOPE], program) : UNDEFINED;
   return { e, missing, captures, hasVarying };
@@ -160,7 +187,7 @@ async function parse(
   known: Known,
   { remember, bundle }: LiftContext,
 ): Promise<void> {
-  const isByName = loadedModules.get(bundle)?.read !== undefined;
+  const isByName = known.read !== undefined;
   const all = await remember(
     `syntax ${isByName} ${bundle.hash} ${JSON.stringify(texts)}`,
     async () => {
@@ -181,7 +208,7 @@ export async function groupUseOf(f: object, context: LiftContext): Promise<Field
   const parsed = known.parsed.get(text);
   if (!parsed) return "kept";
   const { touched, kept, callsArrayFrom } = parsed.groupUses;
-  const closures = new Closures(loadedModules.get(context.bundle)?.read);
+  const closures = new Closures(known.read);
   try {
     const frame = { f, parsed, locals: new Map(), outer: undefined, isExact: true };
     if (callsArrayFrom && closures.lookUp(frame, "Array") !== "global") return "kept";
@@ -200,4 +227,9 @@ export function originOf(e: Expression): Origin | undefined {
 /** For the whole expression of an opaque function; see `front-end/machine.ts`. */
 export function speculationOf(e: Expression): Expression | undefined {
   return speculations.get(e);
+}
+
+/** For the whole expression of a function that goes through the fields of its record. */
+export function liftByFieldsOf(e: Expression): LiftByFields | undefined {
+  return byFields.get(e);
 }

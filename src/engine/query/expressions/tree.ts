@@ -3,10 +3,17 @@
  * move.
  */
 
-import { type Expression, type ExpressionOf, operator, sequence, UNDEFINED } from "./expression.ts";
+import {
+  constant,
+  type Expression,
+  type ExpressionOf,
+  operator,
+  sequence,
+  UNDEFINED,
+} from "./expression.ts";
 import { mayNotEnd } from "./loops.ts";
 import { SELECTS } from "./standard.ts";
-import { infer, typeOf } from "./typing.ts";
+import { type Inference, infer, typeOf } from "./typing.ts";
 import { ANY, isSureField, type ValueType } from "./value-type.ts";
 import {
   childrenOf,
@@ -123,8 +130,11 @@ export function simplify(root: Expression, inputType: ValueType, scopeType = ANY
       const isPresent = e.isOptional && !first!.isNullable && !nodesOf(e).some(isVarying);
       return part ?? (isPresent ? field(e.of, e.name) : e);
     }
-    if (e.kind === "operator" && e.name === "?:" && !has(e, "count"))
-      return asLogical(e, isBoolean);
+    const asked = hasOpaque || failing.has(original) ? undefined : typeTestOf(original, types);
+    if (asked) return asked;
+    const test = e.kind === "operator" && e.name === "?:" ? e.args[0]! : undefined;
+    if (test && (is(test, true) || is(test, false))) return childrenOf(e)[is(test, true) ? 1 : 2]!;
+    if (test && e.kind === "operator" && !has(e, "count")) return asLogical(e, isBoolean);
     if (isNot(e) && isNot(e.args[0]!)) return negation(e.args[0], isBoolean);
     if (e.kind !== "sequence") return e;
     const value = e.args.at(-1)!;
@@ -133,6 +143,21 @@ export function simplify(root: Expression, inputType: ValueType, scopeType = ANY
       (failing.has(before[at]!) && (has(step, "opaque", "count") || !evaluates(value, step)));
     return sequence(e.args.slice(0, -1).filter(isNeeded), value);
   });
+}
+
+/** For `typeof field === "name"`, if the field has one type where it is not missing. */
+function typeTestOf(e: Expression, types: Inference["types"]): Expression | undefined {
+  if (e.kind !== "operator" || !/^[=!]==?$/.test(e.name)) return undefined;
+  const [asked, name] = e.args as [Expression, Expression];
+  const value = asked.kind === "operator" && asked.name === "typeof" ? asked.args[0]! : undefined;
+  const type = value && pathOf(value) && types.get(value);
+  if (!type || name.kind !== "constant" || isVarying(name)) return undefined;
+  const [{ kind }, primitive] = [type.nonNull ?? type, /^(number|bigint|string|boolean)$/];
+  if (typeof name.value !== "string" || !primitive.test(name.value)) return undefined;
+  if (kind !== "date" && !primitive.test(kind)) return undefined;
+  const isEqual = e.name[0] === "=";
+  if (kind !== name.value || !type.isNullable) return constant((kind === name.value) === isEqual);
+  return operator(isEqual ? "!=" : "==", value, constant(null));
 }
 
 /** Most keys are such paths, in which there is nothing to simplify. */

@@ -4,6 +4,7 @@ import { types } from "node:util";
 import { type Batch, type Column, NO_COLUMN } from "../../../api/batch.ts";
 import type { Picker } from "../../../api/dataset/nodes.ts";
 import { type Expression, INPUT, UNDEFINED } from "../expressions/expression.ts";
+import type { FieldsAt } from "../expressions/front-end/machine.ts";
 import {
   bothUses,
   type FieldUse,
@@ -23,6 +24,7 @@ import { bothParts, type SplitPickers } from "./batches/split-pickers.ts";
 import { compiledFilter } from "./compiled/compiled-filter.ts";
 import { compiledFlatMap, type Followers } from "./compiled/compiled-flat-map.ts";
 import { compiledMap } from "./compiled/compiled-map.ts";
+import { withListedFields } from "./compiled/listed-fields.ts";
 import { withParsedJson } from "./compiled/parsed-json.ts";
 import type { FlowTask } from "./flow-task.ts";
 import { withSideLookups } from "./join/side-lookups.ts";
@@ -36,32 +38,45 @@ export function narrowBatches(
   scope: object,
   followers: Followers,
 ): ChangeBatch | undefined {
-  const { isLast } = followers;
+  const [{ graph, progress, spec }, { isLast }] = [task, followers];
   const asWritten = callingBatches(task, operator, scope, isLast);
-  const e = expressionOf(task.graph, operator);
-  const computed = functionsAt(operator).flatMap((f) => task.graph.compilable.get(f) ?? []);
+  const e = expressionOf(graph, operator);
+  const functions = functionsAt(operator);
   // `--cache` and `--audit` wrap the clock, and must see the user's own call.
-  const isObserved = types.isProxy(Date.now) && computed.some(readsClock);
-  if (task.graph.isOptimized === false || isObserved) return asWritten;
-  const host = { progress: task.progress, scope, memoryBytes: task.spec.memoryBytes };
-  if (e === undefined) {
-    const split = isLast ? splitPickers(task.graph, operator) : undefined;
-    const called = split && callingBatches(task, split.opaque, scope, isLast);
-    if (!split || !called) return asWritten;
-    const both = bothParts(split, backingOff(compiledMap(split.e, host, isLast)), called);
-    return (batch, base) => both(batch, base) ?? asWritten?.(batch, base);
-  }
+  const isObserved = (it: Expression | undefined) =>
+    types.isProxy(Date.now) && it && readsClock(it);
+  if (graph.isOptimized === false || functions.some((f) => isObserved(graph.compilable.get(f))))
+    return asWritten;
+  const host = { progress, scope, memoryBytes: spec.memoryBytes };
   const compile = (it: Expression): ChangeBatch | undefined => {
+    if (isObserved(it)) return undefined;
     if (operator.kind === "flatMap") return compiledFlatMap(it, host, followers);
     return operator.kind === "filter" ? compiledFilter(it, host) : compiledMap(it, host, isLast);
   };
-  const [joining, compiled] = [withSideLookups(e, operator, task.graph, host, compile), compile(e)];
+  const listsFields = operator.field === undefined && functions.some((f) => graph.byFields.has(f));
+  const listing =
+    listsFields && withListedFields(operator, (it) => combined(graph, operator, it), compile);
+  if (e === undefined) {
+    const split = isLast ? splitPickers(graph, operator) : undefined;
+    const called = split && callingBatches(task, split.opaque, scope, isLast);
+    const both = called && bothParts(split, backingOff(compiledMap(split.e, host, isLast)), called);
+    return firstOf([listing && backingOff(listing), both, asWritten]);
+  }
+  const [joining, compiled] = [withSideLookups(e, operator, graph, host, compile), compile(e)];
   if (compiled === undefined) return undefined;
-  const parsing = withParsedJson(e, operator, task.graph, compile);
-  const ways = [parsing, joining, compiled].flatMap((it) => (it ? backingOff(it) : []));
+  const parsing = withParsedJson(e, operator, graph, compile);
+  return firstOf([
+    ...[listing, parsing, joining, compiled].map((it) => it && backingOff(it)),
+    asWritten,
+  ]);
+}
+
+/** Gives each batch to the first way that takes it. */
+function firstOf(given: readonly (ChangeBatch | undefined | false)[]): ChangeBatch | undefined {
+  const ways = given.flatMap((it) => it || []);
+  if (ways.length < 2) return ways[0];
   return (batch, base) =>
-    ways.reduce<ReturnType<ChangeBatch>>((result, way) => result ?? way(batch, base), undefined) ??
-    asWritten?.(batch, base);
+    ways.reduce<ReturnType<ChangeBatch>>((result, way) => result ?? way(batch, base), undefined);
 }
 
 /** Compiled loops are kept by expression, so all tasks of a thread must get the same one. */
@@ -69,12 +84,7 @@ const expressions = new WeakMap<Operator, Expression | undefined>();
 
 /** All that an operator computes of a record; undefined if a function must run as written. */
 function expressionOf(graph: Graph, operator: Narrow): Expression | undefined {
-  if (!expressions.has(operator)) {
-    const functions = functionsAt(operator);
-    const mayCompile =
-      functions.length > 0 && functions.every((f) => compilableAt(graph, operator, f));
-    expressions.set(operator, mayCompile ? combined(graph, operator) : undefined);
-  }
+  if (!expressions.has(operator)) expressions.set(operator, combined(graph, operator));
   return expressions.get(operator);
 }
 
@@ -105,9 +115,13 @@ function splitPickers(graph: Graph, operator: Narrow): SplitPickers | undefined 
   return splits.get(operator);
 }
 
-function combined(graph: Graph, operator: Narrow): Expression | undefined {
+function combined(graph: Graph, operator: Narrow, fieldsAt?: FieldsAt): Expression | undefined {
   const { f, field, pickers, getters } = operator;
-  const of = (it: object) => compilableAt(graph, operator, it)!;
+  const all = new Map(
+    functionsAt(operator).map((it) => [it, compilableAt(graph, operator, it, fieldsAt)]),
+  );
+  if (all.size === 0 || [...all.values()].includes(undefined)) return undefined;
+  const of = (it: object) => all.get(it)!;
   const named = (name: string): Expression => ({
     kind: "field",
     of: INPUT,

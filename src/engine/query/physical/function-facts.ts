@@ -4,10 +4,13 @@ import { effectsOf } from "../expressions/effects.ts";
 import { type Expression, yieldedBy } from "../expressions/expression.ts";
 import { fieldUsesOf, returnedBy } from "../expressions/field-uses.ts";
 import { foldVarying } from "../expressions/fold-varying.ts";
+import type { FieldsAt } from "../expressions/front-end/machine.ts";
 import {
   type BundleText,
   groupUseOf,
+  type LiftByFields,
   liftAll,
+  liftByFieldsOf,
   type Remember,
   speculationOf,
 } from "../expressions/lift.ts";
@@ -21,6 +24,7 @@ export type { BundleText, Remember };
 export interface Facts {
   readonly expressions: Map<object, Expression>;
   readonly compilable: Map<object, Expression>;
+  readonly byFields: Map<object, LiftByFields>;
   readonly uses: Map<object, FieldUses>;
   readonly returns: Map<object, Returned>;
   readonly effects: Map<object, Effects>;
@@ -35,6 +39,7 @@ export async function factsOf(
   const facts: Facts = {
     expressions: new Map(),
     compilable: new Map(),
+    byFields: new Map(),
     uses: new Map(),
     returns: new Map(),
     effects: new Map(),
@@ -55,10 +60,16 @@ export async function factsOf(
   for (const [f, lifted] of await liftAll([...resources.keys()], { remember, bundle })) {
     const e = foldVarying(lifted);
     addFacts(facts, f, e, effectsOf(e, resources.get(f)));
-    const speculative = speculationOf(lifted);
-    const own = speculative ? foldVarying(speculative) : e;
-    const isExact = !has(yieldedBy(own) ?? own, "opaque");
-    if (isExact && !effectsOf(own, resources.get(f)).reads) facts.compilable.set(f, own);
+    const exact = (it: Expression) =>
+      has(yieldedBy(it) ?? it, "opaque") || effectsOf(it, resources.get(f)).reads ? undefined : it;
+    const [speculative, lift] = [speculationOf(lifted), liftByFieldsOf(lifted)];
+    const own = exact(speculative ? foldVarying(speculative) : e);
+    if (own) facts.compilable.set(f, own);
+    if (lift === undefined) continue;
+    facts.byFields.set(f, (fieldsAt) => {
+      const found = lift(fieldsAt);
+      return found && exact(foldVarying(found));
+    });
   }
   return facts;
 }
@@ -75,8 +86,13 @@ export function addFacts(facts: Facts, f: object, e: Expression, effects: Effect
  * Undefined if it must run as written. To a `flatMap`, a generator is the list that it yields. Only
  * a function that replaces its record may change that.
  */
-export function compilableAt(graph: Graph, operator: Operator, f: object): Expression | undefined {
-  const [{ kind }, e] = [operator, graph.compilable.get(f)];
+export function compilableAt(
+  graph: Graph,
+  operator: Operator,
+  f: object,
+  fieldsAt?: FieldsAt,
+): Expression | undefined {
+  const e = (fieldsAt && graph.byFields.get(f)?.(fieldsAt)) ?? graph.compilable.get(f);
   const replaces =
     (operator.kind === "map" || operator.kind === "flatMap") &&
     !operator.pickers &&
@@ -84,5 +100,5 @@ export function compilableAt(graph: Graph, operator: Operator, f: object): Expre
   const changes = (it: Expression) => it.kind === "call" && it.name === "requireColumns";
   if (!replaces && e && nodesOf(e).some(changes)) return undefined;
   const list = e && yieldedBy(e);
-  return list ? (kind === "flatMap" ? list : undefined) : e;
+  return list ? (operator.kind === "flatMap" ? list : undefined) : e;
 }

@@ -20,6 +20,7 @@ import type { InputFormat } from "../../../api/input.ts";
 import type { DataType, ScalarType } from "../../../types/data-type.ts";
 import type { SumTyping } from "../aggregates/aggregate.ts";
 import type { Expression } from "../expressions/expression.ts";
+import type { LiftByFields } from "../expressions/lift.ts";
 import type { Effects, FieldUses, Returned } from "../expressions/uses.ts";
 import { bothUses, type FieldUse, useAt } from "../expressions/uses.ts";
 
@@ -238,6 +239,8 @@ export interface Graph {
   readonly expressions: ReadonlyMap<object, Expression>;
   /** What a compiled loop may evaluate in their place; see `compilableAt`. */
   readonly compilable: ReadonlyMap<object, Expression>;
+  /** For those that go through the fields of their record: such an expression, given the names. */
+  readonly byFields: ReadonlyMap<object, LiftByFields>;
   /** The fields that they use, where that is known. */
   readonly uses: ReadonlyMap<object, FieldUses>;
   /** What such functions return. */

@@ -74,7 +74,7 @@ function counted(node: Aggregate, measure: MeasureNode, properties: Properties):
   } as const;
   const parent = {
     kind: "distinct",
-    method: "countDistinct",
+    method: "distinct",
     site,
     parent: values,
     by: ["value"],

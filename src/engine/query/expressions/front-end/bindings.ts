@@ -90,6 +90,11 @@ export function nameIn(key: Expression): string | undefined {
     : undefined;
 }
 
+/** Undefined if it is not known, or if assigning it would set the prototype. */
+function fieldNameIn(key: Expression): string | undefined {
+  return nameIn(key) === "__proto__" ? undefined : nameIn(key);
+}
+
 /** Declares or assigns. */
 export function bind(machine: Machine, target: Node, value: Value, frame: Frame): void {
   const { build } = machine;
@@ -138,11 +143,10 @@ export function bind(machine: Machine, target: Node, value: Value, frame: Frame)
         keyOf(machine, target.property, target.computed, frame),
         machine.settle(value),
       ];
-      const assign = (parts: readonly Property[]) => [
-        ...parts,
-        { name: nameIn(key)!, value: stored },
-      ];
-      if (changeDraft(machine, frame, [target.object, target], assign)) return;
+      const name = fieldNameIn(key);
+      const assign = (parts: readonly Property[]) => [...parts, { name: name!, value: stored }];
+      if (name !== undefined && changeDraft(machine, frame, [target.object, target], assign))
+        return;
       const args = [owner, key, stored];
       build.step(
         build.opaque("changes an object", args, build.own.has(owner) ? NO_EFFECTS : ANY_EFFECTS),
@@ -157,11 +161,12 @@ export function bind(machine: Machine, target: Node, value: Value, frame: Frame)
 /** `delete target` */
 export function remove(machine: Machine, target: Node, frame: Frame): Value {
   if (target.type === "MemberExpression" && (target.object as Name).local?.isDraft) {
-    const except = [nameIn(keyOf(machine, target.property, target.computed, frame))!];
+    const name = fieldNameIn(keyOf(machine, target.property, target.computed, frame));
     const omit = (parts: readonly Property[]) => [
-      { value: { kind: "object", parts } as const, except },
+      { value: { kind: "object", parts } as const, except: [name!] },
     ];
-    if (changeDraft(machine, frame, [target.object, target], omit)) return constant(true);
+    if (name !== undefined && changeDraft(machine, frame, [target.object, target], omit))
+      return constant(true);
   }
   bind(machine, target, UNDEFINED, frame);
   return machine.build.opaque("", []);

@@ -108,7 +108,9 @@ export function callStandard(
   if (merged) return merged;
   if (!SIGNATURES.has(name) || readsClock || !(isNative(name) || OWN_FUNCTIONS.has(name)))
     return build.opaque(`calls ${name}()`, args, ANY_EFFECTS);
-  const literal = args.length === 1 ? ofLiteral(build, name, args[0]!, maker) : undefined;
+  const listsFields = /^Object\.(keys|values|entries)$/.test(name);
+  const only = args.length === 1 && (listsFields ? machine.spelt(args[0]!) : args[0]!);
+  const literal = only && ofLiteral(build, name, only, maker);
   if (literal) return literal;
   if (name === "new RegExp" && args[1] && hasFlag(args[1], /y/))
     return build.owned(build.opaque("has a sticky pattern", args));

@@ -16,6 +16,7 @@ import { type Captured, effectsOfReading, isClass, isFlat, propertyOf } from "./
 import { entryOf, forEachSide, presenceOf } from "./choices.ts";
 import { escaped, memberOfInstance } from "./instances.ts";
 import { generatorOf, joined } from "./list-drafts.ts";
+import { speltParts } from "./literals.ts";
 import {
   CALLBACK,
   type Closure,
@@ -28,6 +29,7 @@ import {
   type Machine,
   type Program,
   UNKNOWN_CALL,
+  UNROLLED_FIELDS_MAX,
   UNROLLED_MAX,
   Unreadable,
   type Value,
@@ -39,6 +41,8 @@ import { Body } from "./statements.ts";
 /** Bounds the time of one pass, and that of all who walk its result as a tree. */
 const VISITS_MAX = 10_000;
 const NODES_MAX = 20_000;
+/** For unrolled fields. A loop over so many would compile to slower code than the function is. */
+const WIDE_NODES_MAX = 200_000;
 const CALL_DEPTH_MAX = 24;
 const TOO_LARGE = "is too large to inline";
 
@@ -48,6 +52,8 @@ interface Findings {
   /** The functions that must be surveyed, each with the reason. */
   readonly inexact: Map<Node, string>;
   readonly isLarge: boolean;
+  /** Whether `fieldsAt` has given names. */
+  knowsFields: boolean;
 }
 
 /** `args` stand for the first arguments. The function may get more. */
@@ -57,14 +63,21 @@ export function evaluateFunction(
   program: Program,
 ): Expression {
   for (const isLarge of program.isSpeculative ? [false] : [false, true]) {
-    const findings: Findings = { escaping: new Set(), inexact: new Map(), isLarge };
+    const findings: Findings = {
+      escaping: new Set(),
+      inexact: new Map(),
+      isLarge,
+      knowsFields: false,
+    };
     try {
-      let [e, escaping] = [UNDEFINED, -1];
-      while (escaping < findings.escaping.size) {
-        escaping = findings.escaping.size;
+      const learned = () => findings.escaping.size + Number(findings.knowsFields);
+      let [e, before] = [UNDEFINED, -1];
+      while (before < learned()) {
+        before = learned();
         e = new Evaluator(program, findings).run(f, args);
       }
-      if (sizeOf(e) <= NODES_MAX) return e;
+      const isWide = findings.knowsFields && !has(e, "loop");
+      if (sizeOf(e) <= (isWide ? WIDE_NODES_MAX : NODES_MAX)) return e;
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
     }
@@ -147,6 +160,7 @@ class Evaluator implements Machine {
     const name = nameIn(key);
     const entry = name === undefined && entryOf(this, of, key, "Object");
     if (entry) return entry;
+    if (name === undefined && of.kind === "input") this.spelt(of);
     if (name === undefined) return this.build.make(operator("[]", this.settle(of), key));
     if (of.kind === "instance") return memberOfInstance(this, of, name);
     if (of.kind === "standard") {
@@ -169,6 +183,17 @@ class Evaluator implements Machine {
       : this.build.field(owner, name);
   }
 
+  spelt(e: Expression): Expression {
+    const parts = speltParts(e, (path) => {
+      const names = this.#program.fieldsAt?.(path);
+      this.#findings.knowsFields ||= names !== undefined;
+      return names;
+    });
+    return parts === undefined || parts === (e.kind === "object" && e.parts)
+      ? e
+      : { kind: "object", parts };
+  }
+
   itemsOf(value: Value): Value[] | undefined {
     if (value.kind === "array") this.build.step(value);
     const list =
@@ -179,7 +204,7 @@ class Evaluator implements Machine {
           : isExpression(value) && this.build.known(value)?.value;
     if (
       !Array.isArray(list) ||
-      list.length > UNROLLED_MAX ||
+      list.length > (this.#findings.knowsFields ? UNROLLED_FIELDS_MAX : UNROLLED_MAX) ||
       Object.keys(list).length !== list.length
     )
       return undefined;

@@ -2,10 +2,11 @@
 
 import type { Node } from "@babel/types";
 import { constant, type Expression, type Property } from "../expression.ts";
-import { childrenOf, has } from "../walk.ts";
+import { childrenOf, field, has, pathOf } from "../walk.ts";
 import { nameIn } from "./bindings.ts";
 import type { Builder } from "./builder.ts";
 import { joined } from "./list-drafts.ts";
+import type { FieldsAt } from "./machine.ts";
 
 export const SPREADS = "spreads a list";
 
@@ -25,6 +26,19 @@ export function listOfSegments(
     it.kind === "array" ? it.args : build.opaque(SPREADS, childrenOf(it)),
   );
   return build.owned(build.opaque(SPREADS, values));
+}
+
+/** The fields of a part of the record, or of a literal that spreads such, without any spread. */
+export function speltParts(e: Expression, fieldsAt: FieldsAt): readonly Property[] | undefined {
+  const path = pathOf(e);
+  if (path) return fieldsAt(path)?.map((name) => ({ name, value: field(e, name) }));
+  if (e.kind !== "object") return undefined;
+  if (e.parts.every(({ name }) => name !== undefined)) return e.parts;
+  const all = e.parts.map((part) => {
+    if (part.name !== undefined) return [part];
+    return speltParts(part.value, fieldsAt)?.filter(({ name }) => !part.except?.includes(name!));
+  });
+  return all.every((it) => it !== undefined) ? all.flat() : undefined;
 }
 
 /** Undefined for any other function or argument. */

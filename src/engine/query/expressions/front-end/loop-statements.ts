@@ -13,6 +13,7 @@ import type {
 import { childrenOf } from "../../../../base/syntax.ts";
 import { constant, type Expression, isObject, operator, UNDEFINED } from "../expression.ts";
 import { endlessTurn, type Turn, turnOf } from "../loops.ts";
+import { pathOf } from "../walk.ts";
 import { bind } from "./bindings.ts";
 import { turnBy } from "./calls.ts";
 import { counterOf, isShort } from "./counters.ts";
@@ -108,10 +109,13 @@ export abstract class LoopStatements {
     return this.#each(node, items, jumps);
   }
 
-  /** Only for a plain object that is a constant. */
+  /** Only for a plain object that is a constant, or a part of the record whose names are known. */
   protected forIn(node: ForInStatement, jumps: Jumps): Value {
-    const of = this.machine.expression(node.right, this.frame);
-    const value = of.kind === "constant" && !of.source ? of.value : undefined;
+    const given = this.machine.expression(node.right, this.frame);
+    const of = pathOf(given) ? this.machine.spelt(given) : given;
+    const spelt = of !== given && of.kind === "object" ? of.parts : undefined;
+    const own = of.kind === "constant" && !of.source ? of.value : undefined;
+    const value = spelt ? Object.fromEntries(spelt.map(({ name }) => [name, 0])) : own;
     const isPlain = isObject(value) && Object.getPrototypeOf(value) === Object.prototype;
     const keys =
       isPlain && Object.keys(Object.prototype).length === 0 ? Object.keys(value) : undefined;

@@ -9,6 +9,7 @@
 
 import type { Function as FunctionNode, Node } from "@babel/types";
 import { type Expression, type Source, UNDEFINED } from "../expression.ts";
+import type { Path } from "../uses.ts";
 import type { Builder } from "./builder.ts";
 import type { Captured } from "./captured.ts";
 import type { ParsedFunction } from "./parsed.ts";
@@ -68,7 +69,11 @@ export interface Frame {
 }
 
 /** What is known about real functions. */
+/** The names of the object at a path of the record, if they are known. */
+export type FieldsAt = (path: Path) => readonly string[] | undefined;
+
 export interface Program {
+  readonly fieldsAt?: FieldsAt;
   /** Set if no captured value changes, whatever `ParsedFunction.fixed` says. */
   readonly isSealed?: boolean;
   readonly isSpeculative?: boolean;
@@ -95,6 +100,8 @@ export interface Machine {
   /** A function, or an object that may change, becomes opaque. */
   settle(value: Value): Expression;
   member(of: Value, key: Expression): Value;
+  /** An object as a literal with all its names, if they are known. Otherwise `e` itself. */
+  spelt(e: Expression): Expression;
   /** The elements of a short array whose length is known. */
   itemsOf(value: Value): Value[] | undefined;
   /** The same for a spread or a loop, which also take a set. */
@@ -113,6 +120,8 @@ export const BAILOUT: Expression = { kind: "throw", args: [UNDEFINED] };
 
 /** Loops and callbacks over constants are unrolled up to this length. */
 export const UNROLLED_MAX = 64;
+/** The same once the fields of a record are known, which a list may name. */
+export const UNROLLED_FIELDS_MAX = 256;
 
 /** The reason of an opaque call, whose first argument is the callee. */
 export const UNKNOWN_CALL = "calls a function that is not known";

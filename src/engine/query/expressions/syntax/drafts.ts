@@ -20,7 +20,9 @@ export function isDraft(variable: Variable, variables: Variables): boolean {
     if (parent.type === "SpreadElement") return around.type === "ObjectExpression";
     if (targetOf(parent) === mention) return isResult(parent) && !isChangedIn(parent);
     const isReceiver = ("callee" in around && around.callee === parent) || "tag" in around;
-    return !isReceiver && (memberName(parent, mention) ?? "__proto__") !== "__proto__";
+    const isOwner =
+      parent.type.endsWith("MemberExpression") && "object" in parent && parent.object === mention;
+    return !isReceiver && isOwner && memberName(parent, mention) !== "__proto__";
   };
   const isArgument = "params" in declarer && declarer.params[0] === id && writes.length === 0;
   const isLiteral = variables.fixedValueOf(id)?.type === "ObjectExpression";

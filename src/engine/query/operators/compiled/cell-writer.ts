@@ -16,6 +16,7 @@ import type { Inference } from "../../expressions/typing.ts";
 import { ANY, isPrimitive, mayBeNull, type ValueType } from "../../expressions/value-type.ts";
 import { knownFieldsOf, someOf } from "../batches/columns.ts";
 import { DateSetter } from "./date-setter.ts";
+import { partsOfWholes } from "./identities.ts";
 import { indexAt, isOfRow, ownerOf, type Slot, slotOf } from "./layout.ts";
 import { isDateOfValue, timeAt, timeOfValue, WallClock } from "./time-functions.ts";
 
@@ -37,11 +38,13 @@ export class CellWriter extends CodeWriter {
   protected readonly bound: Bound;
   /** By the index of a slot: the variable with its object, once that is made. */
   readonly #objects = new Map<number, string>();
+  readonly #partsOfWholes: ReadonlySet<Slot>;
   readonly #clocks = new Map<string, WallClock>();
 
   constructor(bound: Bound) {
     super();
     this.bound = bound;
+    this.#partsOfWholes = partsOfWholes(bound);
   }
 
   protected slot(e: Expression): Slot | undefined {
@@ -181,7 +184,8 @@ export class CellWriter extends CodeWriter {
     if (kind === "flag")
       return this.shared(`${this.isMissing(e)} ? undefined : ${this.flag(e)} === 1`);
     const isObject = kind !== "primitives" && !isPrimitive(type);
-    if (isObject && !isOfRow(this.bound.input, e)) return this.#partOfList(e);
+    const isPart = !isOfRow(this.bound.input, e) || this.#partsOfWholes.has(this.slot(e)!);
+    if (isObject && isPart) return this.#partOf(e);
     // A loop may ask again, and must get the same object.
     if (isObject && !this.#objects.has(index)) this.#objects.set(index, this.outerVariable());
     const kept = (code: string) => (isObject ? `(${this.#objects.get(index)} ??= ${code})` : code);
@@ -192,8 +196,8 @@ export class CellWriter extends CodeWriter {
     return this.shared(isMissing === "false" ? value : `${isMissing} ? undefined : ${value}`);
   }
 
-  /** It is taken from the list, in which other code may find the same object. */
-  #partOfList(e: Expression): string {
+  /** It is taken from its list or record, in which other code may find the same object. */
+  #partOf(e: Expression): string {
     const owner = ownerOf(e);
     const isField = e.kind === "field" && this.#indexOf(e) === undefined;
     const key = isField ? JSON.stringify(e.name) : `${this.row(e)} - ${this.start(owner)}`;

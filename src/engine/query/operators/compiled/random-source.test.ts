@@ -20,7 +20,7 @@ import { functionOf, orTrue } from "../../expressions/compile.ts";
 import { type Expression, INPUT, isObject, yieldedBy } from "../../expressions/expression.ts";
 import { fieldUsesOf } from "../../expressions/field-uses.ts";
 import { interpret } from "../../expressions/interpret.ts";
-import { speculationOf } from "../../expressions/lift.ts";
+import { liftByFieldsOf, speculationOf } from "../../expressions/lift.ts";
 import { isMovable, isReadOnly, simplify, substitute } from "../../expressions/tree.ts";
 import { infer } from "../../expressions/typing.ts";
 import type { FieldUse } from "../../expressions/uses.ts";
@@ -31,6 +31,7 @@ import { compiledFilter } from "./compiled-filter.ts";
 import { compiledFlatMap } from "./compiled-flat-map.ts";
 import { compiledMap } from "./compiled-map.ts";
 import { Layout } from "./layout.ts";
+import { withListedFields } from "./listed-fields.ts";
 
 const ROUNDS = Number(process.env.SHEAF_TEST_TABLES ?? 1) * 6;
 const FUNCTIONS = 50;
@@ -226,6 +227,7 @@ const seen = {
   chosen: 0,
   decimals: 0,
   nulls: 0,
+  named: 0,
 };
 onFastPath("compiled loop", () => seen.loops++);
 onFastPath("chosen records", () => seen.chosen++);
@@ -264,6 +266,14 @@ function check(f: UserFunction, e: Expression, records: Column): void {
       same(`twin ${at}`, outcome((scope) => twin(valueAt(records, row), scope)).text, text);
     return !fails;
   });
+  const lift = liftByFieldsOf(e);
+  const named: Expression[] = [];
+  const keep = (it: Expression) => void named.push(it);
+  if (lift) withListedFields({}, lift, keep)(asBatch(records, ROWS), 0);
+  if (named[0] && !has(named[0], "opaque")) {
+    seen.named++;
+    checkSpeculation(f, named[0], records, good);
+  }
   const speculative = speculationOf(e);
   const yielded = speculative && yieldedBy(speculative);
   if (yielded) checkFlatMap(f, yielded, records, good);
@@ -369,7 +379,8 @@ test("expressions, types, used fields and compiled loops agree with the function
     functions.pop()!();
     for (const [at, f] of functions.entries()) check(f, expressions[at]!, randomRecords(next));
   }
-  const { opaque, total, flattened, listed, chosen, decimals, nulls, ...others } = seen;
+  const { opaque, total, flattened, listed, chosen, decimals, nulls, named, ...others } = seen;
+  expect(named).toBeGreaterThan(0);
   expect(Math.min(opaque, total, flattened, listed, chosen, decimals, nulls)).toBeGreaterThan(
     0.03 * ROUNDS * FUNCTIONS,
   );

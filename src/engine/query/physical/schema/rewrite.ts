@@ -41,6 +41,7 @@ export function rewrite(graph: Graph, { casts, twins }: Rewrites): Graph {
     operators: graph.operators.map((it) => (casts[it.id] ? withCasts(it, casts[it.id]!) : it)),
     expressions: new Map(graph.expressions),
     compilable: new Map(graph.compilable),
+    byFields: new Map(graph.byFields),
     uses: new Map(graph.uses),
     returns: new Map(graph.returns),
     effects: new Map(graph.effects),

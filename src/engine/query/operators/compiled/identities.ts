@@ -1,0 +1,30 @@
+/**
+ * A column makes a new object each time it is asked. So a date or a list that is read from its own
+ * column is not the one within a record that is made whole, which a comparison could show.
+ */
+
+import type { Expression } from "../../expressions/expression.ts";
+import { ANY, isPrimitive } from "../../expressions/value-type.ts";
+import { childrenOf, nodesOf } from "../../expressions/walk.ts";
+import type { Bound } from "./cell-writer.ts";
+import { type Slot, slotOf } from "./layout.ts";
+
+const SEARCHES = /^(includes|(lastI|i)ndexOf|has|get|matching|Object\.is|new (Set|Map))$/;
+
+/** The slots whose objects must be taken from their record. Mostly there are none. */
+export function partsOfWholes({ e, input, inference }: Bound): Set<Slot> {
+  const isObject = (it: Expression) => !isPrimitive(inference.types.get(it) ?? ANY);
+  const compares = (it: Expression) =>
+    ((it.kind === "operator" && /^[=!]==?$/.test(it.name)) ||
+      (it.kind === "call" && SEARCHES.test(it.name))) &&
+    it.args.slice(0, 2).every(isObject);
+  const nodes = nodesOf(e);
+  if (!nodes.some(compares)) return new Set();
+  const wholes = nodes.flatMap((it) => {
+    if (it.kind === "field" || it.kind === "check") return [];
+    return it.kind === "sequence" ? it.args.slice(-1) : childrenOf(it);
+  });
+  const parts = new Set(wholes.flatMap((it) => [...(slotOf(input, it)?.fields.values() ?? [])]));
+  for (const { fields } of parts) for (const part of fields.values()) parts.add(part);
+  return parts;
+}

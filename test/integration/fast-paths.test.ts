@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
-import { csv, type Dataset, Decimal, dayIn, from, parquet, run, text } from "sheaf";
+import { csv, type Dataset, Decimal, dayIn, from, type Measures, parquet, run, text } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
 import type { FastPath } from "../../src/base/fast-paths.ts";
@@ -50,12 +50,12 @@ const QUERIES: Query[] = [
       return narrow
         .concat(rows.map((it) => ({ id: it.id + ROWS, 7: "", at: it.at, shop: it.shop })) as never)
         .map((it) => {
-          const clean = {};
+          const clean: Record<string, unknown> = {};
           for (const [name, value] of Object.entries(it))
             clean[name.toUpperCase()] = typeof value === "string" ? value.trim() : value;
           return clean;
         })
-        .join(narrow, (it) => it.ID % ROWS, "id")
+        .join(narrow, (it) => Number(it.ID) % ROWS, "id")
         .groupBy(([left]) => ({
           gaps: Object.keys(left)
             .filter((name) => !left[name])
@@ -111,7 +111,10 @@ const QUERIES: Query[] = [
               sparseText: id > 8500 && id % 3 ? undefined : "t",
             },
           }));
-          const ends = (of) => ({ first: of.first(value), last: of.last(value) });
+          const ends = (of: Measures<Awaited<ReturnType<typeof keyed.toArray>>[number]>) => ({
+            first: of.first(value),
+            last: of.last(value),
+          });
           const rising = keyed.sortBy(by).groupBy("key").aggregate(ends);
           return rising.concat(keyed.groupBy("key").sortBy({ descending: by }).aggregate(ends));
         },
@@ -541,7 +544,7 @@ test("a loop over the characters of a column makes its string once", async () =>
       sum = (sum * 31 + text.charCodeAt(text.length - 1 - i)) | 0;
     return sum;
   };
-  const hashes = (it) => ({ own: hash(it.text) });
+  const hashes = (it: { text: string }) => ({ own: hash(it.text) });
   let taken = 0;
   onFastPath("compiled loop", (count) => {
     taken += count;

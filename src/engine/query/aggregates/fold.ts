@@ -30,7 +30,7 @@ class UserFold implements Accumulator {
   readonly #site: Site;
   readonly #copier: AggregateContext["copier"];
   #states: unknown[] = [];
-  /** For each group: how many values have given a state that is no number, and the size of its state when that was measured. */
+  /** For each group: how often its state was no number, and its size when that was measured. */
   #counts = new Int32Array(16);
   #sizes = new Int32Array(16);
 

@@ -1,4 +1,4 @@
-/** Indices of lists that never change, for `operators/compiled/indexed-searches.ts`. */
+/** Indices of lists that never change, for `compiled/rewrites/indexed-searches.ts`. */
 
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { isObject } from "../expression.ts";

@@ -33,7 +33,7 @@ export function allMatches(text: string, pattern: RegExp): RegExpExecArray[] {
   return all;
 }
 
-/** The names that the latest object had. V8 finds a property sooner by a string that it has seen. */
+/** The names of the latest object. V8 finds a property sooner by a string that it has seen. */
 const latestNames = new Array<unknown>(FEW_PARTS).fill("");
 
 export function quickFromEntries(entries: readonly (readonly [string, unknown])[]): object {

@@ -47,7 +47,7 @@ export function givesOwnValues(column: Column): boolean {
   return column.inner?.columns.every(givesOwnValues) === true && !column.inner.present;
 }
 
-/** Whether a key may be missing that the measure must not skip. Only its accumulator ranks these. */
+/** Whether a key is missing that the measure must not skip. Only its accumulator ranks these. */
 export function ranksMissing({ end }: MeasureNode, column: Column, rows: Int32Array): boolean {
   if (end === undefined) return false;
   const keys = withoutNull(innerOf(column)!.columns[1]!);

@@ -10,10 +10,10 @@ import { mayFail } from "../../expressions/typing.ts";
 import { childrenOf, has } from "../../expressions/walk.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
 import { narrowedTo } from "../batches/columns.ts";
-import type { Bound } from "./cell-writer.ts";
-import { ColumnWriter } from "./column-writer.ts";
 import { isOfRow, Layout, type Plans, type Slot, slotOf } from "./layout.ts";
 import { bind, type LoopHost, RowLoop } from "./row-loop.ts";
+import type { Bound } from "./writers/cell-writer.ts";
+import { ColumnWriter } from "./writers/column-writer.ts";
 
 const plansByExpression = new WeakMap<Expression, Plans<RowLoop[] | undefined>>();
 /** More comparisons cost more than the branches that would skip them. */

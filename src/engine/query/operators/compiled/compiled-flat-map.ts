@@ -4,7 +4,7 @@ import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { Expression } from "../../expressions/expression.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
 import { compiledMap } from "./compiled-map.ts";
-import { type FlatMapParts, flatMapParts } from "./flat-map-parts.ts";
+import { type FlatMapParts, flatMapParts } from "./rewrites/flat-map-parts.ts";
 import type { LoopHost } from "./row-loop.ts";
 
 /** The functions that follow in the task, and could see what this one has done. */

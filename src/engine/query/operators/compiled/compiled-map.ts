@@ -13,13 +13,13 @@ import { asBatch } from "../batches/columns.ts";
 import { gathered } from "../batches/gathered.ts";
 import { type HeldResults, ResultColumn } from "../batches/result-column.ts";
 import { ReusingBudget } from "../vectors/store.ts";
-import { ResultDecimals } from "./decimal-writer.ts";
-import { ENCODINGS, type Encoding } from "./encodings.ts";
 import { Layout, type Plans } from "./layout.ts";
 import { MapPlan, type Results } from "./map-plan.ts";
-import { ResultDictionary } from "./result-dictionary.ts";
-import { ResultTexts } from "./result-texts.ts";
 import { bind, type LoopHost } from "./row-loop.ts";
+import { ResultDictionary } from "./runtime/result-dictionary.ts";
+import { ResultTexts } from "./runtime/result-texts.ts";
+import { ResultDecimals } from "./writers/decimal-writer.ts";
+import { ENCODINGS, type Encoding } from "./writers/encodings.ts";
 
 type Result =
   | Int32Array

@@ -24,14 +24,14 @@ import { isPrimitive } from "../../expressions/value-type.ts";
 import { childrenOf, has, isSame, makesList, nodesOf, sourcesOf } from "../../expressions/walk.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
 import { addNested, columnOf, columnOfShapes, listOf, someOf } from "../batches/columns.ts";
-import type { Bound } from "./cell-writer.ts";
-import { type Encoding, encodingOf, isNewDate, store } from "./encodings.ts";
-import { type FlatMapParts, sitesOf } from "./flat-map-parts.ts";
 import { isAbsent, isOfRow, type Slot, slotOf } from "./layout.ts";
-import { ResultWriter } from "./result-writer.ts";
+import { type FlatMapParts, sitesOf } from "./rewrites/flat-map-parts.ts";
 import { RowLoop } from "./row-loop.ts";
-import { type Place, type Spelt, SpeltRecords } from "./spelt-records.ts";
-import { ChosenSpread, Spread } from "./spread-columns.ts";
+import { ChosenSpread, Spread } from "./runtime/spread-columns.ts";
+import type { Bound } from "./writers/cell-writer.ts";
+import { type Encoding, encodingOf, isNewDate, store } from "./writers/encodings.ts";
+import { ResultWriter } from "./writers/result-writer.ts";
+import { type Place, type Spelt, SpeltRecords } from "./writers/spelt-records.ts";
 
 /** What the columns of the result are made of. */
 export interface Made {

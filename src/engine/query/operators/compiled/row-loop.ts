@@ -16,13 +16,13 @@ import { infer } from "../../expressions/typing.ts";
 import { DATA } from "../../expressions/value-type.ts";
 import { childrenOf, nodesOf, transform } from "../../expressions/walk.ts";
 import { CALL_ROWS } from "../batches/batch-loops.ts";
-import { BLAME, type Bound } from "./cell-writer.ts";
-import type { ColumnWriter } from "./column-writer.ts";
-import { withTimeStates } from "./date-states.ts";
-import { fusedLoops } from "./fused-loops.ts";
-import { withIgnoredNulls } from "./ignored-nulls.ts";
-import { withIndexedSearches } from "./indexed-searches.ts";
 import type { Slot } from "./layout.ts";
+import { withTimeStates } from "./rewrites/date-states.ts";
+import { fusedLoops } from "./rewrites/fused-loops.ts";
+import { withIgnoredNulls } from "./rewrites/ignored-nulls.ts";
+import { withIndexedSearches } from "./rewrites/indexed-searches.ts";
+import { BLAME, type Bound } from "./writers/cell-writer.ts";
+import type { ColumnWriter } from "./writers/column-writer.ts";
 
 export interface LoopHost {
   readonly progress: ProgressCells;

@@ -9,9 +9,9 @@ import {
   type Expression,
   resultOf,
   stepsOf,
-} from "../../expressions/expression.ts";
-import { type Loop, loop, nodesInBody, partsOf, turnOf } from "../../expressions/loops.ts";
-import { has, transform } from "../../expressions/walk.ts";
+} from "../../../expressions/expression.ts";
+import { type Loop, loop, nodesInBody, partsOf, turnOf } from "../../../expressions/loops.ts";
+import { has, transform } from "../../../expressions/walk.ts";
 
 export function withIndexedSearches(root: Expression): Expression {
   return transform(root, (e) => {

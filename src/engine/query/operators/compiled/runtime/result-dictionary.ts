@@ -3,10 +3,10 @@
  * later expressions then work on codes.
  */
 
-import { BATCH_ROWS_MAX, type TextColumn } from "../../../../api/batch.ts";
-import { isWellFormed } from "../../../../api/codec/wtf8.ts";
-import { ByteWriter } from "../../../../base/bytes/bytes.ts";
-import { interned } from "../../../../base/compiled.ts";
+import { BATCH_ROWS_MAX, type TextColumn } from "../../../../../api/batch.ts";
+import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
+import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
+import { interned } from "../../../../../base/compiled.ts";
 
 const CHARS_MAX = 64;
 /** See `codeOfParts`. */

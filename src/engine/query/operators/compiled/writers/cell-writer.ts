@@ -6,19 +6,19 @@ import {
   type NumberColumn,
   type TextColumn,
   type ValueColumn,
-} from "../../../../api/batch.ts";
-import { dateAt } from "../../../../base/fine-date.ts";
-import { lacksLong, timeOfNanos, wordsOf } from "../../../../base/longs.ts";
-import { lacking } from "../../../../formats/rows/record-shapes.ts";
-import { CodeWriter } from "../../expressions/code-writer.ts";
-import type { Expression, ExpressionOf } from "../../expressions/expression.ts";
-import type { Inference } from "../../expressions/typing.ts";
-import { ANY, isPrimitive, mayBeNull, type ValueType } from "../../expressions/value-type.ts";
-import { knownFieldsOf, someOf } from "../batches/columns.ts";
-import { DateSetter } from "./date-setter.ts";
+} from "../../../../../api/batch.ts";
+import { dateAt } from "../../../../../base/fine-date.ts";
+import { lacksLong, timeOfNanos, wordsOf } from "../../../../../base/longs.ts";
+import { lacking } from "../../../../../formats/rows/record-shapes.ts";
+import { CodeWriter } from "../../../expressions/code-writer.ts";
+import type { Expression, ExpressionOf } from "../../../expressions/expression.ts";
+import type { Inference } from "../../../expressions/typing.ts";
+import { ANY, isPrimitive, mayBeNull, type ValueType } from "../../../expressions/value-type.ts";
+import { knownFieldsOf, someOf } from "../../batches/columns.ts";
+import { indexAt, isOfRow, ownerOf, type Slot, slotOf } from "../layout.ts";
+import { DateSetter } from "../runtime/date-setter.ts";
+import { isDateOfValue, timeAt, timeOfValue, WallClock } from "../runtime/time-functions.ts";
 import { partsOfWholes } from "./identities.ts";
-import { indexAt, isOfRow, ownerOf, type Slot, slotOf } from "./layout.ts";
-import { isDateOfValue, timeAt, timeOfValue, WallClock } from "./time-functions.ts";
 
 /** An expression that is simplified and typed for a layout. */
 export interface Bound {
@@ -44,7 +44,7 @@ export class CellWriter extends CodeWriter {
   constructor(bound: Bound) {
     super();
     this.bound = bound;
-    this.#partsOfWholes = partsOfWholes(bound);
+    this.#partsOfWholes = partsOfWholes(bound.e, bound.input, bound.inference);
   }
 
   protected slot(e: Expression): Slot | undefined {

@@ -11,12 +11,12 @@ import {
   type SomeFields,
   type ValueColumn,
   valueAt,
-} from "../../../../api/batch.ts";
-import { compiled } from "../../../../base/compiled.ts";
-import { noteFastPath } from "../../../../base/fast-paths.ts";
-import { literal } from "../../../../formats/rows/make-row.ts";
-import { asKeys } from "../../../../formats/rows/record-shapes.ts";
-import { columnNamed } from "../batches/columns.ts";
+} from "../../../../../api/batch.ts";
+import { compiled } from "../../../../../base/compiled.ts";
+import { noteFastPath } from "../../../../../base/fast-paths.ts";
+import { literal } from "../../../../../formats/rows/make-row.ts";
+import { asKeys } from "../../../../../formats/rows/record-shapes.ts";
+import { columnNamed } from "../../batches/columns.ts";
 
 type Make = (record: unknown, values: readonly unknown[]) => unknown;
 

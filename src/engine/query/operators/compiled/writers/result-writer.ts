@@ -3,8 +3,8 @@
  * follows conditions, defaults and concatenations down to the columns, so no object is made.
  */
 
-import { BATCH_ROWS_MAX, type TextColumn } from "../../../../api/batch.ts";
-import { viewOf } from "../../../../base/bytes/byte-views.ts";
+import { BATCH_ROWS_MAX, type TextColumn } from "../../../../../api/batch.ts";
+import { viewOf } from "../../../../../base/bytes/byte-views.ts";
 import {
   constant,
   type Expression,
@@ -12,12 +12,12 @@ import {
   operator,
   resultOf,
   stepsOf,
-} from "../../expressions/expression.ts";
-import { isPrimitive } from "../../expressions/value-type.ts";
-import { childrenOf, isConstant, nodesOf } from "../../expressions/walk.ts";
-import { HELD_BYTES_MAX } from "../batches/batched-map.ts";
+} from "../../../expressions/expression.ts";
+import { isPrimitive } from "../../../expressions/value-type.ts";
+import { childrenOf, isConstant, nodesOf } from "../../../expressions/walk.ts";
+import { HELD_BYTES_MAX } from "../../batches/batched-map.ts";
+import { PARTS_MAX } from "../runtime/result-dictionary.ts";
 import { ColumnWriter } from "./column-writer.ts";
-import { PARTS_MAX } from "./result-dictionary.ts";
 import { isBySite } from "./spelt-records.ts";
 
 /** What becomes of a missing value: it stays missing, a template spells it out, or a call fails. */

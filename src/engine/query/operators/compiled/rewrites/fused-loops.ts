@@ -10,7 +10,7 @@ import {
   resultOf,
   sequence,
   stepsOf,
-} from "../../expressions/expression.ts";
+} from "../../../expressions/expression.ts";
 import {
   exitOf,
   type Loop,
@@ -21,9 +21,9 @@ import {
   turnOf,
   variable,
   withoutDefault,
-} from "../../expressions/loops.ts";
-import { childrenOf, has, nodesOf, transform } from "../../expressions/walk.ts";
-import { type Slot, slotOf } from "./layout.ts";
+} from "../../../expressions/loops.ts";
+import { childrenOf, has, nodesOf, transform } from "../../../expressions/walk.ts";
+import { type Slot, slotOf } from "../layout.ts";
 
 /** A list that has `value` for each item of another one which passes `test`. */
 export interface Stream extends Turn {

@@ -3,11 +3,11 @@
  * place, so that it makes no string (`result-writer.ts`).
  */
 
-import { BATCH_ROWS_MAX, type TextColumn } from "../../../../api/batch.ts";
-import { isWellFormed, readWtf8, writeWtf8 } from "../../../../api/codec/wtf8.ts";
-import { ByteViews } from "../../../../base/bytes/byte-views.ts";
-import { ByteWriter } from "../../../../base/bytes/bytes.ts";
-import { textAt } from "../batches/columns.ts";
+import { BATCH_ROWS_MAX, type TextColumn } from "../../../../../api/batch.ts";
+import { isWellFormed, readWtf8, writeWtf8 } from "../../../../../api/codec/wtf8.ts";
+import { ByteViews } from "../../../../../base/bytes/byte-views.ts";
+import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
+import { textAt } from "../../batches/columns.ts";
 export type Edit = "toLowerCase" | "toUpperCase" | "trim" | "slice";
 
 const [MINUS, ZERO, CASE_BIT] = [0x2d, 0x30, 0x20];

@@ -1,6 +1,6 @@
 /** What the setters of a `Date` make of a time, without a call into V8's runtime. */
 
-import { civilOf, DAY_MS, epochDay } from "../../../../types/times.ts";
+import { civilOf, DAY_MS, epochDay } from "../../../../../types/times.ts";
 import { WallClock, zoneOfGetter } from "./time-functions.ts";
 
 const PARTS = ["FullYear", "Month", "Date", "Hours", "Minutes", "Seconds", "Milliseconds"];

@@ -1,6 +1,6 @@
 /** Computes `text.split(separator)[index]` without the other parts, which V8 makes slowly. */
 
-import type { Expression } from "../../expressions/expression.ts";
+import type { Expression } from "../../../expressions/expression.ts";
 
 /** The text and the separator of such a call, if the separator is a string that is not empty. */
 export function splitOf(e: Expression): readonly Expression[] | undefined {

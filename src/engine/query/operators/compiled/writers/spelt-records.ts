@@ -4,8 +4,8 @@
  * choice within each field, and a number that says which shape the record has.
  */
 
-import type { Shape } from "../../../../api/batch.ts";
-import { asKeys, mayShareColumns, SHAPES_MAX } from "../../../../formats/rows/record-shapes.ts";
+import type { Shape } from "../../../../../api/batch.ts";
+import { asKeys, mayShareColumns, SHAPES_MAX } from "../../../../../formats/rows/record-shapes.ts";
 import {
   call,
   constant,
@@ -16,12 +16,12 @@ import {
   sequence,
   stepsOf,
   UNDEFINED,
-} from "../../expressions/expression.ts";
-import { mayFail } from "../../expressions/typing.ts";
-import { fieldType, typeOfValue, union, type ValueType } from "../../expressions/value-type.ts";
-import { childrenOf, field, isMissing, isSame, pathOf } from "../../expressions/walk.ts";
+} from "../../../expressions/expression.ts";
+import { mayFail } from "../../../expressions/typing.ts";
+import { fieldType, typeOfValue, union, type ValueType } from "../../../expressions/value-type.ts";
+import { childrenOf, field, isMissing, isSame, pathOf } from "../../../expressions/walk.ts";
+import { isAbsent, type Slot } from "../layout.ts";
 import type { Bound } from "./cell-writer.ts";
-import { isAbsent, type Slot } from "./layout.ts";
 
 export interface Spelt {
   /** Null or undefined stands for that value in the place of a record. */

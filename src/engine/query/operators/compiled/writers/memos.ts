@@ -4,24 +4,24 @@
  * cannot fail.
  */
 
-import type { TextColumn } from "../../../../api/batch.ts";
-import { interned } from "../../../../base/compiled.ts";
-import { dateAt } from "../../../../base/fine-date.ts";
-import { DAY_MS } from "../../../../types/times.ts";
-import { functionOf } from "../../expressions/compile.ts";
+import type { TextColumn } from "../../../../../api/batch.ts";
+import { interned } from "../../../../../base/compiled.ts";
+import { dateAt } from "../../../../../base/fine-date.ts";
+import { DAY_MS } from "../../../../../types/times.ts";
+import { functionOf } from "../../../expressions/compile.ts";
 import {
   type Expression,
   type ExpressionOf,
   INPUT,
   isObject,
-} from "../../expressions/expression.ts";
-import { isOpen, type Loop } from "../../expressions/loops.ts";
-import { periodOfFormat } from "../../expressions/quick/locales.ts";
-import { SELECTS } from "../../expressions/standard.ts";
-import { childrenOf, has, isSame, nodesOf, pathOf, transform } from "../../expressions/walk.ts";
-import { type Slot, slotOf } from "./layout.ts";
-import { MATCHES } from "./text-functions.ts";
-import { clockOf, isDateOfValue, zoneOfGetter } from "./time-functions.ts";
+} from "../../../expressions/expression.ts";
+import { isOpen, type Loop } from "../../../expressions/loops.ts";
+import { periodOfFormat } from "../../../expressions/quick/locales.ts";
+import { SELECTS } from "../../../expressions/standard.ts";
+import { childrenOf, has, isSame, nodesOf, pathOf, transform } from "../../../expressions/walk.ts";
+import { type Slot, slotOf } from "../layout.ts";
+import { MATCHES } from "../runtime/text-functions.ts";
+import { clockOf, isDateOfValue, zoneOfGetter } from "../runtime/time-functions.ts";
 
 /**
  * The one column or new date that an expression reads, and what of a value decides the result: its

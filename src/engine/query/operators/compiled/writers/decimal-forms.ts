@@ -1,11 +1,11 @@
 /** Finds the expressions whose decimals a loop can hold as digits (`decimal-writer.ts`). */
 
-import { contentsOf } from "../../../../base/contents.ts";
-import { Decimal, decimalOf, EXACT_POWERS } from "../../../../types/decimal.ts";
-import { type Expression, isObject, resultOf } from "../../expressions/expression.ts";
-import { has, nodesOf } from "../../expressions/walk.ts";
+import { contentsOf } from "../../../../../base/contents.ts";
+import { Decimal, decimalOf, EXACT_POWERS } from "../../../../../types/decimal.ts";
+import { type Expression, isObject, resultOf } from "../../../expressions/expression.ts";
+import { has, nodesOf } from "../../../expressions/walk.ts";
+import { slotOf } from "../layout.ts";
 import type { Bound } from "./cell-writer.ts";
-import { slotOf } from "./layout.ts";
 import { isLookup } from "./memos.ts";
 
 export interface DecimalForm {

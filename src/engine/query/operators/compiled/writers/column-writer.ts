@@ -5,32 +5,22 @@
  */
 
 import { Buffer } from "node:buffer";
-import type { TextColumn } from "../../../../api/batch.ts";
-import { isWellFormed } from "../../../../api/codec/wtf8.ts";
-import { requiredTexts } from "../../../../formats/text/lines/required-texts.ts";
-import { DAY_MS } from "../../../../types/times.ts";
+import type { TextColumn } from "../../../../../api/batch.ts";
+import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
+import { requiredTexts } from "../../../../../formats/text/lines/required-texts.ts";
+import { DAY_MS } from "../../../../../types/times.ts";
 import {
   call,
   constant,
   type Expression,
   type ExpressionOf,
   operator,
-} from "../../expressions/expression.ts";
-import { fixedNumber } from "../../expressions/quick/fixed-string.ts";
-import { isPrimitive, mayBeNull, NUMBER, type ValueType } from "../../expressions/value-type.ts";
-import { childrenOf, isMissing, sharedObjects } from "../../expressions/walk.ts";
-import { BLAME, type Bound } from "./cell-writer.ts";
-import { DecimalWriter } from "./decimal-writer.ts";
-import { isAbsent } from "./layout.ts";
-import {
-  type Dependency,
-  dependenciesOf,
-  EntryMemo,
-  isLookup,
-  PERIODS,
-  PeriodMemo,
-} from "./memos.ts";
-import { splitOf, splitPart } from "./split-part.ts";
+} from "../../../expressions/expression.ts";
+import { fixedNumber } from "../../../expressions/quick/fixed-string.ts";
+import { isPrimitive, mayBeNull, NUMBER, type ValueType } from "../../../expressions/value-type.ts";
+import { childrenOf, isMissing, sharedObjects } from "../../../expressions/walk.ts";
+import { isAbsent } from "../layout.ts";
+import { splitOf, splitPart } from "../runtime/split-part.ts";
 import {
   compareTexts,
   decimalAt,
@@ -39,8 +29,18 @@ import {
   SLICE_CHARS_MAX,
   Slicer,
   unitsAt,
-} from "./text-functions.ts";
-import { clockOf, zoneOfGetter } from "./time-functions.ts";
+} from "../runtime/text-functions.ts";
+import { clockOf, zoneOfGetter } from "../runtime/time-functions.ts";
+import { BLAME, type Bound } from "./cell-writer.ts";
+import { DecimalWriter } from "./decimal-writer.ts";
+import {
+  type Dependency,
+  dependenciesOf,
+  EntryMemo,
+  isLookup,
+  PERIODS,
+  PeriodMemo,
+} from "./memos.ts";
 
 /** A list of up to so many constants is searched by comparing with each. */
 const COMPARED_MAX = 8;

@@ -3,10 +3,10 @@
  * well-formed, so bytes match exactly where strings do. A length of -1 stands for `undefined`.
  */
 
-import type { TextColumn } from "../../../../api/batch.ts";
-import { writeWtf8 } from "../../../../api/codec/wtf8.ts";
-import { ByteWriter } from "../../../../base/bytes/bytes.ts";
-import { KeyTable } from "../../../../base/bytes/key-table.ts";
+import type { TextColumn } from "../../../../../api/batch.ts";
+import { writeWtf8 } from "../../../../../api/codec/wtf8.ts";
+import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
+import { KeyTable } from "../../../../../base/bytes/key-table.ts";
 
 type Match = (bytes: Uint8Array, start: number, length: number) => boolean;
 

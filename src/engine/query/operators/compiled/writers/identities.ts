@@ -3,17 +3,17 @@
  * column is not the one within a record that is made whole, which a comparison could show.
  */
 
-import type { Expression } from "../../expressions/expression.ts";
-import { ANY, isPrimitive } from "../../expressions/value-type.ts";
-import { childrenOf, nodesOf } from "../../expressions/walk.ts";
-import type { Bound } from "./cell-writer.ts";
-import { type Slot, slotOf } from "./layout.ts";
+import type { Expression } from "../../../expressions/expression.ts";
+import type { Inference } from "../../../expressions/typing.ts";
+import { ANY, isPrimitive } from "../../../expressions/value-type.ts";
+import { childrenOf, nodesOf } from "../../../expressions/walk.ts";
+import { type Slot, slotOf } from "../layout.ts";
 
 const SEARCHES = /^(includes|(lastI|i)ndexOf|has|get|matching|Object\.is|new (Set|Map))$/;
 
 /** The slots whose objects must be taken from their record. Mostly there are none. */
-export function partsOfWholes({ e, input, inference }: Bound): Set<Slot> {
-  const isObject = (it: Expression) => !isPrimitive(inference.types.get(it) ?? ANY);
+export function partsOfWholes(e: Expression, input: Slot, { types }: Inference): Set<Slot> {
+  const isObject = (it: Expression) => !isPrimitive(types.get(it) ?? ANY);
   const compares = (it: Expression) =>
     ((it.kind === "operator" && /^[=!]==?$/.test(it.name)) ||
       (it.kind === "call" && SEARCHES.test(it.name))) &&

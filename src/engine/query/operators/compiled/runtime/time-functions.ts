@@ -1,9 +1,9 @@
 /** What compiled loops do with the times of dates, without a `Date`. NaN is an invalid one. */
 
-import { zoneNamed } from "../../../../types/time-zones.ts";
-import { DAY_MS } from "../../../../types/times.ts";
-import type { Expression, ExpressionOf } from "../../expressions/expression.ts";
-import { dayNumber, quickTime } from "../../expressions/quick/parsers.ts";
+import { zoneNamed } from "../../../../../types/time-zones.ts";
+import { DAY_MS } from "../../../../../types/times.ts";
+import type { Expression, ExpressionOf } from "../../../expressions/expression.ts";
+import { dayNumber, quickTime } from "../../../expressions/quick/parsers.ts";
 
 const TIME_MAX = 8.64e15;
 /** So many days are remembered, each in the place that its number gives. */

@@ -7,7 +7,7 @@ import {
   resultOf,
   sequence,
   stepsOf,
-} from "../../expressions/expression.ts";
+} from "../../../expressions/expression.ts";
 import {
   addedBy,
   type Loop,
@@ -15,9 +15,9 @@ import {
   loop,
   nextStatesOf,
   partsOf,
-} from "../../expressions/loops.ts";
-import { simplify } from "../../expressions/tree.ts";
-import { DATA } from "../../expressions/value-type.ts";
+} from "../../../expressions/loops.ts";
+import { simplify } from "../../../expressions/tree.ts";
+import { DATA } from "../../../expressions/value-type.ts";
 import {
   childrenOf,
   has,
@@ -25,7 +25,7 @@ import {
   pathOf,
   sharedObjects,
   withChildren,
-} from "../../expressions/walk.ts";
+} from "../../../expressions/walk.ts";
 import { feed, streamOf } from "./fused-loops.ts";
 
 /** The code that stores a record is written for each place that makes one. */

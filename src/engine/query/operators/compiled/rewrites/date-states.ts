@@ -7,7 +7,7 @@ import {
   resultOf,
   sequence,
   stepsOf,
-} from "../../expressions/expression.ts";
+} from "../../../expressions/expression.ts";
 import {
   addedBy,
   type Loop,
@@ -15,11 +15,11 @@ import {
   nextStatesOf,
   partsOf,
   variable,
-} from "../../expressions/loops.ts";
-import { typeOf } from "../../expressions/typing.ts";
-import { childrenOf, nodesOf, onlyReads, transform } from "../../expressions/walk.ts";
-import { type Slot, slotOf } from "./layout.ts";
-import { isDateOfValue } from "./time-functions.ts";
+} from "../../../expressions/loops.ts";
+import { typeOf } from "../../../expressions/typing.ts";
+import { childrenOf, nodesOf, onlyReads, transform } from "../../../expressions/walk.ts";
+import { type Slot, slotOf } from "../layout.ts";
+import { isDateOfValue } from "../runtime/time-functions.ts";
 
 export function withTimeStates(root: Expression, input: Slot): Expression {
   return transform(root, (e) => {

@@ -3,8 +3,8 @@
  * neither the list nor its items.
  */
 
-import type { Turns } from "../../expressions/code-writer.ts";
-import type { Expression } from "../../expressions/expression.ts";
+import type { Turns } from "../../../expressions/code-writer.ts";
+import type { Expression } from "../../../expressions/expression.ts";
 import {
   isEndless,
   type Loop,
@@ -12,10 +12,10 @@ import {
   mayNotEnd,
   partsOf,
   rangeOf,
-} from "../../expressions/loops.ts";
-import { formOf, isPrimitive } from "../../expressions/value-type.ts";
+} from "../../../expressions/loops.ts";
+import { formOf, isPrimitive } from "../../../expressions/value-type.ts";
+import { isIndexed, ownerOf } from "../layout.ts";
 import { CellWriter } from "./cell-writer.ts";
-import { isIndexed, ownerOf } from "./layout.ts";
 
 /** A longer loop goes to the user's function, where a watcher can name its record. */
 const TURNS_MAX = 2 ** 20;

@@ -3,9 +3,9 @@
  * The digits are NaN where a value is missing or too long, and a `Decimal` then does the work.
  */
 
-import { BATCH_ROWS_MAX } from "../../../../api/batch.ts";
-import { noteFastPath } from "../../../../base/fast-paths.ts";
-import { EXACT_DIGITS, unscaledAt } from "../../../../types/decimal.ts";
+import { BATCH_ROWS_MAX } from "../../../../../api/batch.ts";
+import { noteFastPath } from "../../../../../base/fast-paths.ts";
+import { EXACT_DIGITS, unscaledAt } from "../../../../../types/decimal.ts";
 import {
   type Expression,
   type ExpressionOf,
@@ -13,8 +13,8 @@ import {
   resultOf,
   stepsOf,
   UNDEFINED,
-} from "../../expressions/expression.ts";
-import { allSourcesOf, childrenOf, comparesIdentity, nodesOf } from "../../expressions/walk.ts";
+} from "../../../expressions/expression.ts";
+import { allSourcesOf, childrenOf, comparesIdentity, nodesOf } from "../../../expressions/walk.ts";
 import { type DecimalForm, DecimalForms } from "./decimal-forms.ts";
 import { ItemWriter } from "./item-writer.ts";
 

@@ -3,11 +3,11 @@
  * nulls, as JSON has them, is read as its numbers or texts.
  */
 
-import { noteFastPath } from "../../../../base/fast-paths.ts";
-import { constant, type Expression, operator } from "../../expressions/expression.ts";
-import { isMethod } from "../../expressions/standard.ts";
-import { childrenOf, isMissing, transform, withChildren } from "../../expressions/walk.ts";
-import { type Slot, slotOf } from "./layout.ts";
+import { noteFastPath } from "../../../../../base/fast-paths.ts";
+import { constant, type Expression, operator } from "../../../expressions/expression.ts";
+import { isMethod } from "../../../expressions/standard.ts";
+import { childrenOf, isMissing, transform, withChildren } from "../../../expressions/walk.ts";
+import { type Slot, slotOf } from "../layout.ts";
 
 export function withIgnoredNulls(root: Expression, input: Slot): Expression {
   const hasNulls = (e: Expression) => e.kind === "field" && slotOf(input, e)?.nonNull !== undefined;

@@ -1,8 +1,8 @@
 /** The forms in which the loop of a map stores a computed value (`map-plan.ts`). */
 
-import type { Expression } from "../../expressions/expression.ts";
-import { DATA, type ValueType } from "../../expressions/value-type.ts";
-import { has } from "../../expressions/walk.ts";
+import type { Expression } from "../../../expressions/expression.ts";
+import { DATA, type ValueType } from "../../../expressions/value-type.ts";
+import { has } from "../../../expressions/walk.ts";
 import { isLookup } from "./memos.ts";
 import type { ResultWriter } from "./result-writer.ts";
 

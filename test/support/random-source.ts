@@ -117,6 +117,12 @@ const BRANCHES: Record<string, string> = {
     (() => { const o = { a: 1 }; for (const k in r) if (k < "d") o[k + k] = r[k]; return o; })() § Object.values(r).includes(r.d) § [r.d, r.o][+!r.n] === [r][+!r.n]?.d § typeof <A> !== "number" § typeof r.nn === "number" § typeof r.sn == "string" §
     (() => { const o = { a: 1, ab: <A> }; o[<S>] = <A>; delete o[<S>]; return [o.a, o.ab, o[<S>]][v]; })() § (() => { const o = { a: <A> }; o[<S>] = 5; return o.a; })() §
     (() => { const o = { a: 1 }; for (const k of ["b", "__proto__"]) o[k] = <R>; return o.n; })() § (([, ...rest]) => rest)(<S>.split("a")) §
+    [r, r.d].map((w) => w.d ?? w) § new Set([r.d, r.o, ...Object.values(r)]).size § new Map([[r.d, 1]]).get(r["d" + r.c.slice(9)]) § Object.is(r.o, { ...r }[r.is ? "o" : "d"]) §
+    [[r.os[0]], r.os].flat().lastIndexOf(r.os[0]) § [r.o].concat(r.os).map((it) => it?.d).indexOf(<D>) § [r.d, r.e].sort((a, b) => b - a)[0] === r.d § r.os.toSorted((a, b) => a.d - b.d)[0] === r.os[0] §
+    r.os.map((it) => { let n = 0; for (let i = 0; i < it.c.length; i++) n += it.c.charCodeAt(i) + <S>.length; return n; }) § r.ns.map((v) => r.os.filter((it) => <B> && it.c + <S> > <S>).length) §
+    r.os.flatMap((it) => (<B> ? r.ns.map((v) => it.c?.trim() + v) : [it.c?.trim()])) § Object.entries(r.o ?? {}).map(([k, w]) => typeof w === "number" ? k : w) § Object.values(r.o).indexOf(r.o.d) §
+    Object.fromEntries(<S>.split("a").map((w) => w.split("b"))) § [<A>, <A>].flat().includes(<A>) § [r.pair, r.ns].indexOf(Object.values(r).at(-1)) § (() => { const c = { ...r }; return c[<S>] === r.ts || c.os === r.os; })() §
+    [...<S>.matchAll(ALL)].length § (() => { const o = {}; for (const [k, w] of Object.entries(<R>)) if (<B>) o[k] = w; return o; })() § (() => { const o = { ...r }; for (const k of ["s", "d"]) delete o[k]; return Object.keys(o); })() §
     <N> § <S> § <D> § <B> § [<A>, [<S>, <N>]] § { n: <N>, s: <S>, 1: <B> } § { ...r, n: <N> } § { n: <A>, ...r.o } §
     ({ m: <A>, s: <A>, ...r }).m § ({ c: <S>, ...r, n: <N> }).c § ({ ...r.o, ...r }).c § ({ c: <N>, ...{ ...r.o } }).c + 1 §
     { x: <A>, ...r, e: <D> } § { m: <N>, ...r } § { ...{ ...r, s: <S> }, 1: r.s } §

@@ -92,7 +92,7 @@ const QUERIES: Query[] = [
         })),
   ],
   ...(["id", "note"] as const).flatMap((value) =>
-    (["number", "date", "text", "long", "sparse", "sparseText", "odd"] as const).map(
+    (["number", "date", "text", "long", "sparse", "sparseText", "odd", "pair"] as const).map(
       (by): Query => [
         "eliminated sorts",
         `the first and the last ${value} in both orders of a ${by} key with ties`,
@@ -100,7 +100,7 @@ const QUERIES: Query[] = [
           const keyed = rows.map(({ id, shop, at }) => ({
             ...{
               id,
-              key: id % 499,
+              key: id % 499 > 1 ? id % 499 : id % 2 ? null : undefined,
               note: `${"é".repeat(40)}${id}`,
               number: (id % 7) * (id % 2 ? -1 : 1),
             },
@@ -110,6 +110,7 @@ const QUERIES: Query[] = [
               sparse: id < 8500 ? id % 3 : shop,
               sparseText: id > 8500 && id % 3 ? undefined : "t",
             },
+            pair: id % 5 ? [id % 3, id % 2 ? shop : null] : [id % 3],
           }));
           const ends = (of: Measures<Awaited<ReturnType<typeof keyed.toArray>>[number]>) => ({
             first: of.first(value),

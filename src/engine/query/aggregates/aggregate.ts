@@ -109,6 +109,8 @@ export interface StateReader {
 export interface AggregateContext {
   /** In the order of `sortBy`, but -0 is less than 0. @throws SheafError if one has no order. */
   compare(a: unknown, b: unknown): number;
+  /** In the descending order, in which the missing parts of lists still come last. */
+  compareDescending(a: unknown, b: unknown): number;
   writeKey(to: ByteWriter, value: unknown): void;
   /** In a map task: encodes what `StateReader.value` reads. Refuses what is too large to send. */
   writeValue(to: ByteWriter, value: unknown): void;

@@ -23,13 +23,19 @@ function extremeBy(sign: -1 | 1): AggregateFunction {
 class ExtremeBy extends Chosen {
   constructor(measure: MeasureNode, context: AggregateContext, sign: number) {
     const { end } = measure;
+    const isDescending = end !== undefined && sign > 0 === (end === "first");
     super(measure, context, sign, (old, pair) => {
       const key = (pair as Pair)[1];
       const other = old === NONE ? key : (old as Pair)[1];
       if (key === undefined || key === null)
         return end === "last" || (end === "first" && old === NONE);
+      // A key without a rival is compared with itself, which refuses one that has no order.
+      const order =
+        sign *
+        (isDescending && Array.isArray(key)
+          ? -context.compareDescending(key, other ?? key)
+          : context.compare(key, other ?? key));
       if (other === undefined || other === null) return end === "first";
-      const order = sign * context.compare(key, other);
       return old === NONE || (order === 0 || key === other ? end === "last" : order > 0);
     });
     if (end !== undefined) noteFastPath("eliminated sorts", 1);

@@ -5,9 +5,12 @@
 
 import type { MeasureNode, SortOrder } from "../../../api/dataset/nodes.ts";
 import { AGGREGATES } from "../aggregates/registry.ts";
+import { INPUT } from "../expressions/expression.ts";
+import { field } from "../expressions/tree.ts";
 import { typeOf } from "../expressions/typing.ts";
-import { mayBeNull, type ValueType } from "../expressions/value-type.ts";
+import { mayBeNull } from "../expressions/value-type.ts";
 import type { NodeOf } from "../logical/plan.ts";
+import type { Properties } from "../logical/properties.ts";
 import type { Rule } from "./rule.ts";
 
 export const sortElimination: Rule = {
@@ -15,21 +18,15 @@ export const sortElimination: Rule = {
   rewrite(node, { properties, isShared }) {
     if (node.kind !== "aggregate") return undefined;
     const sorted = isShared(node.parent) ? node : withoutSort(node);
-    const { parent, key, measures, orders } = sorted;
+    const { measures, orders } = sorted;
     const ordered = measures.filter(({ kind }) => AGGREGATES[kind].isOrderSensitive);
     const areEnds = ordered.every(({ kind }) => kind === "first" || kind === "last");
     if (orders.length !== 1 || ordered.length === 0 || !areEnds) return undefined;
-    const type = properties.typeOf(parent);
-    const group = typeOf(properties.keyOf(key?.by ?? [], parent), type);
-    // A group shows the key of its first record, so it must not have both null and undefined.
-    const hasOneKey =
-      group.kind === "object" &&
-      !group.isOpen &&
-      !group.mayLack &&
-      [...group.fields.values()].every((it) => isScalar(it) && !mayBeNull(it));
-    const isSortable = isScalar(typeOf(properties.picked(orders[0]!.by, parent), type));
-    if (!hasOneKey || !isSortable || !properties.isTransparent(sorted)) return undefined;
-    const chosen = measures.map((it) => (ordered.includes(it) ? chosenBy(it, orders[0]!) : it));
+    const keys = spelledKeys(sorted, properties);
+    if (keys === undefined || !properties.isTransparent(sorted)) return undefined;
+    const chosen = [...keys, ...measures].map((it) =>
+      AGGREGATES[it.kind].isOrderSensitive ? chosenBy(it, orders[0]!) : it,
+    );
     return { ...sorted, measures: chosen, orders: [] };
   },
 };
@@ -41,8 +38,23 @@ function withoutSort(node: NodeOf<"aggregate">): NodeOf<"aggregate"> {
   return { ...node, parent: parent.parent, orders: [...orders, ...parent.orders] };
 }
 
-function isScalar({ kind }: ValueType): boolean {
-  return /^(number|bigint|string|boolean|date)$/.test(kind);
+/**
+ * A group shows the key of its first record. So each field whose equal values may differ, as null
+ * and undefined do, gets a `first` that replaces it. Undefined if the fields are not known.
+ */
+function spelledKeys(
+  { key, parent, measures, site }: NodeOf<"aggregate">,
+  properties: Properties,
+): MeasureNode[] | undefined {
+  const e = properties.keyOf(key?.by ?? [], parent);
+  const type = typeOf(e, properties.typeOf(parent));
+  if (type.kind !== "object" || type.isOpen || type.mayLack || type.isNullable) return undefined;
+  return [...type.fields].flatMap(([name, own]) => {
+    const hasOneForm = /^(number|bigint|string|boolean|date)$/.test(own.kind) && !mayBeNull(own);
+    if (hasOneForm || measures.some((it) => it.name === name)) return [];
+    const by = properties.pickerOf(properties.composed(field(INPUT, name), e, parent));
+    return { name, kind: "first", by, site };
+  });
 }
 
 function chosenBy(measure: MeasureNode, { by, isDescending }: SortOrder): MeasureNode {

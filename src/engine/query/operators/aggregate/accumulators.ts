@@ -16,7 +16,7 @@ import { AGGREGATES } from "../../aggregates/registry.ts";
 import { PIECE_BYTES } from "../../aggregates/values/grouped-values.ts";
 import type { Getter, OperatorOf } from "../../physical/operators.ts";
 import { converterOf } from "../../physical/schema/casts.ts";
-import { writeKey, writeOrderedKey } from "../encoding/keys.ts";
+import { writeKey, writeSortKey } from "../encoding/keys.ts";
 import { RecordCopier, readNumber } from "../encoding/record-decoder.ts";
 import { writeNumber } from "../encoding/record-encoder.ts";
 import { TAG } from "../encoding/record-format.ts";
@@ -84,6 +84,7 @@ export function accumulatorsOf(
     const keyOf = order && converterOf(order);
     return AGGREGATES[kind].accumulator(measure, {
       compare: (a, b) => (keyOf ? compare(keyOf(a), keyOf(b), site) : compare(a, b, site)),
+      compareDescending: (a, b) => compareKeys(keyOf?.(a) ?? a, keyOf?.(b) ?? b, true, site),
       writeKey: (to, value) => writeKey(to, value, site),
       copier,
       writeValue(to, value) {
@@ -141,9 +142,13 @@ function compare(a: unknown, b: unknown, site: Site): number {
     const [one, other] = [a.charCodeAt(at), b.charCodeAt(at)];
     if (one < 0xd800 && other < 0xd800) return one - other;
   }
+  return compareKeys(a, b, false, site);
+}
+
+function compareKeys(a: unknown, b: unknown, isDescending: boolean, site: Site): number {
   const [first, second] = keys;
   first.position = second.position = 0;
-  writeOrderedKey(first, a, site);
-  writeOrderedKey(second, b, site);
+  writeSortKey(first, a, isDescending, site);
+  writeSortKey(second, b, isDescending, site);
   return compareBytes(first.bytes, 0, first.position, second.bytes, 0, second.position);
 }

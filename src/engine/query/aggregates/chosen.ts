@@ -9,7 +9,7 @@ import { BestValues } from "./values/best-values.ts";
 export const NONE: unique symbol = Symbol("none");
 
 /** Whether a later value replaces the one so far, which may be `NONE`. */
-type Replaces = (old: unknown, value: unknown) => boolean;
+export type Replaces = (old: unknown, value: unknown) => boolean;
 
 export class Chosen implements Accumulator {
   readonly best: BestValues;

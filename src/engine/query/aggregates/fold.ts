@@ -53,8 +53,8 @@ class UserFold implements Accumulator {
   }
 
   /** The state may keep the value, so it gets a copy that is no slice of the input. */
-  #added(state: unknown, value: unknown, isOwn = typeof value === "number"): unknown {
-    const own = isOwn ? value : this.#copier.copy(value, this.#site);
+  #added(state: unknown, value: unknown, isOwn?: boolean): unknown {
+    const own = isOwn || typeof value === "number" ? value : this.#copier.copy(value, this.#site);
     return this.#returned("add", state, this.#fold.add(state, own));
   }
 
@@ -65,7 +65,7 @@ class UserFold implements Accumulator {
   }
 
   add(group: number, value: unknown, isOwn?: boolean): void {
-    const state = this.#added(this.#states[group], value, isOwn || undefined);
+    const state = this.#added(this.#states[group], value, isOwn);
     this.#states[group] = state;
     if (typeof state === "number") return;
     const count = ++this.#counts[group]!;

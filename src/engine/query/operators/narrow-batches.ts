@@ -117,9 +117,8 @@ function splitPickers(graph: Graph, operator: Narrow): SplitPickers | undefined 
 
 function combined(graph: Graph, operator: Narrow, fieldsAt?: FieldsAt): Expression | undefined {
   const { f, field, pickers, getters } = operator;
-  const all = new Map(
-    functionsAt(operator).map((it) => [it, compilableAt(graph, operator, it, fieldsAt)]),
-  );
+  const functions = pickers?.filter((by) => typeof by === "function") ?? functionsAt(operator);
+  const all = new Map(functions.map((it) => [it, compilableAt(graph, operator, it, fieldsAt)]));
   if (all.size === 0 || [...all.values()].includes(undefined)) return undefined;
   const of = (it: object) => all.get(it)!;
   const named = (name: string): Expression => ({

@@ -160,6 +160,7 @@ class Evaluator implements Machine {
     const name = nameIn(key);
     const entry = name === undefined && entryOf(this, of, key, "Object");
     if (entry) return entry;
+    // The key may come from a list of names, which is unrolled further once those are known.
     if (name === undefined && of.kind === "input") this.spelt(of);
     if (name === undefined) return this.build.make(operator("[]", this.settle(of), key));
     if (of.kind === "instance") return memberOfInstance(this, of, name);
@@ -189,9 +190,10 @@ class Evaluator implements Machine {
       this.#findings.knowsFields ||= names !== undefined;
       return names;
     });
-    return parts === undefined || parts === (e.kind === "object" && e.parts)
-      ? e
-      : { kind: "object", parts };
+    if (parts === undefined || (e.kind === "object" && parts === e.parts)) return e;
+    // A field that is left out may still fail.
+    if (e.kind === "object") this.build.step(e);
+    return { kind: "object", parts };
   }
 
   itemsOf(value: Value): Value[] | undefined {

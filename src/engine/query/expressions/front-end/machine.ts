@@ -68,10 +68,10 @@ export interface Frame {
   readonly self?: Value | undefined;
 }
 
-/** What is known about real functions. */
 /** The names of the object at a path of the record, if they are known. */
 export type FieldsAt = (path: Path) => readonly string[] | undefined;
 
+/** What is known about real functions. */
 export interface Program {
   readonly fieldsAt?: FieldsAt;
   /** Set if no captured value changes, whatever `ParsedFunction.fixed` says. */

@@ -256,10 +256,16 @@ class BatchedAggregate implements Sink {
       if (decimals && !exact) column = nearestOf(decimals, batch.rows);
       const isCondition = takes === "conditions" && by !== undefined;
       const numbers = isCondition ? truthsOf(column, batch.rows) : (exact?.unscaled ?? column);
-      const skips = !ranksMissing(measures[index]!, column, batch.rows);
-      const choice = this.#choices[index]!.of(column, skips ? keyTypes : undefined, batch.rows);
+      const needsAccumulator = ranksMissing(measures[index]!, column, batch.rows);
+      const choice = this.#choices[index]!.of(
+        column,
+        needsAccumulator ? undefined : keyTypes,
+        batch.rows,
+      );
       const rivals =
-        choice || exact || !skips ? undefined : rivalsOf(measures[index]!, column, batch.rows);
+        choice || exact || needsAccumulator
+          ? undefined
+          : rivalsOf(measures[index]!, column, batch.rows);
       if (choice) {
         forms[index] = "encoded";
         adders.push((first, count) => states.choose(index, first, count, choice));

@@ -65,6 +65,17 @@ const QUERIES: Query[] = [
     },
   ],
   [
+    "compiled loop",
+    "a date is the one that its record has",
+    (rows) =>
+      rows
+        .map(({ id, at }) => ({ id, at }))
+        .filter(
+          (it) => Object.values({ ...it }).includes(it.at) && it[it.id < 0 ? "id" : "at"] === it.at,
+        )
+        .count(),
+  ],
+  [
     "merged states",
     "numbers and dates",
     (rows) =>

@@ -118,8 +118,7 @@ function picksTheSame(a: Operator, b: Operator): boolean {
 }
 
 function mapped(parent: PlanNode, e: Expression, properties: Properties): PlanNode {
-  const f = properties.functionOf(e);
-  return { kind: "map", method: "", site: parent.site, parent, f, sides: new Map() };
+  return properties.projection(parent, e, parent.site);
 }
 
 /** Takes out the runtime filters, which were placed for the old order, and uses the stored keys. */

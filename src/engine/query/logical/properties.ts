@@ -3,7 +3,13 @@
  * types of their records. Both are proven, unlike the estimates of `cardinality.ts`.
  */
 
-import type { GroupKey, MeasureNode, Picker, UserFunction } from "../../../api/dataset/nodes.ts";
+import type {
+  GroupKey,
+  MeasureNode,
+  Picker,
+  Site,
+  UserFunction,
+} from "../../../api/dataset/nodes.ts";
 import { functionOf } from "../expressions/compile.ts";
 import { type Expression, INPUT } from "../expressions/expression.ts";
 import { isMovable, isReadOnly, pathOf, simplify, substitute } from "../expressions/tree.ts";
@@ -33,6 +39,12 @@ export class Properties {
     this.#expressions.set(f, expression);
     this.generated.set(f, expression);
     return f;
+  }
+
+  /** A map that stands for no call. */
+  projection(parent: PlanNode, expression: Expression, site: Site): NodeOf<"map"> {
+    const f = this.functionOf(expression);
+    return { kind: "map", method: "", site, parent, f, sides: new Map() };
   }
 
   /** A name where that suffices, which spares an operator. */

@@ -22,24 +22,17 @@ export const distinctAggregation: Rule = {
     const large = largeCounts(node, context);
     if (node.kind !== "aggregate" || large.length === 0) return undefined;
     const others = node.measures.filter((it) => !large.includes(it));
-    const parts = large.map((it) => counted(node, it, properties));
+    const parts: PlanNode[] = large.map((it) => counted(node, it, properties));
     if (others.length > 0) parts.push({ ...node, measures: others });
     if (parts.length === 1) return parts[0];
     const [{ site }, key] = [node, properties.functionOf(constant(0))];
     const pair = { kind: "join", how: "join", method: "", site, key, otherKey: key } as const;
-    const parent = parts.reduceRight<PlanNode>(
-      (right, left) => ({ ...pair, left, right }),
-      parts.pop()!,
-    );
-    const fields = node.measures.map((it) => ({
-      name: it.name,
-      value: field(
-        partAt(large.includes(it) ? large.indexOf(it) : large.length, parts.length),
-        it.name,
-      ),
-    }));
-    const f = properties.functionOf({ kind: "object", parts: fields });
-    return { kind: "map", method: "", site, parent, f, sides: new Map() };
+    const joined = parts.reduceRight((right, left) => ({ ...pair, left, right }));
+    const fields = node.measures.map((it) => {
+      const index = large.includes(it) ? large.indexOf(it) : large.length;
+      return { name: it.name, value: field(partAt(index, parts.length), it.name) };
+    });
+    return properties.projection(joined, { kind: "object", parts: fields }, site);
   },
 };
 
@@ -63,15 +56,7 @@ function counted(node: Aggregate, measure: MeasureNode, properties: Properties):
     { name: "value", value },
     { name: "counts", value: operator("!=", value, constant(null)) },
   ];
-  const f = properties.functionOf({ kind: "object", parts });
-  const values = {
-    kind: "map",
-    method: "",
-    site,
-    parent: node.parent,
-    f,
-    sides: new Map(),
-  } as const;
+  const values = properties.projection(node.parent, { kind: "object", parts }, site);
   const parent = {
     kind: "distinct",
     method: "distinct",
@@ -82,9 +67,9 @@ function counted(node: Aggregate, measure: MeasureNode, properties: Properties):
   return { ...node, parent, measures: [{ ...measure, kind: "count", by: "counts" }], orders: [] };
 }
 
-/** Of the record `[a, [b, [c, d]]]`, which so many joins have made. */
-function partAt(index: number, joins: number): Expression {
+/** Of the record `[a, [b, [c, d]]]`, which has so many parts. */
+function partAt(index: number, count: number): Expression {
   let part: Expression = INPUT;
   for (let level = 0; level < index; level++) part = field(part, "1");
-  return index === joins ? part : field(part, "0");
+  return index === count - 1 ? part : field(part, "0");
 }

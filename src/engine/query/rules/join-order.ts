@@ -43,8 +43,7 @@ export const joinOrder: Rule = {
     const { cost, builds } = search(graph, sizes);
     if (!(written - cost > Math.max(SAVED_COST_MIN, SAVED_SHARE_MIN * written))) return undefined;
     const tree = treeOf(graph, builds, context, done);
-    const f = context.properties.functionOf(within(tree, graph.result, context));
-    return { kind: "map", method: "", site: node.site, parent: tree.node, f, sides: new Map() };
+    return context.properties.projection(tree.node, within(tree, graph.result, context), node.site);
   },
 };
 

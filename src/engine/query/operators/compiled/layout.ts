@@ -188,7 +188,7 @@ function scalarsOf(column: Column): Column | undefined {
     : undefined;
 }
 
-function areEqual(one: readonly unknown[], other: readonly unknown[]): boolean {
+export function areEqual(one: readonly unknown[], other: readonly unknown[]): boolean {
   if (one.length !== other.length) return false;
   for (let i = 0; i < one.length; i++) if (one[i] !== other[i]) return false;
   return true;

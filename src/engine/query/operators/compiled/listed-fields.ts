@@ -10,6 +10,7 @@ import type { FieldsAt } from "../../expressions/front-end/machine.ts";
 import type { Path } from "../../expressions/uses.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
 import { asColumn, fieldsOf } from "../batches/columns.ts";
+import { areEqual } from "./layout.ts";
 
 /** An expression, and the answers of `FieldsAt` that it rests on. */
 interface Version {
@@ -31,17 +32,21 @@ export function withListedFields(
   const changes = new Map<Version, ChangeBatch | undefined>();
   const newVersion = (batch: Batch): Version | undefined => {
     if (versions.length === VERSIONS_MAX) return undefined;
-    const asked: [Path, ReturnType<FieldsAt>][] = [];
+    const paths = new Map<string, Path>();
     const e = lift((path) => {
-      asked.push([path, namesAt(batch, path)]);
-      return asked.at(-1)![1];
+      paths.set(JSON.stringify(path), path);
+      return namesAt(batch, path);
     });
+    const asked = Array.from(paths.values(), (path) => [path, namesAt(batch, path)] as const);
     versions.push({ asked, e: asked.some(([, names]) => names) ? e : undefined });
     return versions.at(-1);
   };
   return (batch, base) => {
     const fits = ({ asked }: Version) =>
-      asked.every(([path, names]) => areEqual(names, namesAt(batch, path)));
+      asked.every(([path, names]) => {
+        const own = namesAt(batch, path);
+        return own && names ? areEqual(own, names) : own === names;
+      });
     const version = versions.find(fits) ?? newVersion(batch);
     if (version?.e === undefined) return undefined;
     if (!changes.has(version)) changes.set(version, compile(version.e));
@@ -59,8 +64,4 @@ function namesAt(batch: Batch, path: Path): readonly string[] | undefined {
     fields = column && fieldsOf(column);
   }
   return fields?.isList ? undefined : fields?.names;
-}
-
-function areEqual(a: ReturnType<FieldsAt>, b: ReturnType<FieldsAt>): boolean {
-  return a === b || (a?.length === b?.length && a!.every((name, at) => name === b![at]));
 }

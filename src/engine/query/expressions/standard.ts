@@ -7,7 +7,8 @@ import { dayIn, monthIn, weekIn } from "../../../api/calendar.ts";
 import { Decimal } from "../../../types/decimal.ts";
 import { formatted, formattedParts } from "./quick/locales.ts";
 import { matching } from "./quick/matching.ts";
-import { allMatches, quickSorted, quickSortedBy } from "./quick/parts.ts";
+import { allMatches } from "./quick/parts.ts";
+import { quickSorted, quickSortedBy } from "./quick/sorts.ts";
 import { urlParameter, urlPart } from "./quick/urls.ts";
 import {
   arrayOf,

@@ -130,8 +130,8 @@ export function simplify(root: Expression, inputType: ValueType, scopeType = ANY
       const isPresent = e.isOptional && !first!.isNullable && !nodesOf(e).some(isVarying);
       return part ?? (isPresent ? field(e.of, e.name) : e);
     }
-    const asked = hasOpaque || failing.has(original) ? undefined : typeTestOf(original, types);
-    if (asked) return asked;
+    const typeTest = hasOpaque || failing.has(original) ? undefined : typeTestOf(original, types);
+    if (typeTest) return typeTest;
     const test = e.kind === "operator" && e.name === "?:" ? e.args[0]! : undefined;
     if (test && (is(test, true) || is(test, false))) return childrenOf(e)[is(test, true) ? 1 : 2]!;
     if (test && e.kind === "operator" && !has(e, "count")) return asLogical(e, isBoolean);

@@ -100,14 +100,14 @@ export class BestValues {
   }
 
   #byLongs(groups: Int32Array, keys: Int32Array, rows: Int32Array, mayLack: boolean): void {
-    const [words, sign, least] = [this.#words, this.#sign, Number(!this.#takesLast)];
+    const [words, sign, leadMin] = [this.#words, this.#sign, Number(!this.#takesLast)];
     for (let i = 0; i < rows.length; i++) {
       if (mayLack && lacksLong(keys, rows[i]!)) continue;
       const at = GROUP_WORDS * groups[i]!;
       const low = keys[2 * rows[i]!]!;
       const high = keys[2 * rows[i]! + 1]!;
       const order = high - words[at + KEY + 1]! || (low >>> 0) - (words[at + KEY]! >>> 0);
-      if (sign * order < least && !isEmpty(words, at)) continue;
+      if (sign * order < leadMin && !isEmpty(words, at)) continue;
       words[at + KEY] = low;
       words[at + KEY + 1] = high;
       words[at + WINNER] = i + 1;
@@ -117,7 +117,7 @@ export class BestValues {
   /** The second word of the key says where the text of the slice's winner begins. */
   #byTexts(groups: Int32Array, { bytes, places, codes }: TextColumn, rows: Int32Array): void {
     const [words, kept, sign] = [this.#words, this.#data.bytes, this.#sign];
-    const least = Number(!this.#takesLast);
+    const leadMin = Number(!this.#takesLast);
     for (let i = 0; i < rows.length; i++) {
       const place = 2 * (codes === undefined ? rows[i]! : codes[rows[i]!]!);
       const at = GROUP_WORDS * groups[i]!;
@@ -129,7 +129,7 @@ export class BestValues {
         const from = isKept ? words[at + END]! - words[at + KEY]! : words[at + KEY + 1]!;
         const to = from + words[at + KEY]!;
         const order = compareBytes(bytes, start, start + length, isKept ? kept : bytes, from, to);
-        if (sign * order < least) continue;
+        if (sign * order < leadMin) continue;
       }
       words[at + KEY] = length;
       words[at + KEY + 1] = start;

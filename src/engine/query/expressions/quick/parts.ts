@@ -1,5 +1,5 @@
 /**
- * Split and search strings, and sort, join and name their parts. For few parts, V8's runtime takes
+ * Split and search strings, and join and name their parts. For few parts, V8's runtime takes
  * over twice as long.
  */
 
@@ -63,48 +63,4 @@ export function quickJoin(parts: readonly unknown[], separator: string): string 
     text = i === 0 ? part : text + separator + part;
   }
   return text;
-}
-
-/** `list.slice().sort()` */
-export function quickSorted(list: readonly unknown[]): unknown[] {
-  const all = list.slice();
-  if (!Array.isArray(all) || all.length > FEW_PARTS) return all.sort();
-  for (let i = 0; i < all.length; i++) {
-    const text = all[i];
-    // Both sorts are stable, so the standard one can go on from here.
-    if (typeof text !== "string") return all.sort();
-    let to = i;
-    for (; to > 0 && (all[to - 1] as string) > text; to--) all[to] = all[to - 1];
-    all[to] = text;
-  }
-  return all;
-}
-
-type Item = Readonly<Record<string, unknown>>;
-
-const keys = new Float64Array(FEW_PARTS);
-
-/** `list.toSorted((a, b) => a.name - b.name)`, or with the sign -1, `b.name - a.name`. */
-export function quickSortedBy(list: readonly Item[], sign: number, ...names: string[]): Item[] {
-  if (!Array.isArray(list) || list.length > FEW_PARTS) return sortedPlainly(list, sign, names);
-  const all: Item[] = [];
-  for (let i = 0; i < list.length; i++) {
-    let key: unknown = list[i];
-    for (let at = 0; at < names.length; at++) key = (key as Item | undefined)?.[names[at]!];
-    if (typeof key !== "number" || Number.isNaN(key)) return sortedPlainly(list, sign, names);
-    let to = i;
-    for (; to > 0 && keys[to - 1]! > sign * key; to--) {
-      keys[to] = keys[to - 1]!;
-      all[to] = all[to - 1]!;
-    }
-    keys[to] = sign * key;
-    all[to] = list[i]!;
-  }
-  return all;
-}
-
-function sortedPlainly(list: readonly Item[], sign: number, names: readonly string[]): Item[] {
-  const keyOf = (item: Item) =>
-    names.reduce<unknown>((of, name) => (of as Item)[name], item) as number;
-  return list.toSorted((a, b) => (sign > 0 ? keyOf(a) - keyOf(b) : keyOf(b) - keyOf(a)));
 }

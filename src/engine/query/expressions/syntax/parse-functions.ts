@@ -49,7 +49,7 @@ export class FunctionParser {
     const fixed = new Map<string, readonly Path[] | undefined>();
     for (const node of variables.parents.keys()) {
       if (mayBeInline(node, variables)) (node as Inline).isInline = true;
-      const listedBy = methodOf(node) === "matchAll" && listerOf(node, variables);
+      const listedBy = calledMethodOf(node) === "matchAll" && listerOf(node, variables);
       if (listedBy) (node as Listed).listedBy = listedBy;
     }
     for (const [node, variable] of variables.named) {
@@ -101,7 +101,7 @@ export class FunctionParser {
   }
 }
 
-function methodOf(node: Node): string | undefined {
+function calledMethodOf(node: Node): string | undefined {
   return isCall(node) && "object" in node.callee
     ? memberName(node.callee, node.callee.object)
     : undefined;
@@ -112,7 +112,8 @@ function listerOf(node: Node, { parents }: Variables): Listed["listedBy"] {
   if (parent.type === "SpreadElement")
     return parents.get(parent)!.type !== "ObjectExpression" || undefined;
   if (parent.type === "ForOfStatement") return parent.right === node || undefined;
-  const isFirst = isCall(parent) && parent.arguments[0] === node && methodOf(parent) === "from";
+  const isFirst =
+    isCall(parent) && parent.arguments[0] === node && calledMethodOf(parent) === "from";
   const owner = isFirst && "object" in parent.callee ? parent.callee.object : undefined;
   return owner?.type === "Identifier" ? owner : undefined;
 }

@@ -34,6 +34,7 @@ export type FastPath =
   | "projected columns"
   | "recent texts"
   | "scanned keys"
+  | "side columns"
   | "side lookups"
   | "sort ranges"
   | "spread columns"

@@ -192,6 +192,22 @@ const QUERIES: Query[] = [
     },
   ],
   [
+    "side columns",
+    "two lookups in one side, whose records differ in their fields, and then its Map",
+    (rows) => {
+      const all = rows.map(({ id, at, price }) => (id % 3 ? { id, at, price } : { at, id }));
+      return rows
+        .using({ all: all.asMap((it) => it.id) })
+        .map((it, { all }) => ({
+          id: it.id,
+          rise: (all.get(it.id + 1)?.price ?? 0) - (all.get(it.shop!)?.price ?? 0),
+        }))
+        .map((it, { all }) => ({ ...it, same: [all.get(it.id)].includes(all.get(it.id)) }))
+        .groupBy((it) => ({ same: it.same, last: it.id % 100 }))
+        .aggregate((of) => ({ rise: of.sum("rise") }));
+    },
+  ],
+  [
     "indexed lists",
     "searches of sides, whose keys repeat, are missing or NaN",
     (rows) => {

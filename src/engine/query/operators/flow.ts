@@ -35,7 +35,7 @@ import { outputSink } from "./outputs.ts";
 import { PacedResults } from "./paced-results.ts";
 import { type Edge, Profile } from "./profile.ts";
 import type { RecordUnits } from "./record-units.ts";
-import { adviseOnSides, checkSides, sideValues } from "./sides.ts";
+import { adviseOnSides, checkSides, withSides } from "./sides.ts";
 import { bestSink } from "./sort/top-k.ts";
 import type { WorkLink } from "./work.ts";
 
@@ -175,7 +175,7 @@ export class Flow {
         return await this.#narrowPush(operator, next, edge);
       case "calls":
         return this.#entryOf(
-          new Calls(task, operator, await sideValues(task, operator.sides), units, next),
+          new Calls(task, operator, await withSides({}, task, operator.sides), units, next),
         );
       case "join":
         if (operator.isRuntimeFilter) return await this.#filterPush(operator, port, next);
@@ -237,7 +237,7 @@ export class Flow {
     edge: Edge,
   ): Promise<Push> {
     const [{ task }, ways] = [this.#parts, this.#ways];
-    const scope = { ...scopeOf(task, operator.site), ...(await sideValues(task, operator.sides)) };
+    const scope = await withSides(scopeOf(task, operator.site), task, operator.sides);
     const sink = this.#collecting;
     const takeWords =
       sink && sink.entry === (this.#unmeasured.get(next) ?? next) ? sink.takeWords : undefined;

@@ -38,7 +38,7 @@ export function narrowBatches(
   scope: object,
   followers: Followers,
 ): ChangeBatch | undefined {
-  const [{ graph, progress, spec }, { isLast }] = [task, followers];
+  const [{ graph, progress }, { isLast }] = [task, followers];
   const asWritten = callingBatches(task, operator, scope, isLast);
   const e = expressionOf(graph, operator);
   const functions = functionsAt(operator);
@@ -47,7 +47,7 @@ export function narrowBatches(
     types.isProxy(Date.now) && it && readsClock(it);
   if (graph.isOptimized === false || functions.some((f) => isObserved(graph.compilable.get(f))))
     return asWritten;
-  const host = { progress, scope, memoryBytes: spec.memoryBytes };
+  const host = { progress, scope };
   const compile = (it: Expression): ChangeBatch | undefined => {
     if (isObserved(it)) return undefined;
     if (operator.kind === "flatMap") return compiledFlatMap(it, host, followers);
@@ -62,7 +62,7 @@ export function narrowBatches(
     const both = called && bothParts(split, backingOff(compiledMap(split.e, host, isLast)), called);
     return firstOf([listing && backingOff(listing), both, asWritten]);
   }
-  const [joining, compiled] = [withSideLookups(e, operator, graph, host, compile), compile(e)];
+  const [joining, compiled] = [withSideLookups(e, operator, task, host, compile), compile(e)];
   if (compiled === undefined) return undefined;
   const parsing = withParsedJson(e, operator, graph, compile);
   return firstOf([

@@ -10,19 +10,21 @@ import { whileFetching } from "../../../base/attempt-use.ts";
 import { SheafError } from "../../../base/error.ts";
 import { MIB } from "../../../base/limits.ts";
 import { counted } from "../../../base/wording/numbers.ts";
-import { show } from "../../../base/wording/show.ts";
 import { sizeInWords } from "../../../base/wording/size.ts";
 import { downloadOnce } from "../../../files/commit/download-once.ts";
 import type { RunRegion } from "../../../files/commit/region.ts";
 import { RunReader } from "../../shuffle/run-file/run-reader.ts";
 import { FinalSharedFailure, rootCauseOf, SharedFailure } from "../../task/record-failure.ts";
-import { getterOf } from "../physical/graph-builder.ts";
+import { pathOf } from "../expressions/walk.ts";
 import type { NamedSide, Operator } from "../physical/operators.ts";
 import { asColumn } from "./batches/columns.ts";
 import type { FlowTask } from "./flow-task.ts";
-import { COPY_FIRST, freezeAll, freezeEntries, freezeList, OpenValues } from "./frozen-values.ts";
+import { COPY_FIRST, freezeAll, freezeList, OpenValues } from "./frozen-values.ts";
+import { MapSide } from "./map-side.ts";
 import { batchOf } from "./vectors/chunks.ts";
+import { Budget } from "./vectors/store.ts";
 import { storedReader } from "./vectors/stored-chunks.ts";
+import { Vector } from "./vectors/vector.ts";
 
 /** Sides that the running step does not use are kept while they take at most this together. */
 const IDLE_BYTES_MAX = 64 * MIB;
@@ -42,8 +44,9 @@ interface Loaded {
 
 interface FrozenSide {
   readonly node: SideNode;
-  readonly value: unknown;
   readonly open: OpenValues;
+  readonly map?: MapSide;
+  readonly get: () => unknown;
 }
 
 const IS_FROZEN = /^Cannot (assign to read only|delete) property|object is not extensible$/;
@@ -73,21 +76,28 @@ function heldBy({ graph }: FlowTask): HeldSides {
   return held.get(graph)!;
 }
 
-/** The values of a function's sides, by name. */
-export async function sideValues(
+/** Adds the values of a function's sides to its scope, by name. */
+export async function withSides<Scope extends object>(
+  scope: Scope,
   task: FlowTask,
   sides: readonly NamedSide[],
-): Promise<Record<string, unknown>> {
-  const values: [string, unknown][] = [];
+): Promise<Scope> {
   for (const { name, node, stored } of sides) {
-    if (node.kind === "resource") values.push([name, await openResource(task, node)]);
+    let property: PropertyDescriptor;
+    if (node.kind === "resource") property = { value: await openResource(task, node) };
     else {
       const side = await keptSide(task, node, stored!, () => loadRecords(task, node, stored!));
       given.set(task, (given.get(task) ?? new Set()).add(side));
-      values.push([name, side.value]);
+      property = side.map ? { get: side.get } : { value: side.get() };
     }
+    Object.defineProperty(scope, name, { ...property, enumerable: true });
   }
-  return Object.fromEntries(values);
+  return scope;
+}
+
+/** One that `withSides` has loaded for this task. */
+export function mapSideOf(task: FlowTask, node: SideNode): MapSide {
+  return [...given.get(task)!].find((side) => side.node === node)!.map!;
 }
 
 /** Fails if a function has changed what could not be frozen in a side of this task. */
@@ -208,38 +218,30 @@ async function loadRecords(task: FlowTask, node: SideNode, stored: Operator): Pr
       "leftJoin(), which take tables of any size. Or select() fewer fields, or raise --memory.";
     throw new FinalSharedFailure(errorAt(node.site, new SheafError("RECORD_TOO_LARGE", message)));
   }
-  const records: unknown[] = [];
   const open = new OpenValues();
-  await readSide(task, stored, (record) => void records.push(freezeAll(record, open)));
-  const value = node.kind === "map" ? mapOf(node, records) : freezeList(records, open);
-  return { node, value, open };
-}
-
-/** @throws SheafError `VALUE_INVALID` if two records have one key. */
-export function recordsByKey(
-  { by, site }: SideNode & { readonly kind: "map" },
-  records: readonly unknown[],
-): Map<unknown, unknown> {
-  const keyOf = typeof by === "string" ? getterOf(by) : by;
-  const map = new Map<unknown, unknown>();
-  for (const record of records) {
-    const key = keyOf(record);
-    const isObject = typeof key === "object" && key !== null;
-    if (isObject || map.has(key)) {
-      const message = isObject
-        ? `asMap() cannot take the key ${show(key)}: a Map finds only strings, numbers and bigints.`
-        : `asMap() has two records with the key ${show(key)}: ${show(map.get(key))} and ` +
-          `${show(record)}. To keep the first, add distinct(). To get both, use join().`;
-      throw errorAt(site, new SheafError("VALUE_INVALID", message));
-    }
-    map.set(key, record);
+  if (node.kind === "map") {
+    const map = await loadMap(task, node, stored, open);
+    return { node, open, map, get: () => map.asMap() };
   }
-  return freezeEntries(map);
+  const records: unknown[] = [];
+  await readSide(task, stored, (record) => void records.push(freezeAll(record, open)));
+  const list = freezeList(records, open);
+  return { node, open, get: () => list };
 }
 
-function mapOf(node: SideNode & { readonly kind: "map" }, records: readonly unknown[]): unknown {
+async function loadMap(
+  task: FlowTask,
+  node: SideNode & { readonly kind: "map" },
+  stored: Operator,
+  open: OpenValues,
+): Promise<MapSide> {
+  const [{ by }, { expressions, isOptimized }] = [node, task.graph];
+  const path = typeof by === "string" ? [by] : pathOf(expressions.get(by)!);
+  const field = path?.length === 1 && isOptimized !== false ? path[0] : undefined;
+  const records = new Vector(new Budget(sideRecords(task, stored)));
+  await readSideBatches(task, stored, (batch) => records.append(asColumn(batch), batch.rows));
   try {
-    return recordsByKey(node, records);
+    return new MapSide(node, field, records, open);
   } catch (error) {
     throw new FinalSharedFailure(error);
   }

@@ -20,7 +20,7 @@ import { BatchedSends } from "../shuffle/batched-sends.ts";
 import { type ChannelReducer, sendingSink } from "../shuffle/channel.ts";
 import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
-import { sideValues } from "../sides.ts";
+import { withSides } from "../sides.ts";
 import { firstRecordsInBatches, orderParts, writeOrders } from "../sort/sort.ts";
 
 /** Appends the key of a row's group. */
@@ -99,7 +99,7 @@ export async function groupReducer(
 ): Promise<ChannelReducer> {
   const { grouping, each, site } = operator;
   const { names } = grouping;
-  const scope = { count: task.context.count, ...(await sideValues(task, operator.sides)) };
+  const scope = await withSides({ count: task.context.count }, task, operator.sides);
   const makeKey = rowMaker(names ?? []);
   const copier = new RecordCopier();
   /** A function may change its key, which must not show in the first record. */

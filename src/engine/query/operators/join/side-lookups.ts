@@ -7,35 +7,38 @@
  * numbers.
  */
 
-import {
-  BATCH_ROWS_USUAL,
-  type Batch,
-  type Column,
-  NO_COLUMN,
-  rowRange,
-  withRows,
-} from "../../../../api/batch.ts";
+import { type Batch, type Column, NO_COLUMN, withRows } from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { type Expression, INPUT, operator, UNDEFINED } from "../../expressions/expression.ts";
 import { fieldUsesOf, inputUse } from "../../expressions/field-uses.ts";
 import { isOpen, mayNotEnd } from "../../expressions/loops.ts";
 import { type FieldUse, type FieldUses, NO_USES } from "../../expressions/uses.ts";
 import { field, has, isSame, nodesOf, pathOf, transform } from "../../expressions/walk.ts";
-import { resultUse, type WholeGraph } from "../../physical/add-writers.ts";
+import { resultUse } from "../../physical/add-writers.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { changeableColumns, hasAll } from "../batches/batch-loops.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
-import { asBatch, asColumn, columnOf, isWhole, listOf } from "../batches/columns.ts";
+import {
+  asBatch,
+  asColumn,
+  columnNamed,
+  columnOf,
+  isWhole,
+  knownFieldsOf,
+  listOf,
+  someOf,
+} from "../batches/columns.ts";
 import { compiledMap } from "../compiled/compiled-map.ts";
 import type { LoopHost } from "../compiled/row-loop.ts";
+import type { FlowTask } from "../flow-task.ts";
+import type { MapSide } from "../map-side.ts";
+import { mapSideOf } from "../sides.ts";
 import { Budget } from "../vectors/store.ts";
-import { isRecord } from "../vectors/struct-store.ts";
 import { Vector } from "../vectors/vector.ts";
 import { joinKeys } from "./join-keys.ts";
 import { JoinTable, Probe } from "./join-table.ts";
 
 type Narrow = OperatorOf<"map" | "flatMap" | "filter">;
-type Side = ReadonlyMap<unknown, unknown>;
 
 /** The tables of one expression take at most this share of the slot's memory. */
 const TABLES_SHARE = 1 / 4;
@@ -44,7 +47,7 @@ interface Lookup {
   readonly name: string;
   readonly key: Expression;
   /** Null for a side that cannot be one. */
-  readonly tables: WeakMap<Side, SideTable | null>;
+  readonly tables: WeakMap<MapSide, SideTable | null>;
 }
 
 interface SideTable {
@@ -68,26 +71,27 @@ const rewritten = new WeakMap<Narrow, Rewritten | undefined>();
 export function withSideLookups(
   given: Expression,
   operator: Narrow,
-  { used }: WholeGraph,
-  host: LoopHost & { readonly memoryBytes: number },
+  task: FlowTask,
+  host: LoopHost,
   compile: (e: Expression) => ChangeBatch | undefined,
 ): ChangeBatch | undefined {
   const { kind, sides } = operator;
   const names = sides.flatMap(({ name, node }) => (node.kind === "map" ? name : []));
   if (names.length === 0) return undefined;
   if (!rewritten.has(operator))
-    rewritten.set(operator, rewrite(given, resultUse(used, operator), names));
+    rewritten.set(operator, rewrite(given, resultUse(task.graph.used, operator), names));
   const { e, lookups = [], uses = NO_USES, seesShapes = false } = rewritten.get(operator) ?? {};
   const change = e && compile(e);
   if (change === undefined) return undefined;
-  const bytesMax = (TABLES_SHARE * host.memoryBytes) / lookups.length;
-  const finders = lookups.map((it, at) =>
-    finderOf(it, host, (side) => {
-      const read = [...(uses.get(String(at + 1)) as FieldUses).keys()];
-      const names = seesShapes ? commonNames(side, read) : read;
-      return names ? tableOf(side, names, bytesMax) : null;
-    }),
-  );
+  const bytesMax = (TABLES_SHARE * task.spec.memoryBytes) / lookups.length;
+  const finders = lookups.map((it, at) => {
+    const side = mapSideOf(task, sides.find(({ name }) => name === it.name)!.node);
+    const read = [...(uses.get(String(at + 1)) as FieldUses).keys()];
+    return finderOf(it.key, host, () => {
+      if (!it.tables.has(side)) it.tables.set(side, tableOf(side, read, seesShapes, bytesMax));
+      return it.tables.get(side)!;
+    });
+  });
   const own = uses.get("0") ?? NO_USES;
   const ofFound = new Map([...uses].filter(([name]) => name !== "0"));
   let isRefused = false;
@@ -142,18 +146,16 @@ function rewrite(
 
 /** Gives the records that a batch finds: `NO_COLUMN` for none, undefined if it cannot be joined. */
 function finderOf(
-  { name, key, tables }: Lookup,
+  key: Expression,
   host: LoopHost,
-  build: (side: Side) => SideTable | null,
+  build: () => SideTable | null,
 ): (batch: Batch, base: number) => Column | undefined {
-  const side = Reflect.get(host.scope, name) as Side;
   const [keysOf, probe] = [compiledMap(key, host, false), new Probe("leftJoin", 0)];
   return (batch, base) => {
     const result = keysOf(batch, base);
     const keys = result && !result.left ? asColumn(result) : undefined;
     if (keys === undefined) return undefined;
-    if (!tables.has(side)) tables.set(side, build(side));
-    const { table, keyKind } = tables.get(side) ?? {};
+    const { table, keyKind } = build() ?? {};
     if (table === undefined || keys.kind !== keyKind) return undefined;
     const rows = probe.find(table, keys, batch.rows)!;
     const [pairs] = probe.results(table, NO_COLUMN, rows);
@@ -162,32 +164,29 @@ function finderOf(
   };
 }
 
-/** Those that the records have. Undefined if some have one that others lack. */
-function commonNames(side: Side, names: readonly string[]): string[] | undefined {
-  const records = [...side.values()];
-  const counts = names.map((name) => records.filter((it) => name in Object(it)).length);
-  const areRegular = counts.every((count) => count === 0 || count === records.length);
-  return areRegular ? names.filter((_, at) => counts[at]! > 0) : undefined;
-}
-
-function tableOf(side: Side, names: readonly string[], bytesMax: number): SideTable | null {
-  const [keys, records] = [[...side.keys()], [...side.values()]];
-  const isText = keys.every((it) => typeof it === "string");
-  const isNumber = keys.every((it) => typeof it === "number" && !Number.isNaN(it));
-  if (!(isText || isNumber) || !records.every(isRecord)) return null;
-  if (names.some((name) => name in Object.prototype)) return null;
+/**
+ * The table with these fields of the records. With `seesShapes`, each must be in all records or in
+ * none.
+ */
+function tableOf(
+  side: MapSide,
+  read: readonly string[],
+  seesShapes: boolean,
+  bytesMax: number,
+): SideTable | null {
+  const { keyKind } = side;
+  if (keyKind === undefined || read.some((name) => name in Object.prototype)) return null;
   const table = new JoinTable(new Vector(new Budget(side.size)));
-  for (let first = 0; first < side.size; first += BATCH_ROWS_USUAL) {
-    const rows = rowRange(0, Math.min(BATCH_ROWS_USUAL, side.size - first));
-    const columnWith = (at: (index: number) => unknown): Column => ({
-      kind: "values",
-      at: (row) => at(first + row),
-    });
-    const columns = names.map((name) => columnWith((index) => records[index]![name]));
-    const keyColumn = columnWith((index) => keys[index]);
-    table.add(joinKeys.ofColumn(keyColumn, rows), columnOf({ names, columns }), rows);
+  for (const { keys, records, rows } of side.batches()) {
+    const [fields, some] = [knownFieldsOf(records), someOf(records)];
+    if (!fields || fields.present || fields.isList || (some && !some.areAll)) return null;
+    const names = seesShapes ? read.filter((name) => fields.names.includes(name)) : read;
+    const shapes = (seesShapes && some?.shapes()?.all) || [];
+    if (!shapes.every((shape) => names.every((name) => shape.includes(name)))) return null;
+    const columns = names.map((name) => columnNamed(fields, name) ?? NO_COLUMN);
+    table.add(joinKeys.ofColumn(keys, rows), columnOf({ names, columns }), rows);
     if (table.sizeBytes > bytesMax) return null;
   }
   table.index.finish();
-  return { table, keyKind: isText ? "text" : "number" };
+  return { table, keyKind };
 }

@@ -51,3 +51,28 @@ it("a table that has passed through shared memory gives the same pairs", () => {
   );
   expect(found).toBeGreaterThan(100);
 });
+
+it("a table finds just the keys that it has, however densely they fill their range", () => {
+  const key = fc.option(fc.integer({ min: -3, max: 3 }), { nil: Number.NaN, freq: 9 });
+  const columnOf = (keys: number[]): [Column, Int32Array] => [
+    { kind: "number", values: Float64Array.from(keys), mayLack: true },
+    rowRange(0, keys.length),
+  ];
+  const asked = [-4, -3, -2, -1, 0, 0.5, 1, 2, 3, 4, Number.NaN];
+  fc.assert(
+    fc.property(fc.array(key, { maxLength: 9 }), fc.boolean(), (keys, isSet) => {
+      const [own, [column, rows]] = [new JoinTable(), columnOf(keys)];
+      own.add(joinKeys.ofColumn(column, rows), column, rows);
+      own.index.finish(64, isSet);
+      for (const table of [own, JoinTable.of(structuredClone(own.share()))]) {
+        const probe = new Probe(isSet ? "semiJoin" : "join", 0);
+        const found = Array.from(probe.find(table, ...columnOf(asked))!, (row) => asked[row]);
+        expect(found).toEqual(asked.filter((it) => keys.indexOf(it) >= 0));
+        if (isSet) continue;
+        const firsts = Array.from(probe.firsts.subarray(0, asked.length));
+        expect(firsts).toEqual(asked.map((it) => keys.indexOf(it)));
+      }
+    }),
+    { numRuns: 1000 },
+  );
+});

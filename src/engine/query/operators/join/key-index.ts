@@ -27,7 +27,13 @@ const NONE = new Int32Array(0);
 const [selected, numbers] = [new Int32Array(BATCH_ROWS_MAX), new Int32Array(BATCH_ROWS_MAX)];
 
 export interface SharedIndex {
-  readonly numbers: readonly [count: number, forms: number, least: number, most: number];
+  readonly numbers: readonly [
+    count: number,
+    forms: number,
+    least: number,
+    most: number,
+    ranks: number,
+  ];
   readonly arrays: readonly (Int32Array | undefined)[];
   readonly interned: readonly SharedKeys[];
 }
@@ -49,6 +55,8 @@ export class KeyIndex {
   #internedHeads: Int32Array[] = [];
   /** See `key-ranks.ts`. */
   #bitmap: Int32Array | undefined;
+  /** The bits that are set in it. */
+  #ranks = 0;
   /** The first row plus 1: by rank, or in a hash table with linear probing. */
   #heads: Int32Array = NONE;
   /** A Bloom filter with one bit for each key, which answers most misses from the caches. */
@@ -124,8 +132,8 @@ export class KeyIndex {
     if (this.#forms >> INTEGER === 1 && range < rangeMax) {
       this.#bitmap = this.#budget.takeZeros(2 * (range >> 5) + 2);
       setBits(this.#bitmap, this.#keys, count, this.#least);
-      const distinct = countBits(this.#bitmap);
-      if (this.#ascending < count && !isSet) this.#heads = this.#budget.takeZeros(distinct);
+      this.#ranks = countBits(this.#bitmap);
+      if (this.#ascending < count && !isSet) this.#heads = this.#budget.takeZeros(this.#ranks);
     } else this.#heads = this.#budget.takeZeros(hasWords ? 2 << (32 - Math.clz32(count)) : 1);
     if (!this.#bitmap && this.#forms < 1 << TEXT) this.#hints = hintsOf(this.#keys, count);
     this.#internedHeads = this.#interned.map((table) => this.#budget.takeZeros(table.count));
@@ -137,7 +145,7 @@ export class KeyIndex {
   share(): SharedIndex {
     const arrays = [this.nexts, this.#bitmap, this.#keys, this.#heads, this.#hints];
     return {
-      numbers: [this.count, this.#forms, this.#least, this.#most],
+      numbers: [this.count, this.#forms, this.#least, this.#most, this.#ranks],
       arrays: [...arrays, ...this.#internedHeads].map((it) =>
         it === undefined || it === NONE ? undefined : sharedCopy(it),
       ),
@@ -146,7 +154,7 @@ export class KeyIndex {
   }
 
   adopt({ numbers, arrays, interned }: SharedIndex): void {
-    [this.count, this.#forms, this.#least, this.#most] = numbers;
+    [this.count, this.#forms, this.#least, this.#most, this.#ranks] = numbers;
     [this.nexts, this.#bitmap, this.#keys = NONE, this.#heads = NONE, this.#hints = NONE] = arrays;
     this.#internedHeads = arrays.slice(-interned.length) as Int32Array[];
     for (const [index, table] of this.#interned.entries()) table.adopt(interned[index]!);
@@ -265,7 +273,7 @@ export class KeyIndex {
     const [bitmap, heads, least] = [this.#bitmap, this.#heads, this.#least];
     if (bitmap === undefined) return undefined;
     const size = this.#most - least + 1;
-    const isFull = (heads === NONE ? this.count : heads.length) === size;
+    const isFull = this.#ranks === size;
     const count = isFull
       ? findInRange(values, rows, least, size, firsts, matched)
       : findRanks(values, rows, least, bitmap, firsts, matched);

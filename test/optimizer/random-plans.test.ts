@@ -32,6 +32,10 @@ function withSort(node: DatasetNode & { kind: "aggregate" }): DatasetNode {
   };
 }
 
+function spelt(_: string, value: unknown): unknown {
+  return Object.is(value, -0) ? "-0" : (value ?? String(value));
+}
+
 test("optimized plans give the records, counters and failures of the array model", async () => {
   const numbers = fc.sample(fc.noBias(fc.nat()), 100_003);
   let next = 0;
@@ -51,7 +55,7 @@ test("optimized plans give the records, counters and failures of the array model
     const outcomeOf = async ({ outputs }: typeof optimized) => {
       const model = new PlanModel(({ name }) => structuredClone(tables[name!]!), {});
       const records = await model.records(outputs[0]!.of).catch(() => undefined);
-      const lines = records?.map((it) => JSON.stringify(it, (_, value) => value ?? String(value)));
+      const lines = records?.map((it) => JSON.stringify(it, spelt));
       return lines && { lines: lines.sort(), counters: model.context.counters().user };
     };
     const expected = await outcomeOf(written);

@@ -164,6 +164,12 @@ export function randomQuery(below: (count: number) => number): string {
         ),
       () =>
         flat(`${table().code}.groupBy("k").window((of) => ({ n: of.sum("n") }))`, "k", "n", "s"),
+      () => {
+        const folded = (add: string) =>
+          `a.groupBy("k").sortBy("id").window((of) => ({ n: of.running().fold("id", { start: () => 1, add: ${add}, merge: ${add} }) }))` +
+          '.groupBy("k").aggregate((of) => ({ n: of.max("n"), s: of.max("s") }))';
+        return flat(`${folded("(x, y) => x + y")}.concat(${folded("(x, y) => x * y")})`, "k", "n", "s");
+      },
       () => flat(`${table().code}.asOfJoin(a, "k", "id", { as: "o" })`, "k", "o?.n", "s"),
       () =>
         flat(`${table().code}.rangeJoin(a, "k", "k", (r) => r.id, { as: "o" })`, "k", "o?.n", "s"),
@@ -213,7 +219,7 @@ export function randomQuery(below: (count: number) => number): string {
 export function randomRows(below: (count: number) => number) {
   return Array.from({ length: 6 }, (_, id) => ({
     id,
-    k: below(3),
+    k: [0, -0, 1, 1, 2, 2][below(6)],
     n: [undefined, 0, 1, 2, 1.5, 4][below(6)],
     s: ["x", "y", "é", ""][below(4)],
     t: [undefined, "x", "y", "é", "😀"][below(5)],

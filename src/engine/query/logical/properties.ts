@@ -3,13 +3,7 @@
  * types of their records. Both are proven, unlike the estimates of `cardinality.ts`.
  */
 
-import type {
-  GroupKey,
-  MeasureNode,
-  Picker,
-  Site,
-  UserFunction,
-} from "../../../api/dataset/nodes.ts";
+import type { GroupKey, Picker, Site, UserFunction } from "../../../api/dataset/nodes.ts";
 import { functionOf } from "../expressions/compile.ts";
 import { type Expression, INPUT } from "../expressions/expression.ts";
 import { isMovable, isReadOnly, pathOf, simplify, substitute } from "../expressions/tree.ts";
@@ -183,8 +177,6 @@ export class Properties {
 
 /** Whether a node runs code of the user's that is not among its pickers. */
 export function hasHiddenCode(node: PlanNode): boolean {
-  const hasCode = ({ by: _by, key: _key, site: _site, ...others }: MeasureNode) =>
-    Object.values(others).some((value) => Object(value) === value);
-  if (node.kind === "aggregate") return node.measures.some(hasCode);
+  if ("measures" in node) return node.measures.some(({ fold }) => fold !== undefined);
   return node.kind === "groups" ? typeof node.each === "function" : node.kind === "calls";
 }

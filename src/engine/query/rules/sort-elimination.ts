@@ -40,7 +40,8 @@ function withoutSort(node: NodeOf<"aggregate">): NodeOf<"aggregate"> {
 
 /**
  * A group shows the key of its first record. So each field whose equal values may differ, as null
- * and undefined do, gets a `first` that replaces it. Undefined if the fields are not known.
+ * and undefined or 0 and -0 do, gets a `first` that replaces it. Undefined if the fields are not
+ * known.
  */
 function spelledKeys(
   { key, parent, measures, site }: NodeOf<"aggregate">,
@@ -50,7 +51,7 @@ function spelledKeys(
   const type = typeOf(e, properties.typeOf(parent));
   if (type.kind !== "object" || type.isOpen || type.mayLack || type.isNullable) return undefined;
   return [...type.fields].flatMap(([name, own]) => {
-    const hasOneForm = /^(number|bigint|string|boolean|date)$/.test(own.kind) && !mayBeNull(own);
+    const hasOneForm = /^(bigint|string|boolean|date)$/.test(own.kind) && !mayBeNull(own);
     if (hasOneForm || measures.some((it) => it.name === name)) return [];
     const by = properties.pickerOf(properties.composed(field(INPUT, name), e, parent));
     return { name, kind: "first", by, site };

@@ -14,6 +14,7 @@ export type FastPath =
   | "collected probes"
   | "collected rows"
   | "compiled loop"
+  | "computed nulls"
   | "decimal digits"
   | "decoded shapes"
   | "distinct rows"

@@ -62,7 +62,8 @@ const BRANCHES: Record<string, string> = {
     r.ns.filter((v) => <B>).map((v) => <N>).reduce((a, v, i) => a + v * i, 0) § r.ns.reduce((a, v) => <A>, <A>)`,
   S: `<S> + <A> § \`\${<A>}-\${<N>}\` § <S>.slice(0, 2) § <S>?.slice(1, 3) § <S>.toUpperCase() § <S> || <S> § <S> ?? <S> §
     <B> ? <S> : <S> § <D>.toISOString().slice(0, 7) § <D>.toISOString().slice(5, 13) § <D>?.toISOString().split("T")[0] §
-    <S>?.trim().toLowerCase() § <S>.slice(-3) § <S>.slice(1, -1) § <S> + <S> § <S> + <N> § \`\${r.c}|\${<N>}\${<D>.getUTCDay()}\` § r.c + r.o?.c § <B> ? <S> : null §
+    <S>?.trim().toLowerCase() § <S>.slice(-3) § <S>.slice(1, -1) § <S> + <S> § <S> + <N> § \`\${r.c}|\${<N>}\${<D>.getUTCDay()}\` § r.c + r.o?.c § r.s || null §
+    <B> ? null : \`\${<B> ? <S> : null}-\${<S>}\` § <B> ? (<B> ? null : r.s).trim() : null § <B> ? <S> : null §
     <D>.toLocaleDateString("en-US", { weekday: "long" }) § <D>.toLocaleDateString() § <S>.split("a").join(<S>) §
     <D>.toLocaleString("de", { day: "numeric", hour: "2-digit", timeZone: "Asia/Kathmandu" }) §
     <D>.toLocaleTimeString("en", { hour: "numeric", minute: "numeric" }) § <D>.toJSON() § typeof <A> § String(<A>) § <N>.toFixed(1) § NAMES.get(<A>) § HOUR.format(r.d) § new Line(r).above(<N>) § HOUR.formatToParts(r.d).find((p) => p.type === "hour").value § WORDS.findLast((w) => w < <S>) §
@@ -73,11 +74,12 @@ const BRANCHES: Record<string, string> = {
     <S>.split("a")[1] § <S>.split("é😀")[0] § (([a, , b]) => b ?? a)(<S>.split(".")) §
     <S>[0] § <S>.match(/(a)|(b)/)?.[2] § ({ a: "x" })[<S>] § TIERS.find((t) => r.n >= t.from)?.name §
     r.ts?.[0] § r.ts[<N>] § r.os[v]?.c § r.ts.at(-2) § <L>.map((it) => <S>).join() § r.ts.find((t) => t > <S>) § r.os.at(1)?.c`,
-  D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D> § <B> ? <D> : void 0 § <D> || <D> § new Date(r.e.getFullYear(), r.e.getMonth()) § new Date(r.c) § new Date(r.s) § new Date(<A>) § new Date(<D>) § new Date(<D> - <N> * 4e7) § monday(<D>) § plusDays(<D>, <N>) § r.os[1]?.d § <L>.find((it) => <B>).d",
+  D: "new Date(<N>) § <B> ? <D> : <D> § <D> ?? <D> § <B> ? <D> : void 0 § <B> ? null : <D> § r.e ?? null § <D> || <D> § new Date(r.e.getFullYear(), r.e.getMonth()) § new Date(r.c) § new Date(r.s) § new Date(<A>) § new Date(<D>) § new Date(<D> - <N> * 4e7) § monday(<D>) § plusDays(<D>, <N>) § r.os[1]?.d § <L>.find((it) => <B>).d",
   L: `<L>.filter((it) => <B>) § <L>.filter((it, v) => <B>) § <L>.map((it, v) => ({ ...it, n: <N> })) § r.os ?? [] § r.os ?? [] § (r.ts || []).map((c) => ({ c, n: v })) § <B> ? <L> : [] §
     Array.from({ length: <N> % 4 }, (_, v) => ({ n: <N>, c: <S>, d: <D> })) § Array.from(r.ts, (c, v) => ({ c, n: v })) §
     [{ n: <N>, c: <S>, d: <D> }, ...<L>] § [...r.os.map((it) => ({ n: it.n, c: it.c })), ...r.ns.map((n, v, all) => ({ n: all[v - 1], c: <S> }))] §
     [...new Set(r.ts)].map((c) => ({ c })) § [...<S>].map((c) => ({ c, n: v })) § r.os.map((it) => ({ c: r.c, ...it })).concat(<L>) § r.os.flatMap((it) => r.ns.map((n) => ({ it, n, c: it?.c }))) §
+    r.os.map((it) => ({ it, all: r.os, c: <S> })) § r.os.map((it) => ({ it, first: r.os[0] })) §
     <S>.split("a").map((c, v) => ({ c, n: <N>, d: r.d })) § <S>.match(ALL)?.flatMap((c) => r.ns.map((n) => ({ c, n }))) ?? [] §
     r.ns.map((v) => ({ n: v, c: <S>, d: <D> })) § r.ts?.map((c) => ({ c, n: <N> })) ?? [] § <L>.flatMap((it) => <B> ? [it, it] : [])`,
   M: `<M>.plus(<M>) § <M>.minus(<N>) § <M>.times(<N>) § <M>.times("-1.075") § <M>.times(<M>) § <M>.plus("0.001") § <M>.round(1) § <M>.round(4) §

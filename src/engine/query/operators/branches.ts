@@ -9,7 +9,7 @@
 import type { Expression } from "../expressions/expression.ts";
 import { ANY_EFFECTS, type Effects } from "../expressions/uses.ts";
 import { nodesOf } from "../expressions/walk.ts";
-import { functionsAt, type Operator } from "../physical/operators.ts";
+import { functionsAt, type Graph, type Operator } from "../physical/operators.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
 import type { FlowTask, Push } from "./flow-task.ts";
 import type { WorkLink } from "./work.ts";
@@ -30,7 +30,9 @@ export function intoBranches(linked: Linked, from: Operator, branches: readonly 
   const isAudit = linked.task.spec.reportsNondeterminism === true;
   const [copier, mayCopy] = [new RecordCopier(), holdsOnlyData(linked, from)];
   const pushes = branches.map(({ push, reader }): Push => {
-    const mayChange = reader && effectsFrom(linked, reader).some(({ isPure }) => !isPure);
+    const mayChange =
+      reader &&
+      effectsIn(linked.task.graph, functionsFrom(linked, reader)).some(({ isPure }) => !isPure);
     if (!(isAudit || (mayCopy && mayChange))) return push;
     return (record) => push(typeof record === "object" ? copier.copyIfFit(record) : record);
   });
@@ -39,18 +41,20 @@ export function intoBranches(linked: Linked, from: Operator, branches: readonly 
   };
 }
 
-/** Those of the user's functions that get an operator's records later in the task. */
-export function effectsAfter(linked: Linked, { id }: Operator): Effects[] {
+/** The user's functions that get an operator's records later in the task. */
+export function functionsAfter(linked: Linked, { id }: Operator): object[] {
   return linked.links.flatMap(([from, to]) =>
-    from === id ? effectsFrom(linked, linked.task.graph.operators[to]!) : [],
+    from === id ? functionsFrom(linked, linked.task.graph.operators[to]!) : [],
   );
 }
 
-function effectsFrom(linked: Linked, reader: Operator): Effects[] {
-  const { graph, work } = linked.task;
-  if (work.shuffles.includes(reader.id)) return [];
-  const own = functionsAt(reader).map((f) => graph.effects.get(f) ?? ANY_EFFECTS);
-  return [...own, ...effectsAfter(linked, reader)];
+function functionsFrom(linked: Linked, reader: Operator): object[] {
+  if (linked.task.work.shuffles.includes(reader.id)) return [];
+  return [...functionsAt(reader), ...functionsAfter(linked, reader)];
+}
+
+export function effectsIn({ effects }: Graph, functions: readonly object[]): Effects[] {
+  return functions.map((f) => effects.get(f) ?? ANY_EFFECTS);
 }
 
 /** Whether each object in an operator's records was made for that record. */

@@ -12,7 +12,7 @@ import { interfere } from "../expressions/uses.ts";
 import type { Operator, OperatorOf } from "../physical/operators.ts";
 import { BatchWays } from "./batches/batch-ways.ts";
 import { checkedTaker, leavesNoTrace } from "./batches/careful-batches.ts";
-import { type Branch, effectsAfter, intoBranches } from "./branches.ts";
+import { type Branch, effectsIn, functionsAfter, intoBranches } from "./branches.ts";
 import { Calls } from "./calls.ts";
 import { CollectedProbes } from "./collect/collected-probes.ts";
 import { CollectingSink, readingOf, takesCollected } from "./collect/collecting-sink.ts";
@@ -135,7 +135,7 @@ export class Flow {
   /** The way of an operator's batches into `push`. Undefined if the task needs single records. */
   batchesInto(push: Push, operator: Operator): TakeBatch | undefined {
     if (!this.#allowsBatches) return undefined;
-    return interfere(effectsAfter(this.#parts, operator))
+    return interfere(effectsIn(this.#parts.task.graph, functionsAfter(this.#parts, operator)))
       ? undefined
       : this.#ways.into(push, operator);
   }
@@ -262,7 +262,7 @@ export class Flow {
       mayPay &&
       narrowBatches(task, operator, scope, {
         isLast: this.#isLastFunction(operator),
-        arePure: effectsAfter(this.#parts, operator).every((it) => it.isPure && !it.reads),
+        functions: functionsAfter(this.#parts, operator),
       });
     const taker = change ? ways.changing(operator, change, next, asRecords) : uses && asRecords;
     return ways.add(push, taker);

@@ -5,6 +5,7 @@ import { type Batch, type Column, NO_COLUMN } from "../../../api/batch.ts";
 import type { Picker } from "../../../api/dataset/nodes.ts";
 import { type Expression, INPUT, UNDEFINED } from "../expressions/expression.ts";
 import type { FieldsAt } from "../expressions/front-end/machine.ts";
+import { infer } from "../expressions/typing.ts";
 import {
   bothUses,
   type FieldUse,
@@ -13,6 +14,7 @@ import {
   type Path,
   useAt,
 } from "../expressions/uses.ts";
+import { DATA } from "../expressions/value-type.ts";
 import { has, nodesOf, pathOf, transform } from "../expressions/walk.ts";
 import { compilableAt } from "../physical/function-facts.ts";
 import { functionsAt, type Graph, type Operator, type OperatorOf } from "../physical/operators.ts";
@@ -21,24 +23,32 @@ import { backingOff, type ChangeBatch, mappedOf } from "./batches/batch-ways.ts"
 import { BatchedMap, type MappedFunction } from "./batches/batched-map.ts";
 import { asBatch, columnOf, listOf } from "./batches/columns.ts";
 import { bothParts, type SplitPickers } from "./batches/split-pickers.ts";
+import { effectsIn } from "./branches.ts";
 import { compiledFilter } from "./compiled/compiled-filter.ts";
 import { compiledFlatMap, type Followers } from "./compiled/compiled-flat-map.ts";
 import { compiledMap } from "./compiled/compiled-map.ts";
 import { withListedFields } from "./compiled/listed-fields.ts";
 import { withParsedJson } from "./compiled/parsed-json.ts";
+import { comparesObjects } from "./compiled/writers/identities.ts";
 import type { FlowTask } from "./flow-task.ts";
 import { withSideLookups } from "./join/side-lookups.ts";
 import { settled } from "./narrow.ts";
 
 type Narrow = OperatorOf<"map" | "flatMap" | "filter">;
 
+interface LaterFunctions {
+  /** Set if no function gets the results in this task. */
+  readonly isLast: boolean;
+  readonly functions: readonly object[];
+}
+
 export function narrowBatches(
   task: FlowTask,
   operator: Narrow,
   scope: object,
-  followers: Followers,
+  later: LaterFunctions,
 ): ChangeBatch | undefined {
-  const [{ graph, progress }, { isLast }] = [task, followers];
+  const [{ graph, progress }, { isLast }] = [task, later];
   const asWritten = callingBatches(task, operator, scope, isLast);
   const e = expressionOf(graph, operator);
   const functions = functionsAt(operator);
@@ -50,7 +60,7 @@ export function narrowBatches(
   const host = { progress, scope };
   const compile = (it: Expression): ChangeBatch | undefined => {
     if (isObserved(it)) return undefined;
-    if (operator.kind === "flatMap") return compiledFlatMap(it, host, followers);
+    if (operator.kind === "flatMap") return compiledFlatMap(it, host, followersOf(graph, later));
     return operator.kind === "filter" ? compiledFilter(it, host) : compiledMap(it, host, isLast);
   };
   const listsFields = operator.field === undefined && functions.some((f) => graph.byFields.has(f));
@@ -69,6 +79,15 @@ export function narrowBatches(
     ...[listing, parsing, joining, compiled].map((it) => it && backingOff(it)),
     asWritten,
   ]);
+}
+
+function followersOf(graph: Graph, { isLast, functions }: LaterFunctions): Followers {
+  const compares = (e: Expression | undefined) => !e || comparesObjects(e, infer(e, DATA, DATA));
+  return {
+    isLast,
+    arePure: effectsIn(graph, functions).every((it) => it.isPure && !it.reads),
+    mayCompare: functions.some((f) => compares(graph.expressions.get(f))),
+  };
 }
 
 /** Gives each batch to the first way that takes it. */

@@ -10,6 +10,7 @@ import {
   type Fields,
   FLAGS,
   type InnerColumns,
+  itemsOf,
   longsOf,
   NO_COLUMN,
   type NumberColumn,
@@ -78,6 +79,16 @@ export function columnOfShapes(
 export function sortedFields(given: InnerColumns): InnerColumns {
   const names = given.names.toSorted();
   return { ...given, names, columns: names.map((it) => columnNamed(given, it)!) };
+}
+
+/** The values, but null in those of these rows in which the booleans `nulls` are true. */
+export function withNullsAt(values: Column, nulls: Column, rows: Int32Array): Column {
+  const flags = (nulls as ValueColumn).flags!;
+  if (!rows.some((row) => flags[row] === 1)) return values;
+  const at = (row: number) => (flags[row] === 1 ? null : valueAt(values, row));
+  const [isPrimitive, lists] = [!hasObjects(values), itemsOf(values)];
+  const items = lists && { ...lists, mayBeNull: true };
+  return { kind: "values", at, isPrimitive, isData: true, nonNull: values, items };
 }
 
 /** For each of these rows, 1 if its value is null. The column has none, or has `nonNull`. */
@@ -222,16 +233,10 @@ export function knownFieldsOf(column: Column): InnerColumns | undefined {
   return innerOf(column) ?? someOf(column);
 }
 
-/** A column, and all that it holds at any depth. */
-export function withNested(column: Column): Column[] {
-  return addNested(column, []);
-}
-
-/** Appends them to `all`, and returns that. */
-export function addNested(column: Column, all: Column[]): Column[] {
+/** A column, and its fields at any depth. They are appended to `all`. */
+export function withNested(column: Column, all: Column[] = []): Column[] {
   all.push(column);
-  const columns = knownFieldsOf(column)?.columns;
-  for (let i = 0; i < (columns?.length ?? 0); i++) addNested(columns![i]!, all);
+  for (const field of knownFieldsOf(column)?.columns ?? []) withNested(field, all);
   return all;
 }
 

@@ -7,16 +7,20 @@ import {
   BATCH_ROWS_MAX,
   type Column,
   columnOfBigints,
+  columnOfFlags,
   columnOfLongs,
   type TextColumn,
+  valueAt,
 } from "../../../../api/batch.ts";
 import { isWellFormed, writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { copyDate } from "../../../../base/fine-date.ts";
 import { NO_LONG, wordsOf } from "../../../../base/longs.ts";
 import { isLong, isNanos, putNanos, timeOf } from "./column-values.ts";
 
-const [MISSING, TEXT, DATE, PRIMITIVE, OBJECT, LONG, NANOS] = [1, 2, 4, 8, 16, 32, 64];
+const [MISSING, NULL, TEXT, DATE, FLAG] = [1, 2, 4, 8, 16];
+const [LONG, NANOS, PRIMITIVE, OBJECT] = [32, 64, 128, 256];
 
 /** About the size of a small object, and of a value in a list. */
 const VALUE_BYTES = 32;
@@ -40,6 +44,7 @@ export class ResultColumn {
   #kinds = 0;
   #count = 0;
   #wide: BigInt64Array | undefined;
+  #flags: Int32Array | undefined;
   #bytes: ByteWriter | undefined;
   #places: Int32Array | undefined;
 
@@ -64,7 +69,8 @@ export class ResultColumn {
       this.#kinds |= isWellFormed.call(value) ? TEXT : PRIMITIVE;
       if (this.#held) this.#held.bytes += value.length;
     } else if (value === undefined) this.#kinds |= MISSING;
-    else if (value === null || typeof value === "boolean") this.#kinds |= PRIMITIVE;
+    else if (value === null) this.#kinds |= NULL;
+    else if (typeof value === "boolean") this.#kinds |= FLAG;
     else if (isLong(value)) this.#kinds |= LONG;
     else if (typeof value === "number" || typeof value === "bigint") this.#kinds |= PRIMITIVE;
     else this.#keepObject(row, value as object);
@@ -84,23 +90,47 @@ export class ResultColumn {
 
   /** The column of these rows, which are all that were given. It begins the next batch. */
   take(rows: Int32Array): Column {
-    const [values, others] = [this.numbers, this.#others];
-    const kinds = this.#kinds & ~MISSING;
-    const [mayLack, hasNumbers] = [kinds !== this.#kinds, this.#count < rows.length];
+    const [values, others, kinds] = [this.numbers, this.#others, this.#kinds];
+    const hasNumbers = this.#count < rows.length;
     this.#kinds = this.#count = 0;
+    const typed = hasNumbers && kinds > (MISSING | NULL) ? undefined : this.#typed(rows, kinds);
+    const isPrimitive = (kinds & (DATE | NANOS | OBJECT)) === 0;
+    if (typed === undefined) {
+      const at = hasNumbers
+        ? (row: number) => (Number.isNaN(values[row]) ? others[row] : values[row])
+        : (row: number) => others[row];
+      return { kind: "values", at, isPrimitive };
+    }
+    if ((kinds & NULL) === 0) return typed;
+    noteFastPath("computed nulls", rows.length);
+    const at = (row: number) => valueAt(typed, row) ?? others[row];
+    return { kind: "values", at, isPrimitive, isData: true, nonNull: typed };
+  }
+
+  /** It has `undefined` for null. Undefined unless the values have one type. */
+  #typed(rows: Int32Array, all: number): Column | undefined {
+    const [values, others] = [this.numbers, this.#others];
+    const kinds = all & ~(MISSING | NULL);
+    const mayLack = kinds !== all;
     if (kinds === 0) return { kind: "number", values, mayLack };
-    if (kinds === TEXT && !hasNumbers) return this.#texts(rows);
-    if (kinds === DATE && !hasNumbers) {
+    if (kinds === TEXT) return this.#texts(rows);
+    if (kinds === FLAG) return this.#flagsOf(rows);
+    if (kinds === DATE) {
       for (const row of rows) values[row] = timeOf(others[row]);
       return { kind: "date", values, mayLack };
     }
-    const mayBeLongs = !hasNumbers && (kinds === LONG || (kinds & ~DATE) === NANOS);
-    const longs = mayBeLongs ? this.#longs(rows, kinds === LONG, mayLack) : undefined;
-    if (longs !== undefined) return longs;
-    const at = hasNumbers
-      ? (row: number) => (Number.isNaN(values[row]) ? others[row] : values[row])
-      : (row: number) => others[row];
-    return { kind: "values", at, isPrimitive: (kinds & (DATE | NANOS | OBJECT)) === 0 };
+    const mayBeLongs = (all & NULL) === 0 && (kinds === LONG || (kinds & ~DATE) === NANOS);
+    return mayBeLongs ? this.#longs(rows, kinds === LONG, mayLack) : undefined;
+  }
+
+  #flagsOf(rows: Int32Array): Column {
+    this.#flags ??= new Int32Array(BATCH_ROWS_MAX);
+    const [flags, others] = [this.#flags, this.#others];
+    for (let i = 0; i < rows.length; i++) {
+      const value = others[rows[i]!];
+      flags[rows[i]!] = value === true ? 1 : value === false ? 0 : 2;
+    }
+    return columnOfFlags(flags);
   }
 
   /** Undefined if a date is out of their range. */
@@ -116,7 +146,7 @@ export class ResultColumn {
 
   /** The texts become bytes only if a kernel wants them. */
   #texts(rows: Int32Array): TextColumn {
-    const texts = this.#others as (string | undefined)[];
+    const texts = this.#others as (string | null | undefined)[];
     this.#bytes ??= new ByteWriter();
     this.#places ??= new Int32Array(2 * BATCH_ROWS_MAX);
     const [writer, places] = [this.#bytes, this.#places];
@@ -125,7 +155,7 @@ export class ResultColumn {
       writer.position = 0;
       for (let i = 0; i < rows.length; i++) {
         const row = rows[i]!;
-        const [text, start] = [texts[row], writer.position];
+        const [text, start] = [texts[row] ?? undefined, writer.position];
         if (text !== undefined) writeWtf8(writer, text);
         places[2 * row] = start;
         places[2 * row + 1] = text === undefined ? -1 : writer.position - start;
@@ -134,7 +164,7 @@ export class ResultColumn {
     };
     return {
       kind: "text",
-      at: (row) => texts[row],
+      at: (row) => texts[row] ?? undefined,
       get bytes() {
         bytes ??= encoded();
         return bytes;

@@ -12,6 +12,8 @@ export interface Followers {
   /** Set if there are none. */
   readonly isLast: boolean;
   readonly arePure: boolean;
+  /** Set if one may ask whether two objects are the same one. */
+  readonly mayCompare: boolean;
 }
 
 /** Compiled loops are kept by expression, so all tasks of a thread must get the same one. */
@@ -24,12 +26,12 @@ const known = new WeakMap<Expression, FlatMapParts | undefined>();
 export function compiledFlatMap(
   e: Expression,
   host: LoopHost,
-  { isLast, arePure }: Followers,
+  { isLast, arePure, mayCompare }: Followers,
 ): ChangeBatch | undefined {
   if (!known.has(e)) known.set(e, flatMapParts(e));
   const parts = known.get(e);
   if (parts === undefined || (parts.gives === "listed" && !arePure)) return undefined;
-  const map = compiledMap(parts.e, host, isLast, parts.gives);
+  const map = compiledMap(parts.e, host, isLast || (arePure && !mayCompare), parts.gives);
   if (parts.gives === "guarded") return map;
   return (batch, base) => {
     const result = map(batch, base);

@@ -105,7 +105,7 @@ export function compiledMap(
     };
     copies.release();
     const result = asBatch(
-      plan.assemble({ copy, integers, computed: (at) => computed[at]! }),
+      plan.assemble({ rows, copy, integers, computed: (at) => computed[at]! }),
       rows,
     );
     const mapped = mappedOf(result, batch.rows, count)!;

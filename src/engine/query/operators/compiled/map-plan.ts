@@ -7,6 +7,8 @@ import {
   BATCH_ROWS_MAX,
   type Column,
   columnOfDecimals,
+  columnOfFlags,
+  itemsOf,
   NO_COLUMN,
   type NumberColumn,
   type Shape,
@@ -23,7 +25,14 @@ import {
 import { isPrimitive } from "../../expressions/value-type.ts";
 import { childrenOf, has, isSame, makesList, nodesOf, sourcesOf } from "../../expressions/walk.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
-import { addNested, columnOf, columnOfShapes, listOf, someOf } from "../batches/columns.ts";
+import {
+  columnOf,
+  columnOfShapes,
+  listOf,
+  someOf,
+  withNested,
+  withNullsAt,
+} from "../batches/columns.ts";
 import { isAbsent, isOfRow, type Slot, slotOf } from "./layout.ts";
 import { type FlatMapParts, sitesOf } from "./rewrites/flat-map-parts.ts";
 import { RowLoop } from "./row-loop.ts";
@@ -35,6 +44,7 @@ import { type Place, type Spelt, SpeltRecords } from "./writers/spelt-records.ts
 
 /** What the columns of the result are made of. */
 export interface Made {
+  readonly rows: Int32Array;
   /** A flattened column of the input; for an item's, at the rows that the loop has stored. */
   copy(index: number, rows?: number): Column;
   computed(at: number): Column;
@@ -71,6 +81,7 @@ export class MapPlan {
   readonly #varied: readonly number[];
   /** For each encoding: its value, or for "integers" none. */
   readonly #computed: (Expression | undefined)[] = [];
+  readonly #assemblers: Assemble[] = [];
   /** The items whose rows are stored, each with the place of that among the encodings. */
   readonly #items = new Map<Expression, number>();
   /** The new objects that are in the result. */
@@ -130,7 +141,11 @@ export class MapPlan {
   repeatsObjectOf(columns: readonly Column[]): boolean {
     if (this.#passedOn.length < 2) return false;
     const all: Column[] = [];
-    for (const at of this.#passedOn) addNested(columns[at]!, all);
+    for (const at of this.#passedOn) withNested(columns[at]!, all);
+    for (const column of all) {
+      const items = itemsOf(column);
+      if (items) withNested(items.column, all);
+    }
     return repeatsObject(all);
   }
 
@@ -276,12 +291,25 @@ export class MapPlan {
     const counts = nodesOf(e).some(({ kind }) => kind === "count");
     const known =
       isPrimitive(type) && !counts ? this.#computed.findIndex((it) => it && isSame(it, e)) : -1;
-    if (known >= 0) return (made) => made.computed(known);
+    if (known >= 0) return this.#assemblers[known]!;
     const at = this.#computed.push(e) - 1;
+    this.#assemblers[at] = this.#store(e, at);
+    return this.#assemblers[at];
+  }
+
+  #store(e: Expression, at: number): Assemble {
+    const [writer, type] = [this.#writer, this.#bound.inference.types.get(e)!];
     const misses = this.#varied.filter((it) => it === at).length;
-    this.encodings.push(encodingOf(this.#writer, e, type, { misses, isLast: this.#isLast }));
-    store(this.#writer, e, this.encodings[at]!, at);
-    const scale = this.encodings[at] === "decimals" ? this.#writer.scaleOf(e, true) : undefined;
+    const encoding = encodingOf(writer, e, type, { misses, isLast: this.#isLast });
+    this.encodings.push(encoding);
+    if (/^(times|texts|dictionary)$/.test(encoding) && writer.choosesNull(e)) {
+      const nulls = this.#addIntegers();
+      writer.markingNulls(`out${nulls}`, () => store(writer, e, encoding, at));
+      return (made) =>
+        withNullsAt(made.computed(at), columnOfFlags(made.integers(nulls)), made.rows);
+    }
+    store(writer, e, encoding, at);
+    const scale = encoding === "decimals" ? writer.scaleOf(e, true) : undefined;
     if (scale === undefined) return (made) => made.computed(at);
     return (made) => columnOfDecimals(made.computed(at) as NumberColumn, scale);
   }

@@ -35,7 +35,7 @@ import { withListedFields } from "./listed-fields.ts";
 
 const ROUNDS = Number(process.env.SHEAF_TEST_TABLES ?? 1) * 6;
 const FUNCTIONS = 50;
-const PURE = { isLast: false, arePure: true };
+const PURE = { isLast: false, arePure: true, mayCompare: true };
 const ROWS = rowRange(0, 10);
 const TEXTS = [undefined, "", "a", "a", "ab", "é", "aé😀", "😀b", "-0", "2", "1.50", "constructor"];
 // It sorts after an emoji in JavaScript, and before one in UTF-8.
@@ -227,12 +227,14 @@ const seen = {
   chosen: 0,
   decimals: 0,
   nulls: 0,
+  computedNulls: 0,
   named: 0,
 };
 onFastPath("compiled loop", () => seen.loops++);
 onFastPath("chosen records", () => seen.chosen++);
 onFastPath("decimal digits", () => seen.decimals++);
 onFastPath("ignored nulls", () => seen.nulls++);
+onFastPath("computed nulls", () => seen.computedNulls++);
 onFastPath("listed rows", () => seen.listed++);
 
 function check(f: UserFunction, e: Expression, records: Column): void {
@@ -335,12 +337,14 @@ function checkFlatMap(f: UserFunction, e: Expression, records: Column, good: Int
     const flattened = outcome((scope) => {
       const host = { progress: new ProgressCells(), scope };
       const batch = compiledFlatMap(e, host, PURE)!(asBatch(records, rows), 0)!;
-      return Array.from(batch.rows, (row) => valueAt(asColumn(batch), row));
+      return Array.from(batch.rows, (row) => withIdentities(valueAt(asColumn(batch), row)));
     });
     if (flattened.fails) continue;
     seen.flattened++;
     const expected = outcome((scope) =>
-      [...rows].flatMap((row) => [...(f(valueAt(records, row), scope) as unknown[])]),
+      [...rows]
+        .flatMap((row) => [...(f(valueAt(records, row), scope) as unknown[])])
+        .map(withIdentities),
     );
     expect(flattened.text, `the flatMap of ${f}`).toBe(expected.text);
   }
@@ -379,8 +383,9 @@ test("expressions, types, used fields and compiled loops agree with the function
     functions.pop()!();
     for (const [at, f] of functions.entries()) check(f, expressions[at]!, randomRecords(next));
   }
-  const { opaque, total, flattened, listed, chosen, decimals, nulls, named, ...others } = seen;
-  expect(named).toBeGreaterThan(0);
+  const { opaque, total, flattened, listed, chosen, decimals, nulls, ...rest } = seen;
+  const { named, computedNulls, ...others } = rest;
+  expect(Math.min(named, computedNulls)).toBeGreaterThan(0);
   expect(Math.min(opaque, total, flattened, listed, chosen, decimals, nulls)).toBeGreaterThan(
     0.03 * ROUNDS * FUNCTIONS,
   );

@@ -3,15 +3,12 @@
 import {
   type Column,
   columnOfFlags,
-  itemsOf,
   NO_COLUMN,
   rowRange,
-  type ValueColumn,
-  valueAt,
   withoutNull,
 } from "../../../../api/batch.ts";
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
-import { hasObjects, nullsIn } from "../batches/columns.ts";
+import { nullsIn, withNullsAt } from "../batches/columns.ts";
 import { FlagStore } from "./flag-store.ts";
 import type { FieldVector, Layout, Store } from "./store.ts";
 
@@ -46,11 +43,11 @@ export class NullStore implements Store {
 
   slice(start: number, end: number): Column {
     const rows = rowRange(0, end - start);
-    return joined(this.#values.slice(start, end), this.#nulls.slice(start, end), rows);
+    return withNullsAt(this.#values.slice(start, end), this.#nulls.slice(start, end), rows);
   }
 
   gather(indices: Int32Array, rows: Int32Array): Column {
-    return joined(this.#values.gather(indices, rows), this.#nulls.gather(indices, rows), rows);
+    return withNullsAt(this.#values.gather(indices, rows), this.#nulls.gather(indices, rows), rows);
   }
 
   scatter(targets: Int32Array): void {
@@ -83,13 +80,4 @@ function isNullKnown(column: Column): boolean {
   const { nonNull, flags, decimals, longs, inner, at } = column;
   if (at.some && !at.some.present) return true;
   return (nonNull ?? flags ?? decimals ?? longs ?? inner) !== undefined;
-}
-
-function joined(values: Column, nulls: Column, rows: Int32Array): Column {
-  const flags = (nulls as ValueColumn).flags!;
-  if (!rows.some((row) => flags[row] === 1)) return values;
-  const at = (row: number) => (flags[row] === 1 ? null : valueAt(values, row));
-  const [isPrimitive, lists] = [!hasObjects(values), itemsOf(values)];
-  const items = lists && { ...lists, mayBeNull: true };
-  return { kind: "values", at, isPrimitive, isData: true, nonNull: values, items };
 }

@@ -11,6 +11,8 @@ import { interned } from "../../../../../base/compiled.ts";
 const CHARS_MAX = 64;
 /** See `codeOfParts`. */
 export const PARTS_MAX = 3;
+/** The parts of a text are remembered with its template. */
+const NOTED = 1 + PARTS_MAX;
 
 export class ResultDictionary {
   readonly codes: Int32Array = new Int32Array(BATCH_ROWS_MAX);
@@ -49,23 +51,24 @@ export class ResultDictionary {
 
   /**
    * For a text that follows from these primitives: the code that was last noted for them, or -1.
-   * `key` is an integer that mostly follows from them too.
+   * `key` is an integer that mostly follows from them too. The loops of several layouts share a
+   * dictionary, so `template` stands for how the text is made.
    */
-  codeOfParts(key: number, a: unknown, b: unknown, c: unknown): number {
+  codeOfParts(key: number, template: object, a: unknown, b: unknown, c: unknown): number {
     const place = this.#placeOf(key);
-    const parts = this.#lastParts;
-    const at = PARTS_MAX * place;
-    const isKnown =
-      parts !== undefined && parts[at] === a && parts[at + 1] === b && parts[at + 2] === c;
+    const noted = this.#lastParts;
+    const at = NOTED * place;
+    if (noted === undefined || noted[at] !== template) return -1;
+    const isKnown = noted[at + 1] === a && noted[at + 2] === b && noted[at + 3] === c;
     return isKnown ? this.#lastCodes[place]! : -1;
   }
 
-  /** As `codeOf`. */
+  /** As `codeOf`. `parts` are the template, and those of `codeOfParts`. */
   noteParts(text: unknown, key: number, ...parts: unknown[]): number {
     const place = this.#placeOf(key);
     this.#lastCodes[place] = this.codeOf(text);
-    this.#lastParts ??= new Array(PARTS_MAX * this.#lastCodes.length).fill(undefined);
-    for (const [at, part] of parts.entries()) this.#lastParts[PARTS_MAX * place + at] = part;
+    this.#lastParts ??= new Array(NOTED * this.#lastCodes.length).fill(undefined);
+    for (const [at, part] of parts.entries()) this.#lastParts[NOTED * place + at] = part;
     return this.#lastCodes[place]!;
   }
 

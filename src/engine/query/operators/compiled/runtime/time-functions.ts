@@ -71,7 +71,7 @@ export function clockOf(name: string): readonly [unit: number, range: number] | 
 }
 
 /** In the place of a zone's name: that of the process. */
-const LOCAL_ZONE = "";
+export const LOCAL_ZONE = "";
 
 /** That of a date's getter; undefined for UTC. */
 export function zoneOfGetter(name: string): string | undefined {

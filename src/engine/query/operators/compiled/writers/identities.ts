@@ -11,16 +11,21 @@ import { type Slot, slotOf } from "../layout.ts";
 
 const SEARCHES = /^(includes|(lastI|i)ndexOf|has|get|matching|Object\.is|new (Set|Map))$/;
 
-/** The slots whose objects must be taken from their record. Mostly there are none. */
-export function partsOfWholes(e: Expression, input: Slot, { types }: Inference): Set<Slot> {
+/** Whether it may ask if two objects are the same one. */
+export function comparesObjects(e: Expression, { types }: Inference): boolean {
   const isObject = (it: Expression) => !isPrimitive(types.get(it) ?? ANY);
   const compares = (it: Expression) =>
-    ((it.kind === "operator" && /^[=!]==?$/.test(it.name)) ||
-      (it.kind === "call" && SEARCHES.test(it.name))) &&
-    it.args.slice(0, 2).every(isObject);
-  const nodes = nodesOf(e);
-  if (!nodes.some(compares)) return new Set();
-  const wholes = nodes.flatMap((it) => {
+    (it.kind === "operator" && /^[=!]==?$/.test(it.name)) ||
+    (it.kind === "call" && SEARCHES.test(it.name));
+  return nodesOf(e).some(
+    (it) => it.kind === "opaque" || (compares(it) && childrenOf(it).slice(0, 2).every(isObject)),
+  );
+}
+
+/** The slots whose objects must be taken from their record. Mostly there are none. */
+export function partsOfWholes(e: Expression, input: Slot, inference: Inference): Set<Slot> {
+  if (!comparesObjects(e, inference)) return new Set();
+  const wholes = nodesOf(e).flatMap((it) => {
     if (it.kind === "field" || it.kind === "check") return [];
     return it.kind === "sequence" ? it.args.slice(-1) : childrenOf(it);
   });

@@ -21,7 +21,7 @@ import { SELECTS } from "../../../expressions/standard.ts";
 import { childrenOf, has, isSame, nodesOf, pathOf, transform } from "../../../expressions/walk.ts";
 import { type Slot, slotOf } from "../layout.ts";
 import { MATCHES } from "../runtime/text-functions.ts";
-import { clockOf, isDateOfValue, zoneOfGetter } from "../runtime/time-functions.ts";
+import { clockOf, isDateOfValue, LOCAL_ZONE, zoneOfGetter } from "../runtime/time-functions.ts";
 
 /**
  * The one column or new date that an expression reads, and what of a value decides the result: its
@@ -106,7 +106,8 @@ function periodOfCall(e: Expression, path: Expression): Dependency | undefined {
   if (formatter instanceof Intl.DateTimeFormat) {
     const options = formatter.resolvedOptions() as Intl.DateTimeFormatOptions;
     const key = periodOfFormat("toLocaleString", options);
-    return { path, key, zone: key > 0 ? options.timeZone : undefined };
+    // The zone of the process may have no name, as with `TZ=JST-9`.
+    return { path, key, zone: key > 0 ? (options.timeZone ?? LOCAL_ZONE) : undefined };
   }
   if (first !== path || !/^(get|to)[A-Z]/.test(name) || name.startsWith("getTime") || clockOf(name))
     return undefined;

@@ -12,9 +12,10 @@ import {
   operator,
   resultOf,
   stepsOf,
+  UNDEFINED,
 } from "../../../expressions/expression.ts";
 import { isPrimitive } from "../../../expressions/value-type.ts";
-import { childrenOf, isConstant, nodesOf } from "../../../expressions/walk.ts";
+import { childrenOf, isConstant, isMissing, nodesOf } from "../../../expressions/walk.ts";
 import { HELD_BYTES_MAX } from "../../batches/batched-map.ts";
 import { PARTS_MAX } from "../runtime/result-dictionary.ts";
 import { ColumnWriter } from "./column-writer.ts";
@@ -30,6 +31,8 @@ export class ResultWriter extends ColumnWriter {
   /** The row of the result that is being stored. */
   place = "row";
 
+  /** Set while the outcome `null` is stored as `undefined`: the name of the flags that mark it. */
+  #nulls: string | undefined;
   /** The index in `sitesOf` of the record that is being stored. */
   #site = -1;
   /** The outcomes that `storeCode` has written. */
@@ -92,6 +95,10 @@ export class ResultWriter extends ColumnWriter {
     for (const step of stepsOf(whole)) this.step(step);
     const e = resultOf(whole);
     if (isBySite(e)) return this.#choose(e.args[this.#site]!, write);
+    if (this.#nulls && isConstant(e, null)) {
+      this.line(`${this.#nulls}[${this.place}] = 1;`);
+      return write(UNDEFINED);
+    }
     if (!this.#isChoice(e)) return write(e);
     const test =
       e.name === "??" ? this.shared(`!${this.isMissing(e.args[0]!)}`) : this.truth(e.args[0]!);
@@ -99,10 +106,22 @@ export class ResultWriter extends ColumnWriter {
     this.block("else", `!${test}`, () => this.#choose(e.args.at(-1)!, write));
   }
 
+  choosesNull(e: Expression): boolean {
+    return this.#outcomes(e).some((it) => isConstant(it, null));
+  }
+
+  /** What `store` writes then stores `undefined` for null, and marks these rows in `out`. */
+  markingNulls(out: string, store: () => void): void {
+    this.line(`${out}[${this.place}] = 0;`);
+    this.#nulls = out;
+    store();
+    this.#nulls = undefined;
+  }
+
   /** Whether `storeTime` takes this date. */
   isTime(e: Expression): boolean {
     return this.#outcomes(e).every(
-      (it) => (this.hasTime(it) && !this.slot(it)?.isLong) || isConstant(it, undefined),
+      (it) => (this.hasTime(it) && !this.slot(it)?.isLong) || isMissing(it),
     );
   }
 
@@ -212,6 +231,7 @@ export class ResultWriter extends ColumnWriter {
       keys.reduce((all, it) => `Math.imul(${all}, 8191) + (${it} | 0) | 0`, "0"),
     );
     const parts = Array.from({ length: PARTS_MAX }, (_, at) => values[at] ?? "undefined");
+    parts.unshift(this.constant({}));
     const code = this.variable(`${dictionary}.codeOfParts(${key}, ${parts})`);
     this.block(`if (${code} < 0)`, `${code} < 0`, () =>
       this.line(`${code} = ${dictionary}.noteParts(${this.value(e)}, ${key}, ${parts});`),
@@ -235,8 +255,11 @@ export class ResultWriter extends ColumnWriter {
     const missing = role === "result" ? `${names.isMissing} = true;` : "throw row;";
     const unless = (isMissing: string) =>
       role === "part" ? "" : `if (${isMissing}) ${missing} else`;
+    const nulls = this.#nulls;
     this.#choose(whole, (e) => {
       if (isConstant(e, "")) return;
+      // Within a text, null is spelt out or fails.
+      this.#nulls = undefined;
       if (this.#isJoined(e)) for (const part of childrenOf(e)) this.#append(part, "part", names);
       else if (e.kind === "call" && this.#isEdit(e)) {
         const start = this.variable(`${texts}.to.position`);
@@ -252,6 +275,7 @@ export class ResultWriter extends ColumnWriter {
         if (role !== "part") this.line(`if (${value} === null) ${texts}.refuse();`);
         this.line(`${unless(`${value} === undefined`)} ${texts}.addValue(${value});`);
       }
+      this.#nulls = nulls;
     });
   }
 }

@@ -1,0 +1,77 @@
+import { afterEach, expect, test, vi } from "vitest";
+import { onFastPath } from "../../../../../test/support/fast-paths.ts";
+import { lifted } from "../../../../../test/support/lifted.ts";
+import { rowRange, valueAt } from "../../../../api/batch.ts";
+import { ProgressCells } from "../../../task/progress.ts";
+import { asBatch, asColumn } from "../batches/columns.ts";
+import { Vector } from "../vectors/vector.ts";
+import { compiledFlatMap } from "./compiled-flat-map.ts";
+import { compiledMap } from "./compiled-map.ts";
+
+const host = { progress: new ProgressCells(), scope: {} };
+afterEach(() => vi.unstubAllEnvs());
+
+function batchOf(records: readonly unknown[]) {
+  const vector = new Vector();
+  for (const record of records) vector.add(record);
+  return asBatch(vector.slice(0, records.length), rowRange(0, records.length));
+}
+
+/** One map gets all batches, as in a task. Returns its last result. */
+async function expectResults(module: string, source: string, ...batches: unknown[][]) {
+  const { functions, e } = await lifted(module, source);
+  const map = compiledMap(e, host, true);
+  return batches
+    .map((records) => {
+      const result = map(batchOf(records), 0)!;
+      const found = Array.from(result.rows, (row) => valueAt(asColumn(result), row));
+      expect(found).toStrictEqual(records.map((record) => functions[0]!(record, {})));
+      return result;
+    })
+    .at(-1)!;
+}
+
+test.each([
+  "(r) => ({ city: r.address?.city, room: 'room-' + r.floor, desk: 'desk-' + r.floor })",
+  "(r) => ({ label: (typeof r.code === 'number' ? 'number:' : 'other:') + r.floor })",
+])("labels are right when the layout changes between batches: %s", async (source) => {
+  const usual = [1, 2].map((floor) => ({ floor, code: 7, address: { city: "Bern" } }));
+  const odd = usual.map((it) => ({ ...it, code: "7" }));
+  await expectResults("", source, usual, [...odd, { ...odd[0], address: undefined }], usual);
+});
+
+test.each(["JST-9", "Asia/Tokyo"])("a formatter shows the local day with TZ=%s", async (zone) => {
+  vi.stubEnv("TZ", zone);
+  const days = ["2024-03-01T10:00Z", "2024-03-01T20:00Z"].map((it) => ({ at: new Date(it) }));
+  const module = "var DAY = new Intl.DateTimeFormat('en-CA');";
+  await expectResults(module, "(r) => ({ day: DAY.format(r.at) })", days);
+});
+
+test.each([
+  ["r.n > 1 ? r.n : null", "number"],
+  ["r.n > 1 ? r.s : null", "text"],
+  ["r.n > 1 ? r.s + r.n : null", "text"],
+  ["r.s?.normalize() || null", "text"],
+  ["r.d ?? null", "date"],
+  ["r.n > 1 ? r.n > 2 : null", "values"],
+])("%s is a column of its type beside the nulls", async (value, kind) => {
+  const records = [3, 1, 2].map((n) => ({ n, ...(n > 1 && { s: `é${n}`, d: new Date(n) }) }));
+  const { columns } = await expectResults("", `(r) => ({ value: ${value} })`, records);
+  expect(columns[0]).toMatchObject({ nonNull: { kind } });
+});
+
+test("an item and its list are columns only if no later function compares objects", async () => {
+  const { e } = await lifted("", "(r) => r.all.map((item) => ({ item, all: r.all }))");
+  let listed = 0;
+  onFastPath("listed rows", (rows) => {
+    listed += rows;
+  });
+  const resultWith = (mayCompare: boolean) =>
+    compiledFlatMap(e, host, { isLast: false, arePure: true, mayCompare })!(
+      batchOf([{ all: [{ n: 1 }, { n: 2 }] }]),
+      0,
+    );
+  expect(resultWith(true)).toBeUndefined();
+  expect(resultWith(false)).toBeDefined();
+  expect(listed).toBe(2);
+});

@@ -44,6 +44,7 @@ export type FastPath =
   | "parsed texts"
   | "written lists"
   | "decoded lists"
+  | "decoded nulls"
   | "shredded columns"
   | "split pickers"
   | "listed fields"

@@ -192,6 +192,28 @@ const QUERIES: Query[] = [
     },
   ],
   [
+    "decoded nulls",
+    "values of all types, after a sort and as the keys of groups",
+    (rows) =>
+      rows
+        .map(({ id, shop, price, at, items }) => ({
+          id,
+          shop: id % 4 ? shop : null,
+          name: price ? `é${price}` : null,
+          at: id % 3 ? at : null,
+          isDear: price === undefined ? null : price > 0,
+          items: items ?? null,
+          first: items?.[0],
+          mixed: [null, id, "a"][id % 3],
+          nothing: null,
+        }))
+        .sortBy("at", "id")
+        .map((it) => ({ ...it, own: it.shop ?? it.name?.length ?? it.first?.sku }))
+        .groupBy("shop", "isDear", "own")
+        .aggregate((of) => ({ all: of.list((it) => JSON.stringify(it)) }))
+        .map((it) => ({ ...it, all: it.all.toSorted() })),
+  ],
+  [
     "side columns",
     "two lookups in one side, whose records differ in their fields, and then its Map",
     (rows) => {

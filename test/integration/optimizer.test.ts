@@ -1,5 +1,6 @@
 /** The optimizer in whole runs. `test/optimizer` tests its rules. */
 
+import { from } from "sheaf";
 import { expect, test } from "vitest";
 import { shopParts, writeShopQuery } from "../optimizer/support/shop-query.ts";
 import { sheaf } from "./support/command.ts";
@@ -100,4 +101,15 @@ export default from(csv({ columns: { id: "int" } }), { path: "users.csv" })
   }
   const { stdout } = await sheaf(folder.path, "explain", "job.ts");
   expect(stdout).toMatch(/filter items.some\(it => Set\(1\).has\(it.sku\)\).*\n.*scan carts/);
+});
+
+test("a group shows the zero of its first record after the sort", async () => {
+  const rows = from([
+    { key: -0, time: 2 },
+    { key: 0, time: 1 },
+  ]);
+  const firsts = rows.groupBy("key").sortBy("time");
+  expect(await firsts.aggregate((of) => ({ time: of.first("time") })).toArray()).toStrictEqual([
+    { key: 0, time: 1 },
+  ]);
 });

@@ -168,7 +168,12 @@ export function randomQuery(below: (count: number) => number): string {
         const folded = (add: string) =>
           `a.groupBy("k").sortBy("id").window((of) => ({ n: of.running().fold("id", { start: () => 1, add: ${add}, merge: ${add} }) }))` +
           '.groupBy("k").aggregate((of) => ({ n: of.max("n"), s: of.max("s") }))';
-        return flat(`${folded("(x, y) => x + y")}.concat(${folded("(x, y) => x * y")})`, "k", "n", "s");
+        return flat(
+          `${folded("(x, y) => x + y")}.concat(${folded("(x, y) => x * y")})`,
+          "k",
+          "n",
+          "s",
+        );
       },
       () => flat(`${table().code}.asOfJoin(a, "k", "id", { as: "o" })`, "k", "o?.n", "s"),
       () =>

@@ -23,7 +23,7 @@ import { commonOrder, lacking, mayShareColumns } from "../../../../formats/rows/
 import { EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { readNumber } from "../encoding/record-decoder.ts";
 import { isNumberTag, SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
-import { columnOf, columnOfShapes, listOf, sortedFields, textAt } from "./columns.ts";
+import { columnOf, columnOfShapes, listOf, sortedFields, textAt, withNullsAt } from "./columns.ts";
 import {
   type Decoders,
   decoderAt,
@@ -100,7 +100,7 @@ export class ColumnDecoder {
     else if (isNumberTag(tag)) column = this.#numbers("number");
     else if (tag === TAG.date || tag === TAG.fineDate)
       column = this.#numbers("date") ?? this.#nanos();
-    if (column === undefined) return this.#values(decoder);
+    if (column === undefined) return this.#withNulls(decoder) ?? this.#values(decoder);
     [this.cursors, this.#moved] = [this.#moved, cursors];
     this.#taken++;
     return column;
@@ -136,6 +136,23 @@ export class ColumnDecoder {
     if (shapes.all.length === 1) return columnOf({ names: shapes.all[0]!, columns });
     noteFastPath("decoded shapes", rows.length);
     return columnOfShapes(sortedFields({ names, columns }), shapes);
+  }
+
+  /** Undefined if no value is null. Meanwhile, the records with null point to `undefined`. */
+  #withNulls(decoder: Decoders): Column | undefined {
+    const [{ bytes }, rows] = [this.#reader, this.#rows];
+    const [kept, nothing] = [this.cursors.slice(0, rows.length), bytes.indexOf(TAG.undefined)];
+    if (nothing < 0 || !kept.some((at) => bytes[at] === TAG.null)) return undefined;
+    const nulls = new Int32Array(rows.at(-1)! + 1);
+    for (let i = 0; i < rows.length; i++) {
+      if (bytes[kept[i]!] !== TAG.null) continue;
+      nulls[rows[i]!] = 1;
+      this.cursors[i] = nothing;
+    }
+    const values = this.read(decoder, false);
+    for (let i = 0; i < rows.length; i++) if (nulls[rows[i]!]) this.cursors[i] = kept[i]! + 1;
+    noteFastPath("decoded nulls", rows.length);
+    return withNullsAt(values, columnOfFlags(nulls), rows);
   }
 
   /** Undefined if a value is no list, or the items exceed a batch. */

@@ -95,13 +95,20 @@ export function withNullsAt(values: Column, nulls: Column, rows: Int32Array): Co
 export function nullsIn(column: Column, rows: Int32Array): Int32Array {
   const nulls = new Int32Array((rows.at(-1) ?? 0) + 1);
   if (column.kind !== "values" || column.nonNull === undefined) return nulls;
-  const present = presentRows(column.nonNull, rows);
-  for (let i = 0, next = 0; i < rows.length; i++) {
-    const row = rows[i]!;
-    if (next < present.length && present[next] === row) next++;
-    else nulls[row] = Number(column.at(row) === null);
-  }
+  markNulls(column.at, missingRows(column.nonNull, rows), nulls);
   return nulls;
+}
+
+function markNulls(at: ValueColumn["at"], rows: Int32Array, nulls: Int32Array): void {
+  for (let i = 0; i < rows.length; i++) if (at(rows[i]!) === null) nulls[rows[i]!] = 1;
+}
+
+/** At least those whose value is missing. */
+function missingRows(column: Column, rows: Int32Array): Int32Array {
+  if (column.kind === "bigint" || column.kind === "values") return rows;
+  if (column.kind !== "text") return rowsWhere(rows, (row) => Number.isNaN(column.values[row]));
+  const { places, codes } = column;
+  return rowsWhere(rows, (row) => places[2 * (codes === undefined ? row : codes[row]!) + 1]! < 0);
 }
 
 /** The text that has this place; see `TextColumn`. */

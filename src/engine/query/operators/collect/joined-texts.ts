@@ -53,7 +53,7 @@ export class JoinedTexts {
 
   /** Adds the texts of the rows before `end` again. */
   #dropLabels(end: number): void {
-    const labels = this.#labels?.take();
+    const labels = this.#labels?.texts();
     this.#labels = undefined;
     for (let row = 0; labels && row < end; row++) this.add(row, labels.at(row));
   }
@@ -133,7 +133,7 @@ export class JoinedTexts {
 
   /** The column of so many rows. It is valid until the next text is added. */
   take(count: number): Column {
-    if (this.#labels !== undefined) return this.#labels.take();
+    if (this.#labels !== undefined) return this.#labels.texts();
     this.encode(count);
     const [places, { bytes, position }, isText] = [this.#places, this.#writer, this.#isWellFormed];
     this.#writer.position = this.#encodedRows = 0;

@@ -52,6 +52,7 @@ test.each([
   ["r.n > 1 ? r.s : null", "text"],
   ["r.n > 1 ? r.s + r.n : null", "text"],
   ["r.s?.normalize() || null", "text"],
+  ["({ 2: 'two' })[r.n] ?? null", "text"],
   ["r.d ?? null", "date"],
   ["r.n > 1 ? r.n > 2 : null", "values"],
 ])("%s is a column of its type beside the nulls", async (value, kind) => {

@@ -302,7 +302,7 @@ export class MapPlan {
     const misses = this.#varied.filter((it) => it === at).length;
     const encoding = encodingOf(writer, e, type, { misses, isLast: this.#isLast });
     this.encodings.push(encoding);
-    if (/^(times|texts|dictionary)$/.test(encoding) && writer.choosesNull(e)) {
+    if ((encoding === "times" || encoding === "texts") && writer.choosesNull(e)) {
       const nulls = this.#addIntegers();
       writer.markingNulls(`out${nulls}`, () => store(writer, e, encoding, at));
       return (made) =>

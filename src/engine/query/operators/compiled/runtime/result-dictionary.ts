@@ -3,7 +3,7 @@
  * later expressions then work on codes.
  */
 
-import { BATCH_ROWS_MAX, type TextColumn } from "../../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, type Column, type TextColumn } from "../../../../../api/batch.ts";
 import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
 import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
 import { interned } from "../../../../../base/compiled.ts";
@@ -80,13 +80,14 @@ export class ResultDictionary {
     const { size } = this.#byText;
     const fits =
       text === undefined ||
+      text === null ||
       (typeof text === "string" && text.length <= CHARS_MAX && isWellFormed.call(text));
     this.isFull = !fits || size === this.#lastCodes.length;
     if (this.isFull) throw new RangeError("The dictionary is full.");
     const [bytes, start] = [this.#bytes, this.#bytes.position];
-    bytes.writeText((text as string | undefined) ?? "");
-    const own = text === undefined ? text : interned(text as string);
-    this.#byText.set(own, size);
+    const own = typeof text === "string" ? interned(text) : undefined;
+    bytes.writeText(own ?? "");
+    this.#byText.set(own ?? text, size);
     this.#texts.push(own);
     this.#places[2 * size] = start;
     this.#places[2 * size + 1] = own === undefined ? -1 : bytes.position - start;
@@ -95,9 +96,17 @@ export class ResultDictionary {
     return size;
   }
 
-  take(): TextColumn {
+  /** It has `undefined` for null. */
+  texts(): TextColumn {
     this.#column ??= this.#encode();
     return { ...this.#column };
+  }
+
+  take(): Column {
+    const [nonNull, { codes }, ofNull] = [this.texts(), this, this.#byText.get(null)];
+    if (ofNull === undefined) return nonNull;
+    const at = (row: number) => (codes[row] === ofNull ? null : nonNull.at(row));
+    return { kind: "values", at, isPrimitive: true, nonNull };
   }
 
   #encode(): TextColumn {

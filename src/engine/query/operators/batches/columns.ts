@@ -251,10 +251,20 @@ export function withNested(column: Column, all: Column[] = []): Column[] {
 export interface Origin {
   readonly table: { readonly length: number };
   readonly indices: Int32Array;
+  /** Tells the columns of the table apart. */
+  readonly path: string;
 }
 
 /** By column. A column keeps its origin for as long as operators only pass it on. */
 export const origins: WeakMap<Column, Origin> = new WeakMap();
+
+/** Gives the numbers and texts in a column, at any depth, their origins. */
+export function noteOrigins(column: Column, origin: Origin): void {
+  if (column.kind !== "values") origins.set(column, origin);
+  const { names = [], columns = [] } = knownFieldsOf(column) ?? {};
+  for (const [at, field] of columns.entries())
+    noteOrigins(field, { ...origin, path: `${origin.path}\0${names[at]}` });
+}
 
 /** Whether a reader makes its values. */
 export function isData(column: ValueColumn): boolean {

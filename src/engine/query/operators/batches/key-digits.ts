@@ -22,6 +22,8 @@ interface Digit {
   readonly source: unknown;
   /** Of numbers: the one that has the value 1. A missing one has 0. */
   readonly least?: number;
+  /** Of a table: its column. */
+  readonly path?: string;
 }
 
 /** Adds `factor` times the digit of each row at the address `rows` to its code. */
@@ -66,15 +68,20 @@ export class KeyDigits {
       .join(" ");
     const found = columns.map((column, index) => this.#digitOf(column, index));
     // The columns of a join's table count as its row, unless they have fewer values together.
-    for (const origin of new Set(columns.flatMap((it) => origins.get(it) ?? []))) {
-      const own = columns.flatMap((it, index) => (origins.get(it) === origin ? index : []));
-      const { table, indices } = origin;
+    const all = columns.map((it) => origins.get(it));
+    for (const { table, indices } of new Map(
+      all.flatMap((it) => (it ? [[it.indices, it]] : [])),
+    ).values()) {
+      const own = all.flatMap((it, index) => (it?.indices === indices ? index : []));
       if (sizeOf(own.map((index) => found[index]?.[0])) < table.length) continue;
       for (const index of own) {
+        const digit = { size: 1, source: table, path: all[index]!.path };
         this.#isRefused[index] = true;
-        found[index] = [{ size: 1, source: table }, () => undefined];
+        found[index] =
+          index === own[0]
+            ? this.#ofIndices({ ...digit, size: table.length }, indices)
+            : [digit, () => undefined];
       }
-      found[own[0]!] = this.#ofIndices({ size: table.length, source: table }, indices);
     }
     this.size = sizeOf(found.map((it) => it?.[0]));
     if (this.size > this.#sizeMax) return false;
@@ -130,7 +137,9 @@ function sizeOf(digits: readonly (Digit | undefined)[]): number {
 }
 
 function isSame(one: Digit, other: Digit | undefined): boolean {
-  return one.source === other?.source && one.size === other?.size && one.least === other.least;
+  return (["source", "size", "least", "path"] as const).every(
+    (name) => one[name] === other?.[name],
+  );
 }
 
 /** A digit that also has the integers from `low` to `high`, and room to spare where it has grown. */

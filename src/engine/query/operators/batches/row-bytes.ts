@@ -165,7 +165,8 @@ export class RowBytes {
     const span = Int32Array.of(bytes.length, 0);
     const sum = widenSpan(places, rows, span);
     const [start, end] = [span[0]!, span[1]!];
-    if (end - start > Math.max(SCATTERED_BYTES, 2 * sum))
+    // Kernels also load from the place of a missing text, which must not be below address 0.
+    if (end - start > Math.max(SCATTERED_BYTES, 2 * sum) || start > COLUMNS_SCRATCH.offset)
       return this.#gatherTexts(bytes, places, sum);
     const at = this.place(bytes.subarray(start, Math.max(start, end)));
     return [at && at - start, this.placeRows(places, 2), 0];

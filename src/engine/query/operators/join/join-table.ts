@@ -21,9 +21,8 @@ import {
   columnOfShapes,
   fieldsOf,
   listOf,
-  origins,
+  noteOrigins,
   someOf,
-  withNested,
 } from "../batches/columns.ts";
 import { gathered } from "../batches/gathered.ts";
 import type { Layout } from "../vectors/store.ts";
@@ -219,9 +218,8 @@ export class Probe {
     matched: Int32Array,
   ) {
     let other = matched.length === 0 ? NO_COLUMN : table.records.gather(matches, matched);
-    const origin = { table: table.records, indices: matches };
     if (matched.length < rows.length) other = onlyIn(matches, other);
-    else for (const it of withNested(other)) if (it.kind !== "values") origins.set(it, origin);
+    else noteOrigins(other, { table: table.records, indices: matches, path: "" });
     return this.#port === 0 ? pairsOf(own, other, rows) : pairsOf(other, own, rows);
   }
 }

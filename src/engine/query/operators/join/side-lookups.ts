@@ -159,6 +159,8 @@ function finderOf(
     if (table === undefined || keys.kind !== keyKind) return undefined;
     const rows = probe.find(table, keys, batch.rows)!;
     const [pairs] = probe.results(table, NO_COLUMN, rows);
+    // The lists of a table may have more items for these rows than a batch holds.
+    if (pairs && pairs.rows.length < rows.length) return undefined;
     const found = pairs?.columns[1];
     return found?.kind === "values" && found.inner ? found : NO_COLUMN;
   };

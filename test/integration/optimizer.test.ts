@@ -113,3 +113,13 @@ test("a group shows the zero of its first record after the sort", async () => {
     { key: 0, time: 1 },
   ]);
 });
+
+test("a filter of groups sees the null that stands for the key's undefined too", async () => {
+  const groups = from([1, 2, 3])
+    .map((n) => ({ key: n === 1 ? null : n === 2 ? undefined : { n } }))
+    .groupBy("key")
+    .count();
+  expect(await groups.filter(({ key }) => key === null).toArray()).toEqual([
+    { key: null, count: 2 },
+  ]);
+});

@@ -116,7 +116,9 @@ function treatsKeysAlike(it: Expression, row: ValueType, parent?: Expression): b
   const { kind, isNullable } = typeOf(it, row);
   const name = parent && "name" in parent ? parent.name : "";
   const isExact = (other: Expression) =>
-    other.kind === "constant" && [kind, "string"].includes(typeof other.value);
+    other.kind === "constant" &&
+    typeof other.value !== "object" &&
+    [kind, "string"].includes(typeof other.value);
   if (/^[=!]==$/.test(name) && childrenOf(parent!).some(isExact)) return true;
   if (isNullable) return false;
   if (kind === "number") return /^([<>]=?|[=!]==?)$|\b(includes|has)$/.test(name);

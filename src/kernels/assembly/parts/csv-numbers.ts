@@ -12,6 +12,8 @@ const MINUS = 0x2d;
 const ZERO = 0x30;
 const VECTORS = 0;
 const POINTS = 96;
+/** The lanes that may have a point, as bits. */
+const POINT_LANES = 112;
 const POWERS = 128;
 /** 16 bytes of 0, and 16 of 0xff. */
 const WINDOW = 288;
@@ -106,6 +108,7 @@ export function readDecimals(
   const hundreds = v128.load(constants, VECTORS + 48);
   const myriads = v128.load(constants, VECTORS + 64);
   const points = v128.load(constants, POINTS);
+  const lanes = load<i32>(constants, POINT_LANES);
   let most = i8x16.splat(0);
   // It gets more than four bits from a wrong length, and from a point at the end.
   let faults: u32 = 0;
@@ -115,7 +118,7 @@ export function readDecimals(
     const length = end - start - sign;
     const window = v128.load(constants + (length & 15), WINDOW);
     const bytes = v128.and(i8x16.sub(v128.load(block + end - 16), zeros), window);
-    const pointBits = i8x16.bitmask(i8x16.eq(bytes, points));
+    const pointBits = i8x16.bitmask(i8x16.eq(bytes, points)) & lanes;
     faults |= length | (length - 1) | (pointBits & 0x8000);
     const point = ctz(pointBits | 0x10000);
     const digits = i8x16.swizzle(bytes, v128.load(constants + (point << 4), SHUFFLES));
@@ -137,7 +140,8 @@ export function readDecimals(
 
 /** Sets the decimal sign for the next calls; -1 for none. */
 export function setDecimal(constants: usize, decimal: i32): void {
-  // Valid UTF-8 has no byte 0xff.
+  // In an encoding of single bytes, a cell may have any.
+  store<i32>(constants, decimal < 0 ? 0 : 0xffff, POINT_LANES);
   v128.store(constants, i8x16.splat((decimal - ZERO) as i8), POINTS);
 }
 
@@ -164,6 +168,7 @@ export function readNumbers(
   const hundreds = v128.load(constants, VECTORS + 48);
   const myriads = v128.load(constants, VECTORS + 64);
   const points = v128.load(constants, POINTS);
+  const lanes = load<i32>(constants, POINT_LANES);
   const stop = values + (count << 3);
   let odds: u32 = 0;
   for (let at = values; at < stop; at += 8, ends += stride, nexts += stride) {
@@ -179,7 +184,7 @@ export function readNumbers(
     const length = ((end - from) as i32) - sign;
     const window = v128.load(constants + (length & 15), WINDOW);
     let digits = v128.and(i8x16.sub(v128.load(end - 16), zeros), window);
-    const point = ctz(i8x16.bitmask(i8x16.eq(digits, points)) | 0x10000);
+    const point = ctz((i8x16.bitmask(i8x16.eq(digits, points)) & lanes) | 0x10000);
     digits = i8x16.swizzle(digits, v128.load(constants + (point << 4), SHUFFLES));
     const isOther = v128.any_true(i8x16.sub_sat_u(digits, nines));
     if (u32(((length - 1) as u32) > 14) | u32(point + length === 16) | u32(isOther)) {

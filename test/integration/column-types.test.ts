@@ -320,6 +320,31 @@ test.each([
   expect(await typesIn(`rows.flatMap(${f})`, files)).toBe(expected);
 });
 
+test.each([
+  ["(r) => { const o = { id: r.id }; o.b = 2; return [o]; }", "id,b 1,2"],
+  ["(r) => { const o = { id: r.id, b: 2 }; Reflect.deleteProperty(o, 'b'); return [o]; }", "id 1"],
+  ["(r) => { const all = [{ id: r.id }]; all.unshift({ b: 2 }); return all; }", "b,id 2, ,1"],
+  [
+    "function* (r) { yield { id: r.id }; yield* JSON.parse('[{\"b\":2}]').values(); }",
+    "id,b 1, ,2",
+  ],
+])("flatMap(%s) has the columns that its records have", async (f, lines) => {
+  const ids = 'read(csv({ columns: { id: "int" } }), "a.csv")';
+  const linesOf = async (expression: string) =>
+    (await outputOf(expression, { "a.csv": "id\n1\n" })).text.trim().replaceAll("\n", " ");
+  expect(await linesOf(`${ids}.flatMap(${f})`)).toBe(lines);
+  const merged = `${ids}.join(${ids}.flatMap(${f}), () => 0, () => 0).map(([, y]) => ({ ...y }))`;
+  expect(await linesOf(merged)).toBe(lines);
+});
+
+test("a column that is changed under another name is written with the change", async () => {
+  const columns = [{ name: "j", type: { kind: "json" } }] as const;
+  const files = { in: await tableOf(columns, [{ j: { a: 1 } }]) };
+  const changed = "rows.map((r) => ({ j: r.j, same: r.j })).map((r) => (r.same.b = 2, { j: r.j }))";
+  const { bytes } = await outputOf(changed, files, "parquet");
+  expect((await outputOf("rows", { in: bytes }, "ndjson")).text).toBe('{"j":{"a":1,"b":2}}\n');
+});
+
 describe("csv({ keepText })", () => {
   const files = { "a.csv": `n,ok,2024\n${"+1,NO,3.10\n2e0,SI,1.0\n".repeat(50)}` };
   const table =
@@ -338,7 +363,32 @@ describe("csv({ keepText })", () => {
     ['.join(from([2]), "n", (n) => n).map(([r]) => ({ v: r.n })).take(1)', "v 2e0"],
     [".map((r) => ({ n: r.n, seen: Object.keys(r).length })).take(1)", "n,seen 1,3"],
     ['.filter((r) => (r.n = 5) > 0).select("n").take(1)', "n 5"],
+    [".map((r) => ({ n: r.n, ...(r.n > 1 ? { ok: r.ok } : null) })).take(2)", "n,ok +1, 2e0,true"],
+    [
+      ".map((r) => (r.n > 1 ? { n: r.n } : undefined)).filter((r) => r !== undefined).take(1)",
+      "n 2",
+    ],
+    [
+      `.join(${table}, (r) => 3 - r.n, "n").map(([x, { n, ...rest }]) => ({ ...x, ...rest })).take(1)`,
+      "n,ok,2024 1,SI,1.0",
+    ],
   ])("writes the cells that pass %s unchanged as they were", async (calls, lines) => {
     expect((await outputOf(table + calls, files)).text.trim().replaceAll("\n", " ")).toBe(lines);
   });
+
+  test("a column that a record has lost does not make it distinct", async () => {
+    const one = "rows.map(({ n, ok, 2024: x, ...rest }) => rest).distinct()";
+    const joined = `${one}.join(rows, () => 0, () => 0).map(([, r]) => ({ n: r.n }))`;
+    const { text } = await outputOf(`((rows) => ${joined})(${table})`, files);
+    expect(text.trim().split("\n")).toHaveLength(1 + 100);
+  });
 });
+
+test.each(["int", "number"])(
+  "the byte 0xff is no decimal point in a column of %s",
+  async (type) => {
+    const files = { "a.csv": Buffer.from("n,s\n2,a\n1\xff5,b\n", "latin1") };
+    const format = `csv({ encoding: "latin1", header: true, columns: { n: "${type}", s: "string" } })`;
+    await expect(outputOf(`read(${format}, "a.csv")`, files)).rejects.toThrow("'1ÿ5'");
+  },
+);

@@ -107,7 +107,7 @@ class PartsWriter implements RecordWriter {
   readonly #emptyEncoder: RecordEncoder<unknown>;
   readonly #folders: PartitionFolders | undefined;
   /** The columns, if they come from the program and not from the records. */
-  readonly #names: readonly string[] | undefined;
+  readonly #names: ReadonlySet<string> | undefined;
   #part: CurrentPart | undefined;
   #room: Buffer | undefined;
   #files = 0;
@@ -119,7 +119,8 @@ class PartsWriter implements RecordWriter {
   ) {
     const { partitionBy, format, schema, needsShapes } = options.destination;
     const hasColumns = (isTabular(format) || format === "piped") && !needsShapes;
-    this.#names = hasColumns ? fieldNames(schema) : undefined;
+    const names = hasColumns ? fieldNames(schema) : undefined;
+    this.#names = names && new Set(names);
     this.#options = options;
     this.#encoder = encoder;
     this.#emptyEncoder = emptyEncoder;
@@ -136,9 +137,8 @@ class PartsWriter implements RecordWriter {
   #checkFields(record: unknown): void {
     const names = this.#names;
     if (names === undefined) return;
-    let index = 0;
     for (const name in rowOf(record)) {
-      if (names[index++] === name || names.includes(name) || isTwin(name)) continue;
+      if (names.has(name) || isTwin(name)) continue;
       const why =
         "the output has no such column, because a function has changed its record. Add the field with map().";
       throw unwritable(rowOf(record)[name], name, why);
@@ -161,6 +161,8 @@ class PartsWriter implements RecordWriter {
 
   writeBatch(given: Batch, placed?: PlacedColumns): boolean {
     if (given.rows.length === 0) return true;
+    if (this.#names && !given.names.every((name) => this.#names!.has(name) || isTwin(name)))
+      return false;
     const own = this.#takesAsTable(given) ? { ...given, recordAt: undefined } : given;
     const [folder, batch] = this.#folders ? (this.#folders.ofBatch(own) ?? []) : ["", own];
     if (batch === undefined) return false;

@@ -22,15 +22,15 @@ export function lineagesOf(expressions: ReadonlyMap<object, Expression>): Lineag
 function functionLineage(root: Expression): FunctionLineage {
   const escaped = escapedIn(inputUse(root, undefined) ?? NO_USES, []);
   const exposed = effectsOf(root).changes || has(root, "scope") ? escaped : [];
-  let isGuess = false;
+  let isOfItems = false;
   const originOf = (whole: Expression): Origin => {
     const e = resultOf(whole);
-    if (isGuess && e.kind === "opaque" && e.isAlias) return originOf(e.args[0]!);
+    if (isOfItems && e.kind === "opaque" && e.isAlias) return guess(originOf(e.args[0]!));
     const path = pathOf(e);
     if (path) return input(...path);
     if (isMissing(e)) return MISSING;
-    if (e.kind === "variable" && e.name === "item") return originOfItems(itemsOf(e.args[0]!));
-    const owner = isGuess && e.kind === "field" && originOf(e.of);
+    if (e.kind === "variable" && e.name === "item") return originOfItems(e.args[0]!);
+    const owner = isOfItems && e.kind === "field" && originOf(e.of);
     if (owner && owner.kind === "input") return input(...owner.path, e.name);
     if (e.kind === "array") return { kind: "tuple", items: e.args.map(originOf) };
     if (e.kind === "operator" && (e.name === "?:" || e.name === "??")) {
@@ -49,50 +49,66 @@ function functionLineage(root: Expression): FunctionLineage {
         parts: Object.values(Object.fromEntries(parts.map((it) => [it.name!, it]))),
       };
     }
-    if (isGuess) return COMPUTED;
+    if (isOfItems) return COMPUTED;
     escaped.push(...escapedIn(inputUse(e, "kept") ?? NO_USES, []));
     // What it has copied has escaped, so the writer checks the types.
     return isChangedCopy(e) ? originOf(e.args[0]!) : COMPUTED;
   };
-  const originOfItems = (all: readonly Expression[] = []): Origin => {
+  const oneOf = (all: readonly Expression[] = []): Origin => {
     const items = all.map(originOf);
     return items.length > 1 ? { kind: "either", items } : (items[0] ?? COMPUTED);
   };
+  const originOfItems = (list: Expression): Origin => {
+    const seen = { isOpaque: false };
+    const origin = oneOf(itemsOf(list, seen));
+    return seen.isOpaque ? guess(origin) : origin;
+  };
   const item = (): Origin => {
-    isGuess = true;
+    isOfItems = true;
     const yields = nodesOf(root).flatMap((it) =>
       it.kind === "opaque" && it.isYield ? it.args : [],
     );
-    return originOfItems(yields.length > 0 ? yields : itemsOf(root));
+    return yields.length > 0 ? guess(oneOf(yields)) : originOfItems(root);
   };
   return { result: originOf(root), escaped, exposed, item };
 }
 
-/** The values that an array may have as its items. Undefined if they are not known. */
-function itemsOf(whole: Expression): readonly Expression[] | undefined {
-  const e = resultOf(whole);
+function guess(of: Origin): Origin {
+  return of === COMPUTED ? of : { kind: "guess", of };
+}
+
+/**
+ * The values that an array may have as its items. Undefined if they are not known. It notes in
+ * `seen` if opaque code makes the array, which may then have others.
+ */
+function itemsOf(
+  whole: Expression,
+  seen: { isOpaque: boolean },
+): readonly Expression[] | undefined {
+  const [e, inner] = [resultOf(whole), (list: Expression) => itemsOf(list, seen)];
   if (e.kind === "array") return e.args;
   if (pathOf(e)) return [field(e, "0")];
   if (isMissing(e)) return [];
   if (e.kind === "operator" && (e.name === "?:" || e.name === "??")) {
-    const [one, other] = e.args.slice(-2).map(itemsOf);
+    const [one, other] = e.args.slice(-2).map(inner);
     return one && other && [...one, ...other];
   }
   if (e.kind === "loop") {
     const { list, body } = partsOf(e);
     if (e.name === "map") return [body];
-    if (e.name === "collect") return itemsOf(addedBy(e));
-    return makesList(e) ? itemsOf(e.name === "filter" ? list : body) : undefined;
+    if (e.name === "collect") return inner(addedBy(e));
+    return makesList(e) ? inner(e.name === "filter" ? list : body) : undefined;
   }
   if (e.kind === "call" && /^(concat|spread)$/.test(e.name)) {
-    const all = e.args.map(itemsOf);
+    const all = e.args.map(inner);
     return all.every((it) => it !== undefined) ? all.flat() : undefined;
   }
   if (e.kind !== "opaque") return e.kind === "throw" ? [] : undefined;
+  seen.isOpaque ||= !e.isGenerator;
   const [receiver, callback] = e.args;
-  if (e.isAlias || e.isGenerator || e.reason === callOf("filter")) return itemsOf(receiver!);
+  if (e.isAlias || e.isGenerator || e.reason === callOf("filter")) return inner(receiver!);
   const given = callback?.kind === "opaque" ? callback.args[0] : undefined;
-  if (given && e.reason === callOf("flatMap")) return itemsOf(given);
+  if (given && e.reason === callOf("flatMap")) return inner(given);
   return given && e.reason === callOf("map") ? [given] : undefined;
 }
 

@@ -17,6 +17,8 @@ export type Origin =
   | { readonly kind: "object"; readonly parts: readonly ObjectPart[] }
   | { readonly kind: "tuple"; readonly items: readonly Origin[] }
   | { readonly kind: "either"; readonly items: readonly Origin[] }
+  /** It seems to be this, but opaque code may have changed or replaced it. */
+  | { readonly kind: "guess"; readonly of: Origin }
   | { readonly kind: "measure"; readonly measure: MeasureKind; readonly of: Origin };
 
 /** A field, or without a name a spread, which leaves out the fields in `except`. */
@@ -35,7 +37,7 @@ export interface Lineage {
 export interface FunctionLineage extends Lineage {
   /** Those of `escaped` that may change even if the result is dropped. */
   readonly exposed: readonly Path[];
-  /** Where the items of the result seem to come from. It is a guess, which a writer must check. */
+  /** Where the items of the result come from. */
   item(): Origin;
 }
 
@@ -142,7 +144,21 @@ function aggregated({ grouping, measures, picked }: OperatorOf<"aggregate" | "wi
 /** The origin of a function's result, if its argument is the value at this path. */
 function below(at: Path, origin: Origin): Origin {
   if (origin.kind === "input") return input(...at, ...origin.path);
+  if (origin.kind === "guess") return { ...origin, of: below(at, origin.of) };
   if ("items" in origin) return { ...origin, items: origin.items.map((it) => below(at, it)) };
   if (origin.kind !== "object") return origin;
   return { ...origin, parts: origin.parts.map((it) => ({ ...it, origin: below(at, it.origin) })) };
+}
+
+/** An origin, and all that it is made of. */
+export function originsIn(origin: Origin): Origin[] {
+  const inner =
+    origin.kind === "object"
+      ? origin.parts.map((it) => it.origin)
+      : "items" in origin
+        ? origin.items
+        : "of" in origin
+          ? [origin.of]
+          : [];
+  return [origin, ...inner.flatMap(originsIn)];
 }

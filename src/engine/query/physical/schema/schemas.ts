@@ -28,6 +28,7 @@ import {
   lineageOf,
   type ObjectPart,
   type Origin,
+  originsIn,
 } from "./lineage.ts";
 
 export class Schemas {
@@ -35,6 +36,8 @@ export class Schemas {
   readonly #ofSource: (source: number) => DataType;
   readonly #lineages: Lineages;
   readonly #types: DataType[] = [];
+  /** The operators whose records may have one object in two places. A change shows in both. */
+  readonly #withAliases = new Set<number>();
 
   /** `operators` may still grow. Without `lineages`, no function is looked into. */
   constructor(
@@ -64,9 +67,28 @@ export class Schemas {
   lineageOf(operator: Operator): Lineage & { readonly input: DataType } {
     const lineage = lineageOf(operator, this.#lineages);
     const items = inputsOf(operator).map((each) => this.of(each));
-    const input = lineage.escaped.reduce(afterEscape, required({ kind: "tuple", items }));
-    return { ...lineage, input };
+    const given = required({ kind: "tuple", items });
+    const hasAliases = inputsOf(operator).some((it) => this.#withAliases.has(it.id));
+    const mayChange = lineage.escaped.some((path) => isMutable(path.reduce(memberOf, given)));
+    const escaped = hasAliases && mayChange ? items.map((_, port) => [`${port}`]) : lineage.escaped;
+    const isOwn = operator.kind === "map" && operator.pickers === undefined;
+    if (hasAliases || (isOwn && repeatsObject(lineage.result, given)))
+      this.#withAliases.add(operator.id);
+    return { ...lineage, input: escaped.reduce(afterEscape, given) };
   }
+}
+
+function isMutable(type: DataType): boolean {
+  return !isScalar(type) || scalarOf(type).isMutable === true;
+}
+
+function repeatsObject(result: Origin, input: DataType): boolean {
+  const all = originsIn(result).flatMap((it) => (it.kind === "input" ? [it.path] : []));
+  const isWithin = (path: Path, other: Path) =>
+    other !== path && other.every((name, at) => name === path[at]);
+  return all.some(
+    (path) => isMutable(path.reduce(memberOf, input)) && all.some((it) => isWithin(path, it)),
+  );
 }
 
 function afterEscape(type: DataType, [first, ...rest]: Path): DataType {
@@ -88,6 +110,8 @@ export function typeOf(origin: Origin, input: DataType): DataType {
       return { kind: "null" };
     case "input":
       return origin.path.reduce(memberOf, input);
+    case "guess":
+      return tentative(typeOf(origin.of, input));
     case "either":
       return origin.items.map((item) => typeOf(item, input)).reduce(unify);
     case "tuple":

@@ -7,12 +7,13 @@
  */
 
 import { type DataType, fieldNames, isProven, memberOf } from "../../../../types/data-type.ts";
-import type { Path } from "../../expressions/uses.ts";
+import { resultOf } from "../../expressions/expression.ts";
+import type { FieldUse, Path } from "../../expressions/uses.ts";
 import { has } from "../../expressions/walk.ts";
 import { usedFields } from "../add-writers.ts";
 import { PASSES } from "../graph-builder.ts";
 import type { Graph, Operator, OperatorOf } from "../operators.ts";
-import { inputsOf, type Origin } from "./lineage.ts";
+import { inputsOf, type Origin, originsIn } from "./lineage.ts";
 import { type Schemas, spreadFields, typeOf } from "./schemas.ts";
 
 /** An operator gives the field `name` a twin: that of the field at `from` in its input. */
@@ -33,16 +34,17 @@ export function planTwins(
 ): { names: string[]; copies: TwinCopy[] } {
   const { of } = graph.outputs[0]!;
   const all = graph.outputs.length === 1 ? (fieldNames(schemas.of(of)) ?? []) : [];
-  // `distinct()` may compare twins: records that are written differently are different.
-  const operators = graph.operators.map((it) =>
-    it.kind === "distinct" || getsCopies(it, graph) ? { ...it, reads: [PASSES] } : it,
-  );
-  const used = usedFields(operators, graph, new Map([[of, all]]));
+  const [usedWith, dropped] = [usesByCompared(graph, all), droppedNames(graph, schemas)];
   const traced = all.flatMap((name) => {
-    const copies = isProven(memberOf(schemas.of(of), name)) && trace(of, name, schemas);
+    const found = isProven(memberOf(schemas.of(of), name)) && trace(of, name, schemas, dropped);
+    if (!found) return [];
+    const [{ copies }, used] = [found, usedWith(found.distincts)];
     const isPossible = ({ id, name: field }: TwinCopy): boolean => {
       const operator = graph.operators[id]!;
       if (typeof used[id] !== "object") return false;
+      // Only a literal can get a further field.
+      if (operator.kind === "map" && operator.selects === undefined)
+        return resultOf(graph.expressions.get(operator.f)!).kind === "object";
       // Integers make the most groups, for which a twin would nearly double the time.
       if (operator.kind === "aggregate")
         return memberOf(schemas.of(operator), field).kind !== "int";
@@ -51,12 +53,37 @@ export function planTwins(
         hasTwin(operator.source, memberOf(schemas.of(operator), field))
       );
     };
-    return copies && copies.length > 0 && copies.every(isPossible) ? [{ name, copies }] : [];
+    return copies.length > 0 && copies.every(isPossible) ? [{ name, copies }] : [];
   });
   const copies = new Map(
     traced.flatMap((it) => it.copies).map((it) => [`${it.id} ${it.name}`, it]),
   );
   return { names: traced.map(({ name }) => name), copies: [...copies.values()] };
+}
+
+/**
+ * What is used of each operator's records, if these `distinct`s may compare a twin. Those on its way
+ * to the output may, since records that are written differently are different.
+ */
+function usesByCompared(graph: Graph, names: string[]): (distincts: number[]) => FieldUse[] {
+  const known = new Map<string, FieldUse[]>();
+  return (distincts) => {
+    if (!known.has(`${distincts}`)) {
+      const operators = graph.operators.map((it) =>
+        distincts.includes(it.id) || getsCopies(it, graph) ? { ...it, reads: [PASSES] } : it,
+      );
+      const needed = new Map([[graph.outputs[0]!.of, names]]);
+      known.set(`${distincts}`, usedFields(operators, graph, needed));
+    }
+    return known.get(`${distincts}`)!;
+  };
+}
+
+/** The fields that a rest pattern or `delete` leaves out. Their twins stay in the record. */
+function droppedNames({ operators }: Graph, schemas: Schemas): Set<string> {
+  const origins = operators.flatMap((it) => originsIn(schemas.lineageOf(it).result));
+  const parts = origins.flatMap((it) => (it.kind === "object" ? it.parts : []));
+  return new Set(parts.flatMap(({ except }) => except ?? []));
 }
 
 /** Whether it is a filter that reads whole rows of a source, and can get them without twins. */
@@ -69,8 +96,17 @@ export function getsCopies(filter: Operator, { uses, effects, expressions }: Gra
 }
 
 /** Follows a field back to the sources. False if it may be anything but their unchanged column. */
-function trace(last: Operator, field: string, schemas: Schemas): TwinCopy[] | false {
+function trace(
+  last: Operator,
+  field: string,
+  schemas: Schemas,
+  dropped: ReadonlySet<string>,
+): { copies: TwinCopy[]; distincts: number[] } | false {
   const copies: TwinCopy[] = [];
+  const resolveAt = (operator: Operator, path: Path): Found => {
+    const { result, input } = schemas.lineageOf(operator);
+    return resolve(result, path, { input, dropped });
+  };
   const open: (readonly [Operator, Path])[] = [[last, [field]]];
   for (const [operator, path] of open) {
     const [{ id, kind }, name] = [operator, path[0]!];
@@ -80,11 +116,11 @@ function trace(last: Operator, field: string, schemas: Schemas): TwinCopy[] | fa
       copies.push({ id, name, from: path });
       continue;
     }
-    let [at, found] = [operator, resolveAt(operator, path, schemas)];
+    let [at, found] = [operator, resolveAt(operator, path)];
     const isCopied = kind === "aggregate" || found?.some(({ isAlone }) => isAlone);
     const picker = operator.kind === "aggregate" ? pickerOf(operator) : undefined;
     if (picker && found?.length === 1)
-      [at, found] = [picker, resolveAt(picker, found[0]!.path.slice(1), schemas)];
+      [at, found] = [picker, resolveAt(picker, found[0]!.path.slice(1))];
     if (found === undefined) return false;
     if (isCopied) {
       const isObject = schemas.of(operator).kind === "struct";
@@ -97,7 +133,7 @@ function trace(last: Operator, field: string, schemas: Schemas): TwinCopy[] | fa
     } of found)
       open.push([inputsOf(at)[Number(port)]!, rest]);
   }
-  return copies;
+  return { copies, distincts: open.flatMap(([it]) => (it.kind === "distinct" ? it.id : [])) };
 }
 
 /** The operator that calls the functions of an aggregate, if it has any. */
@@ -108,12 +144,12 @@ function pickerOf({ picked, parents }: OperatorOf<"aggregate">): Operator | unde
 /** The places in the input that a value may come from. `isAlone` if it leaves its record. */
 type Found = readonly { readonly path: Path; readonly isAlone: boolean }[] | undefined;
 
-function resolveAt(operator: Operator, path: Path, schemas: Schemas): Found {
-  const { result, input } = schemas.lineageOf(operator);
-  return resolve(result, path, input);
+interface Scope {
+  readonly input: DataType;
+  readonly dropped: ReadonlySet<string>;
 }
 
-function resolve(origin: Origin, path: Path, input: DataType): Found {
+function resolve(origin: Origin, path: Path, scope: Scope): Found {
   const [first, ...rest] = path;
   const union = (all: readonly Found[]) =>
     all.includes(undefined) ? undefined : all.flatMap((it) => it!);
@@ -121,28 +157,33 @@ function resolve(origin: Origin, path: Path, input: DataType): Found {
     case "missing":
       return [];
     case "computed":
+    case "guess":
       return undefined;
     case "input":
       return [{ path: [...origin.path, ...path], isAlone: first === undefined }];
-    case "either":
-      return first === undefined
-        ? undefined
-        : union(origin.items.map((it) => resolve(it, path, input)));
+    case "either": {
+      const found = union(origin.items.map((it) => resolve(it, path, scope)));
+      // A twin is copied for every record, also where the other branch was taken.
+      return first === undefined || found?.some(({ isAlone }) => isAlone) ? undefined : found;
+    }
     case "tuple":
-      return origin.items[Number(first)] && resolve(origin.items[Number(first)]!, rest, input);
+      return origin.items[Number(first)] && resolve(origin.items[Number(first)]!, rest, scope);
     case "measure":
-      return /^(first|last)$/.test(origin.measure) ? resolve(origin.of, path, input) : undefined;
+      return /^(first|last)$/.test(origin.measure) ? resolve(origin.of, path, scope) : undefined;
     case "object": {
       const found: Found[] = [];
+      // A later spread that has lost the field may still have its twin.
+      let mayLeak = false;
       for (const { name, origin: part, except } of [...origin.parts].reverse()) {
         if (name !== undefined && name === first)
-          return union([...found, resolve(part, rest, input)]);
-        const fields = name === undefined ? spreadFields(typeOf(part, input), except) : [];
+          return union([...found, resolve(part, rest, scope)]);
+        const fields = name === undefined ? spreadFields(typeOf(part, scope.input), except) : [];
         const field = fields.find((each) => each.name === first);
-        if (field !== undefined) found.push(resolve(part, path, input));
+        if (field !== undefined) found.push(resolve(part, path, scope));
         if (field !== undefined && !field.mayBeAbsent) break;
+        mayLeak ||= name === undefined && scope.dropped.has(first!);
       }
-      return found.length > 0 ? union(found) : undefined;
+      return found.length > 0 && !mayLeak ? union(found) : undefined;
     }
   }
 }

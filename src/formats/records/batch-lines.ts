@@ -211,6 +211,7 @@ function copyText({ bytes, places }: TextColumn, row: number, to: ByteWriter): v
 const truths = new Float64Array(BATCH_ROWS_MAX);
 
 function isData(column: Column, rows: Int32Array): boolean {
+  if (column.kind === "values" && column.nonNull && isData(column.nonNull, rows)) return true;
   if (column.kind === "values")
     return Boolean(column.isPrimitive || column.decimals || column.longs || column.at.json);
   for (let i = 0; column.kind === "date" && i < rows.length; i++)

@@ -17,7 +17,14 @@ import type { UserFunction } from "../../../../api/dataset/nodes.ts";
 import { Decimal } from "../../../../types/decimal.ts";
 import { ProgressCells } from "../../../task/progress.ts";
 import { functionOf, orTrue } from "../../expressions/compile.ts";
-import { type Expression, INPUT, isObject, yieldedBy } from "../../expressions/expression.ts";
+import {
+  constant,
+  type Expression,
+  INPUT,
+  isObject,
+  operator,
+  yieldedBy,
+} from "../../expressions/expression.ts";
 import { fieldUsesOf } from "../../expressions/field-uses.ts";
 import { interpret } from "../../expressions/interpret.ts";
 import { liftByFieldsOf, speculationOf } from "../../expressions/lift.ts";
@@ -237,7 +244,7 @@ onFastPath("ignored nulls", () => seen.nulls++);
 onFastPath("computed nulls", () => seen.computedNulls++);
 onFastPath("listed rows", () => seen.listed++);
 
-function check(f: UserFunction, e: Expression, records: Column): void {
+function check(f: UserFunction, e: Expression, records: Column, other: Column): void {
   const same = (what: string, actual: unknown, expected: unknown) => {
     if (actual !== expected) expect(actual, `${what} of ${f}`).toBe(expected);
   };
@@ -307,6 +314,7 @@ function check(f: UserFunction, e: Expression, records: Column): void {
   }
   checkFlatMap(f, e, records, good);
   checkUnpivot(f, e, records, good);
+  checkLayouts(f, e, [records, other]);
   const simple = simplify(e, type);
   if (!isMovable(simple, type)) return;
   const kept = compiledFilter(orTrue(simple), { progress, scope: {} })(asBatch(records, ROWS), 0);
@@ -350,6 +358,28 @@ function checkFlatMap(f: UserFunction, e: Expression, records: Column, good: Int
   }
 }
 
+/** One map gets several batches, as in a task. The function is between two texts of few parts. */
+function checkLayouts(f: UserFunction, e: Expression, all: readonly Column[]): void {
+  const label = (text: string) => operator("`", constant(text), field(INPUT, "n"));
+  const map = compiledMap(
+    { kind: "array", args: [e, label("a"), label("b")] },
+    { progress: new ProgressCells(), scope: { count() {} } },
+    true,
+  );
+  for (const records of all) {
+    const expected = new Map<number, string>();
+    for (const row of ROWS) {
+      const record = valueAt(records, row) as { n: number };
+      const labels = [`a${record.n}`, `b${record.n}`];
+      const { value, fails } = outcome((scope) => [f(record, scope), ...labels]);
+      if (!fails) expected.set(row, shown(value));
+    }
+    const batch = map(asBatch(records, Int32Array.from(expected.keys())), 0);
+    for (const row of batch?.rows ?? [])
+      expect(shown(valueAt(asColumn(batch!), row)), `${f}`).toBe(expected.get(row));
+  }
+}
+
 /** The function is one field in the second of three records. */
 function checkUnpivot(f: UserFunction, e: Expression, records: Column, good: Int32Array): void {
   const args = [field(INPUT, "c"), e, field(INPUT, "m")].map(
@@ -381,7 +411,8 @@ test("expressions, types, used fields and compiled loops agree with the function
     const sources = Array.from({ length: FUNCTIONS }, () => randomSource(next));
     const { functions, expressions } = await lifted(MODULE, ...sources, "bump");
     functions.pop()!();
-    for (const [at, f] of functions.entries()) check(f, expressions[at]!, randomRecords(next));
+    for (const [at, f] of functions.entries())
+      check(f, expressions[at]!, randomRecords(next), randomRecords(next));
   }
   const { opaque, total, flattened, listed, chosen, decimals, nulls, ...rest } = seen;
   const { named, computedNulls, ...others } = rest;

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { lifted } from "../../../../test/support/lifted.ts";
 import { functionOf } from "./compile.ts";
 import { constant, operator } from "./expression.ts";
+import { foldVarying } from "./fold-varying.ts";
 import { interpret } from "./interpret.ts";
 import { opaqueReasons, print } from "./print.ts";
 import { decodeExpression, encodeExpression } from "./serialize.ts";
@@ -329,4 +330,20 @@ test.each([
   const source = `(r) => { const all = []; ${loop} return all; }`;
   const { e } = await lifted("var wrap = (d) => ({ d });", source);
   expect(opaqueReasons(e)).not.toEqual([]);
+});
+
+test.each(["r.o ?? [TAG]", "r.n ? new Date(TAG) : r.d"])(
+  "each record gets its own %s, although it follows from a varying constant",
+  async (value) => {
+    const { e } = await lifted("var TAG = process.env.NO_SUCH ?? '2024';", `(r) => ${value}`);
+    const f = functionOf(foldVarying(e));
+    expect(f({ n: 1 }, {})).toEqual(f({ n: 1 }, {}));
+    expect(f({ n: 1 }, {})).not.toBe(f({ n: 1 }, {}));
+  },
+);
+
+test("toSorted leaves bytes as they are", async () => {
+  const { e } = await lifted("", "(r) => r.bytes.toSorted()");
+  const bytes = Buffer.of(2, 1);
+  expect([...(functionOf(e)({ bytes }, {}) as Buffer), ...bytes]).toEqual([1, 2, 2, 1]);
 });

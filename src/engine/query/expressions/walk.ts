@@ -154,8 +154,21 @@ export function sharedObjects(root: Expression): Set<Expression> {
         : sourcesOf(e)) {
       if (isNewObject(it)) (placed.has(it) ? shared : placed).add(it);
     }
+    if (comparesIdentity(e)) for (const it of commonObjects(childrenOf(e))) shared.add(it);
   }
   return shared;
+}
+
+/** The new objects of which both operands of a comparison may be parts. */
+function commonObjects(operands: readonly Expression[]): Expression[] {
+  const mayBeObject = (e: Expression) =>
+    e.kind === "field" ? e.name !== "length" : e.kind === "variable" || sourcesOf(e).length > 0;
+  const [one, other] = operands.slice(0, 2).filter(mayBeObject).map(nodesOf);
+  const holdsObjects = (e: Expression) =>
+    e.kind === "call" && /^(slice|split|match|exec)$/.test(e.name)
+      ? e.name === "slice"
+      : isNewObject(e);
+  return other?.filter((it) => holdsObjects(it) && one!.includes(it)) ?? [];
 }
 
 export function comparesIdentity(e: Expression): boolean {

@@ -8,10 +8,11 @@ import {
   isObject,
   operator,
   type Property,
+  resultOf,
   type Source,
   UNDEFINED,
 } from "../expression.ts";
-import { globalNamed, isMethod, SIGNATURES, STANDARD_GLOBALS } from "../standard.ts";
+import { globalNamed, isMethod, SELECTS, SIGNATURES, STANDARD_GLOBALS } from "../standard.ts";
 import { ANY_EFFECTS, NO_EFFECTS, type Path, READS, READS_ACTIVE } from "../uses.ts";
 import { has } from "../walk.ts";
 import { effectsOfReading, isClass } from "./captured.ts";
@@ -200,6 +201,8 @@ function bindItems(machine: Machine, { elements }: ArrayPattern, value: Value, f
   const items = machine.itemsOf(value);
   const list = items ? value : machine.settle(value);
   if (!items) build.step({ kind: "check", name: "array", args: [machine.settle(list)] });
+  if (!items && isOtherIterable(machine, machine.settle(list)))
+    throw new Unreadable("destructures what is no array");
   for (const [at, part] of elements.entries()) {
     if (part?.type === "RestElement")
       bind(machine, part.argument, restOf(machine, machine.settle(list), at, part), frame);
@@ -211,6 +214,15 @@ function bindItems(machine: Machine, { elements }: ArrayPattern, value: Value, f
         frame,
       );
   }
+}
+
+/** Whether it may be a known string, set or map, whose items are not its properties. */
+function isOtherIterable(machine: Machine, given: Expression): boolean {
+  const e = resultOf(given);
+  if (e.kind === "operator" && SELECTS.test(e.name))
+    return e.args.slice(-2).some((it) => isOtherIterable(machine, it));
+  const { value } = (e.kind === "constant" ? e : machine.build.known(e)) ?? {};
+  return value != null && !Array.isArray(value);
 }
 
 function restOf({ build }: Machine, list: Expression, first: number, maker: Node): Expression {

@@ -15,7 +15,7 @@ import {
   UNDEFINED,
 } from "../expression.ts";
 import { interpret } from "../interpret.ts";
-import { givesPrimitive } from "../standard.ts";
+import { givesPrimitive, SELECTS } from "../standard.ts";
 import { partOf } from "../tree.ts";
 import { type Effects, NO_EFFECTS } from "../uses.ts";
 import { ANY } from "../value-type.ts";
@@ -200,6 +200,7 @@ export class Builder {
     const { name } = user;
     if (
       /^([=!]==?|Object\.is|concat|valueOf|new \w*Error)$/.test(name) ||
+      SELECTS.test(name) ||
       (at > 0 && FINDS.test(name))
     )
       return e;

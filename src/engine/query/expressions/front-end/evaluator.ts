@@ -252,6 +252,7 @@ class Evaluator implements Machine {
   #inline({ name, value: f }: Captured, args: readonly Value[], owner?: Value): Value {
     const parsed = typeof f === "function" ? this.#program.parsed(f) : undefined;
     let reason = `calls "${name}", whose code is not followed`;
+    const given = owner?.kind === "instance" ? [...args, owner] : args;
     try {
       if (parsed) {
         const self = parsed.root.type === "ArrowFunctionExpression" ? undefined : owner;
@@ -264,7 +265,7 @@ class Evaluator implements Machine {
         this.#recursing = f;
         return this.build.opaque(
           `calls "${name}", which is recursive`,
-          [...args, ...deeper].map((it) => this.settle(it)),
+          [...given, ...deeper].map((it) => this.settle(it)),
           isCovered ? NO_EFFECTS : ANY_EFFECTS,
         );
       }
@@ -274,7 +275,7 @@ class Evaluator implements Machine {
     }
     return this.build.opaque(
       reason,
-      args.map((it) => this.settle(it)),
+      given.map((it) => this.settle(it)),
       ANY_EFFECTS,
     );
   }

@@ -1,7 +1,6 @@
 /** Evaluates the syntax of one JavaScript expression. */
 
 import type {
-  AssignmentExpression,
   CallExpression,
   Node,
   ObjectExpression,
@@ -17,15 +16,15 @@ import {
   type Property,
   UNDEFINED,
 } from "../expression.ts";
-import { BINARY, SELECTS } from "../standard.ts";
+import { BINARY } from "../standard.ts";
 import { ANY_EFFECTS, NO_EFFECTS } from "../uses.ts";
 import { isMissing } from "../walk.ts";
-import { bind, keyOf, nameIn, remove } from "./bindings.ts";
+import { assign, update } from "./assignments.ts";
+import { keyOf, nameIn, remove } from "./bindings.ts";
 import { callMethod, callStandard, extremeOf } from "./calls.ts";
 import { presenceOf } from "./choices.ts";
 import { instanceOf } from "./instances.ts";
 import { append, YIELDED } from "./list-drafts.ts";
-import { isNumber } from "./list-loops.ts";
 import { listOfSegments, SPREADS } from "./literals.ts";
 import { checkReturned } from "./local-dates.ts";
 import {
@@ -113,15 +112,9 @@ export class Operands {
         for (const each of node.expressions.slice(0, -1)) build.step(this.#expression(each));
         return this.#value(node.expressions.at(-1)!);
       case "AssignmentExpression":
-        return this.#assignment(node);
-      case "UpdateExpression": {
-        const old = this.#expression(node.argument);
-        const by = (amount: number) => build.make(call("stepped", old, constant(amount)));
-        const [isPlain, sign] = [isNumber(old), node.operator[0]!];
-        const now = isPlain ? build.make(operator(sign, old, constant(1))) : by(Number(`${sign}1`));
-        bind(machine, node.argument, now, frame);
-        return node.prefix ? now : isPlain ? old : by(0);
-      }
+        return assign(machine, node, frame);
+      case "UpdateExpression":
+        return update(machine, node, frame);
       case "MemberExpression":
       case "OptionalMemberExpression":
       case "CallExpression":
@@ -242,22 +235,6 @@ export class Operands {
     );
   }
 
-  #assignment({ operator: written, left, right }: AssignmentExpression): Value {
-    const name = written.slice(0, -1);
-    const assign = (value: Value) => {
-      bind(this.#machine, left, value, this.#frame);
-      return value;
-    };
-    if (name === "") return assign(this.#value(right));
-    // The key of a member is evaluated twice here, which must not show in a variable.
-    const before = new Map(this.#frame.locals);
-    const old = this.#expression(left);
-    if ([...this.#frame.locals].some(([id, it]) => before.get(id) !== it))
-      throw new Unreadable("assigns within an assignment");
-    if (!SELECTS.test(name)) return assign(this.#binary(name, old, right));
-    return this.#machine.logical(name, old, this.#frame, () => assign(this.#value(right)));
-  }
-
   /** Evaluates a member or a call. A `?.` in it also skips `rest`, the remainder of its chain. */
   #chain(node: Node, rest?: Next): Value {
     const next: Next = rest ?? ((value) => value);
@@ -327,7 +304,8 @@ export class Operands {
           if (name === undefined && isKnown && machine.isSpeculative && of.kind === "captured")
             return next(machine.invoke(machine.member(of, key), values, node));
           const isPlain =
-            name !== undefined && (isKnown || of.kind === "standard" || name === "push");
+            name !== undefined &&
+            (isKnown || of.kind === "standard" || (name === "push" && isExpression(of)));
           return next(
             isPlain
               ? callMethod(machine, of, name, values, node, this.#frame)

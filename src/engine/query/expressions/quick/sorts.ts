@@ -2,10 +2,12 @@
 
 const FEW_ITEMS = 16;
 
-/** `list.slice().sort()` */
+/** `list.toSorted()`, which keeps the holes of an array. */
 export function quickSorted(list: readonly unknown[]): unknown[] {
+  // The `slice` of a Buffer is no copy.
+  if (!Array.isArray(list)) return list.toSorted();
   const all = list.slice();
-  if (!Array.isArray(all) || all.length > FEW_ITEMS) return all.sort();
+  if (all.length > FEW_ITEMS) return all.sort();
   for (let i = 0; i < all.length; i++) {
     const text = all[i];
     // Both sorts are stable, so the standard one can go on from here.

@@ -422,3 +422,30 @@ test("expressions, types, used fields and compiled loops agree with the function
   );
   expect(Math.min(...Object.values(others))).toBeGreaterThan(0.35 * ROUNDS * FUNCTIONS);
 });
+
+const RARE_MODULE = `var KEYS = ["p", "q"], UNITS = new Set(["kg"]);
+  class Tree {
+    constructor(r) { this.r = r; }
+    size(unit) { return unit ? this.r.n * this.r.m : this.size("net"); }
+    depth() { const of = (n) => (n > 0 ? of(n - 1) + 1 : 0); return of(this.r.n % 3); }
+    push(a, b) { return b === undefined ? this.r.n : this.r.m; }
+  }`;
+
+test.each([
+  "new Tree(r).size()",
+  "new Tree(r).depth()",
+  "new Tree(r).push(...r.ns)",
+  "{ const o = {}; let i = 0; for (const _ of KEYS) o[KEYS[i++]] = [r.n, r.m][i - 1]; return o; }",
+  "{ const o = {}; let i = 0; o[KEYS[i]] = [r.n, r.m][i++]; return o; }",
+  "{ const o = { p: r.n, q: 1 }; let i = 0; o[KEYS[i++]]++; return [o.p, o.q, i]; }",
+  "{ const o = { p: r.n }; o[(count('a'), 'p')] += 1; return o.p; }",
+  "{ const all = r.ns.map((n) => ({ n })); return (r.n > 1 ? all[0] : all[1]) === all[0]; }",
+  "{ const all = r.ns.map((n) => ({ n })); return (r.n > 1 && all.find((it) => it.n)) === all[0]; }",
+  "{ const all = r.ns.slice(1); return (r.n > 1 ? all : r.ns) === all; }",
+  "{ const [unit] = UNITS; return { weight: unit === 'kg' ? r.n : r.m }; }",
+  "{ const [sign] = '😀!'; return { n: sign === '😀' ? r.n : r.m }; }",
+])("they agree for %s", async (body) => {
+  const { functions, e } = await lifted(RARE_MODULE, `(r, { count }) => ${body}`);
+  for (const next of [1, 2, 3].map(seededNumbers))
+    check(functions[0]!, e, randomRecords(next), randomRecords(next));
+});

@@ -392,3 +392,24 @@ test.each(["int", "number"])(
     await expect(outputOf(`read(${format}, "a.csv")`, files)).rejects.toThrow("'1ÿ5'");
   },
 );
+
+test("a computed bound of a range is compared as the timestamps beside it are", async () => {
+  const type = { kind: "timestamp", unit: "us", isUtc: true } as const;
+  const columns = ["from", "to"].map((name) => ({ name, type }));
+  const files = { in: await tableOf(columns, [{ from: new Date(0), to: undefined }]) };
+  const ranges = 'read(parquet({ columns: { from: "string", to: "string?" } }), "in")';
+  const joined = `${ranges}.rangeJoin(${ranges}, "from", "from", (it) => it.to ?? "9999-01-01T00:00:00Z")`;
+  expect((await outputOf(`${joined}.filter(([, it]) => it).count()`, files)).text).toBe(
+    "count\n1\n",
+  );
+});
+
+test("a fold gets a large sum of integers as a number, as any function does", async () => {
+  const rows = [0, 1].map(() => ({ n: 2n ** 53n - 1n }));
+  const files = { in: await tableOf([{ name: "n", type: INT64 }], rows) };
+  const sum =
+    'read(parquet({ columns: { n: "int" } }), "in").aggregate((of) => ({ n: of.sum("n") }))';
+  const fold = "of.fold('n', { start: () => '', add: (_, n) => typeof n, merge: (a, b) => a + b })";
+  const { text } = await outputOf(`${sum}.aggregate((of) => ({ type: ${fold} }))`, files);
+  expect(text).toBe("type\nnumber\n");
+});

@@ -116,10 +116,28 @@ test("a group shows the zero of its first record after the sort", async () => {
 
 test("a filter of groups sees the null that stands for the key's undefined too", async () => {
   const groups = from([1, 2, 3])
-    .map((n) => ({ key: n === 1 ? null : n === 2 ? undefined : { n } }))
+    .map((n) => ({
+      key: (n === 1 ? null : n === 2 ? undefined : { n }) as unknown as string | null,
+    }))
     .groupBy("key")
     .count();
   expect(await groups.filter(({ key }) => key === null).toArray()).toEqual([
     { key: null, count: 2 },
   ]);
+});
+
+test("a runtime filter may stand in a branch of concat that lacks its key", async () => {
+  const lines = (count: number, line: (id: number) => string) =>
+    Array.from({ length: count }, (_, id) => `${line(id)}\n`).join("");
+  using folder = new RunFolder({
+    "new.csv": `id,k\n${lines(300_000, (id) => `${id},${id}`)}`,
+    "old.csv": `id\n${lines(300_000, String)}`,
+    "job.ts": `import { csv, from } from "sheaf";
+      const recent = from(csv({ columns: { id: "int", k: "int" } }), { path: "new.csv" });
+      const old = from(csv({ columns: { id: "int" } }), { path: "old.csv" });
+      const wanted = recent.filter(({ id }) => id === 7).distinct();
+      export default recent.concat(old).groupBy("k").count().semiJoin(wanted, "k", "k");`,
+  });
+  expect((await sheaf(folder.path, "explain", "job.ts")).stdout).toContain("runtime filters");
+  expect((await sheaf(folder.path, "run", "job.ts", "-o", "-")).stdout).toBe("k,count\n7,1\n");
 });

@@ -51,6 +51,21 @@ export const KEY_PARTS: Readonly<Record<string, Make>> = {
     files: { "1/2/3/a": "a\n" },
     inputs: [["1", "2", "3"].slice(0, n).join("/")],
   }),
+  "the keys that a window sends": (n) => ({
+    job: `export default s.from(s.csv({ columns: { shop: "string", day: "int", n: "int" } }))
+      .groupBy("shop").sortBy("day").window((of) => ({ sum: of.running().sum("n") }))
+      .select(...${JSON.stringify(["sum", "shop", "day"].slice(0, n))});`,
+    files: { "in/a": "shop,day,n\na,1,10\n" },
+  }),
+  "the fields that a join keeps for the best records": (n) => ({
+    job: `const rows = s.from(s.csv({ columns: { id: "int", a: "int", b: "int", c: "int" } }));
+      const users = rows.distinct();
+      const ids = s.from(s.csv({ columns: { id: "int" } }), { path: "in/a" }).groupBy("id").count();
+      const top = ids.join(users, "id", "id").sortBy(([it]) => it.count).take(2)
+        .map(([, user]) => ({ ${["a: user.a", "b: user.b", "c: user.c"].slice(0, n)} }));
+      export default s.outputs({ top, users: users.sortBy("a") });`,
+    files: { "in/a": "id,a,b,c\n1,2,3,4\n2,5,6,7\n3,8,9,0\n" },
+  }),
   "its ETag"(n, _folder, server) {
     server.files.set("a", `${n}\n`);
     return { job: mapping("line"), inputs: [server.url("a")] };

@@ -16,6 +16,7 @@ import type { WholeGraph } from "../../query/physical/add-writers.ts";
 import type { Operator } from "../../query/physical/operators.ts";
 import {
   joinProjection,
+  projectionOf,
   shuffleProjection,
   storedProjection,
 } from "../../query/physical/projections.ts";
@@ -139,18 +140,18 @@ class DatasetParts {
   }
 
   all(): StepParts {
-    const { inputs, shuffles, reduced } = this.#work;
+    const { inputs, shuffles, reduced, drawsByIndex = false } = this.#work;
     const { operators, sources } = this.#graph;
-    const maps = inputs.map(({ root, isStored, links }): MapPart => {
+    const maps = inputs.map(({ root, isStored, links }, input): MapPart => {
       const source = isStored ? undefined : sources.find(({ operator }) => operator.id === root);
       const { format, fields, withKeys = false, records } = source ?? {};
       const part = this.#part([root], links, isStored ? "stored" : "read");
       const isListed = records !== undefined;
       return {
         ...part,
-        root: [format, fields, withKeys, part.root],
+        root: [format, fields, withKeys, part.root, drawsByIndex && input],
         format,
-        seesIndex: withKeys && format?.wholeFiles !== true,
+        seesIndex: drawsByIndex || (withKeys && format?.wholeFiles !== true),
         isListed,
       };
     });
@@ -180,8 +181,10 @@ class DatasetParts {
       const channel = shuffles.indexOf(id);
       const output = outputs.findIndex((each) => each.id === id);
       const stored = output !== -1 && storedProjection(this.#graph, operator);
+      // A join, a lookup or a parser leaves out the fields that no later operator reads.
+      const used = projectionOf(this.#graph.used[id]!);
       if (how === "reduced" || channel === -1)
-        return [this.#fieldsOf(operator), channel, output, stored];
+        return [this.#fieldsOf(operator), channel, output, stored, used];
       // The function of each group, and its sides, belong to the reduce tasks.
       const isCalled = operator.kind === "groups" && typeof operator.each === "function";
       const sent = isCalled ? { ...operator, each: 0, sides: [], needs: [] } : operator;

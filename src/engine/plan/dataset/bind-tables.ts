@@ -216,6 +216,7 @@ function seenByFunctions({ operators, outputs }: Graph, destinations: readonly D
       functionsAt(it).length > 0 ||
       it.kind === "calls" ||
       it.kind === "repeat" ||
+      ("measures" in it && it.measures.some(({ fold }) => fold !== undefined)) ||
       (it.kind === "groups" && typeof it.each === "function");
     for (const each of [...(hasCode || seen.has(it) ? inputsOf(it) : []), ...it.needs])
       seen.add(each);

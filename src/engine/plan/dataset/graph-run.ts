@@ -11,6 +11,7 @@ import { MIB } from "../../../base/limits.ts";
 import { taskFilePath } from "../../../files/commit/step-runs.ts";
 import { userLineOf } from "../../bundle/user-line.ts";
 import { has } from "../../query/expressions/walk.ts";
+import { shareStreams } from "../../query/operators/draw.ts";
 import { flowCode, hashOf } from "../../query/operators/flow-code.ts";
 import { plannedArrays } from "../../query/operators/planned-arrays.ts";
 import type { Work, WorkLink } from "../../query/operators/work.ts";
@@ -213,7 +214,13 @@ export class GraphRun {
     const isGuided = isPredictable(graph) && !step.keepsBorders;
     const tasks = tasksOf(step, roots, options, isGuided ? guess : undefined);
     const isHashed = hashesRecords(step, tasks.partitions);
-    const work = { ...planned, ...(isHashed && { isHashed }) };
+    const draws = step.inputs.some(({ links }) => links.some(({ to }) => to.kind === "draw"));
+    const drawsByIndex = draws && shareStreams(tasks.splits);
+    const work = {
+      ...planned,
+      ...(isHashed && { isHashed }),
+      ...(drawsByIndex && { drawsByIndex }),
+    };
     const locate = await this.#locateOf(roots.filter((root) => "files" in root));
     return {
       label: step.label,

@@ -6,6 +6,7 @@
  */
 
 import { BATCH_ROWS_MAX } from "../../../api/batch.ts";
+import type { Split } from "../../../api/input.ts";
 import { hashBytes } from "../../../base/bytes/hash.ts";
 import type { ChangeBatch } from "./batches/batch-ways.ts";
 import { asBatch, columnOf, listOf } from "./batches/columns.ts";
@@ -29,19 +30,28 @@ function mix(value: number): number {
   return (bits ^ (bits >>> 16)) >>> 0;
 }
 
+/** A path may differ between machines, but not its last part. */
+function streamOf({ segments }: Split): string {
+  const names = segments.map(
+    ({ file, start, run }) => run?.records ?? [file.name.split(/[/\\]/).at(-1), start],
+  );
+  return String(names);
+}
+
+/** Whether two splits would draw the same, as the files of partitions with equal names do. */
+export function shareStreams(splits: readonly Split[]): boolean {
+  return new Set(splits.map(streamOf)).size < splits.length;
+}
+
 export function drawSink(
-  { spec }: FlowTask,
+  { spec, work }: FlowTask,
   seed: number,
   next: Push,
 ): Sink & { drawAll: ChangeBatch } {
-  // A path may differ between machines, but not its last part.
-  const stream =
-    spec.kind === "map"
-      ? spec.split.segments.map(
-          ({ file, start, run }) => run?.records ?? [file.name.split(/[/\\]/).at(-1), start],
-        )
-      : spec.task;
-  const draw = priorities(seed, String(stream));
+  let stream = spec.kind === "map" ? streamOf(spec.split) : String(spec.task);
+  if (spec.kind === "map" && work.drawsByIndex)
+    stream += ` ${spec.split.input} ${spec.split.segments[0]?.file.index}`;
+  const draw = priorities(seed, stream);
   const values = new Float64Array(BATCH_ROWS_MAX);
   return {
     check: () => undefined,

@@ -190,7 +190,8 @@ async function lowerGroups(lowerer: Lowerer, node: NodeOf<"groups">): Promise<Op
 async function lowerJoin(lowerer: Lowerer, node: NodeOf<"join">): Promise<Operator> {
   const { how, key, otherKey, site } = node;
   const isNarrowed = isFilter(how);
-  const leftFrom = await lowerer.withFields(node.left, [key], site);
+  // A runtime filter may stand in a branch of `concat` that lacks the key.
+  const leftFrom = await lowerer.withFields(node.left, node.isRuntimeFilter ? [] : [key], site);
   const left = lowerer.builder.pick(leftFrom, [key], { record: "passed", site });
   const rightKeys = [otherKey].concat(node.high ?? []);
   const rightFrom = await lowerer.withFields(node.right, rightKeys, site);

@@ -11,7 +11,7 @@ import { isFilter, type Operator, type OperatorOf, wholeUseOf } from "./operator
 /** The whole value, or these fields of it, sorted by name. It is plain data, for a cache's keys. */
 export type Projection = "all" | readonly (readonly [name: string, inner: Projection])[];
 
-function projectionOf(use: FieldUse): Projection {
+export function projectionOf(use: FieldUse): Projection {
   if (typeof use !== "object") return "all";
   const names = [...use.keys()].filter((name) => name !== AS_LIST).sort();
   // An inherited method may read any field.
@@ -59,11 +59,8 @@ export function joinProjection(
   return result.find(([name]) => name === String(port))?.[1] ?? [];
 }
 
-/**
- * What a sort, a window, a `distinct` or a `groupBy` needs of the rows that it shuffles,
- * apart from the picked values before `first`.
- */
-export function shuffleProjection(graph: WholeGraph, operator: Operator, first = 0): Projection {
+/** What a sort, a window, a `distinct` or a `groupBy` needs of the rows that it shuffles. */
+export function shuffleProjection(graph: WholeGraph, operator: Operator): Projection {
   if (!("picked" in operator) || operator.kind === "join") return "all";
   const { fields, recordIndex } = operator.picked;
   const isPassed = operator.reads[0]!.others === "passed";
@@ -74,7 +71,13 @@ export function shuffleProjection(graph: WholeGraph, operator: Operator, first =
       : result;
   if (recordIndex !== undefined) return ofRow(recordIndex, projectionOf(record));
   const keys = fields
-    .slice(first)
+    .slice(operator.kind === "window" ? unsentKeys(operator) : 0)
     .map((name) => (name === undefined ? NO_USES : useAt([name], "kept")));
   return projectionOf(keys.reduce<FieldUse | undefined>(bothUses, record)!);
+}
+
+/** The reducer of a window gets its rows in order, so only ranges need the value of a sort key. */
+function unsentKeys({ picked, measures, descending }: OperatorOf<"window">): number {
+  const hasRanges = measures.some(({ frame }) => frame === "range" || frame === "duration");
+  return picked.fields.length - measures.length - (hasRanges ? descending.length : 0);
 }

@@ -47,10 +47,7 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
   const [accumulators, sends] = [accumulatorsOf(task, window), BatchedSends.of(task, writer)];
   const ranges = measures.filter(({ frame }) => frame === "range" || frame === "duration");
   const firstOrder = first - window.descending.length;
-  // The reducer gets its rows in order, so only ranges need the value of a key.
-  const sent = new Projector(
-    shuffleProjection(task.graph, window, ranges.length > 0 ? firstOrder : first),
-  );
+  const sent = new Projector(shuffleProjection(task.graph, window));
   const write = (row: unknown): boolean => {
     checkWindowed(picked.record(row), site);
     for (const [at, each] of accumulators.entries()) each.check(picked.values[first + at]!(row));

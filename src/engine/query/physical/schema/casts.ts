@@ -53,18 +53,24 @@ export function castsOf(operator: Operator, schemas: Schemas, isFinal: boolean):
   }
   const values =
     operator.kind === "join"
-      ? others.map((other, at) =>
-          joinCast(operator, at > 0 ? lastPart(types[0]!) : types[0]!, other),
-        )
+      ? joinCasts(operator, types[0]!, others)
       : types.map((type, at) =>
           at < types.length - operator.descending.length ? null : orderCast(type),
         );
   return values.some(Boolean) ? { values } : undefined;
 }
 
-/** What the upper bound of a range is compared with. */
-function lastPart(key: DataType): DataType {
-  return key.kind === "tuple" ? (key.items.at(-1) ?? UNKNOWN) : key;
+/** The last part of the key is compared with both bounds of a range, so they are cast alike. */
+function joinCasts(
+  join: OperatorOf<"join">,
+  key: DataType,
+  [other = UNKNOWN, high]: readonly DataType[],
+): (Cast | null)[] {
+  const cast = joinCast(join, key, other);
+  if (high === undefined) return [cast];
+  const own = joinCast(join, key.kind === "tuple" ? (key.items.at(-1) ?? UNKNOWN) : key, high);
+  const ofLow = cast?.to === "tuple" ? cast.items.at(-1)! : cast;
+  return [cast, isWideDecimal(high) ? own : ofLow && (own ?? ofLow)];
 }
 
 function isWideDecimal(type: DataType): type is ScalarType<"decimal"> {

@@ -1,15 +1,17 @@
 /**
- * Hands the records of an operator to several readers. A batch gives each branch records of its
- * own. So that single records behave alike, a branch that may change them gets copies.
+ * Hands the records of an operator to several readers. Most columns give each branch objects of
+ * its own. So that other records behave alike, a branch that may change them gets copies.
  *
  * A copy loses the identity of objects, which a program may compare. So only records that hold no
  * object of the program's are copied, and an audit finds a change to any other.
  */
 
+import type { Batch } from "../../../api/batch.ts";
 import type { Expression } from "../expressions/expression.ts";
 import { ANY_EFFECTS, type Effects } from "../expressions/uses.ts";
 import { nodesOf } from "../expressions/walk.ts";
 import { functionsAt, type Graph, type Operator } from "../physical/operators.ts";
+import { asColumn, sharesObjects } from "./batches/columns.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
 import type { FlowTask, Push } from "./flow-task.ts";
 import type { WorkLink } from "./work.ts";
@@ -26,18 +28,31 @@ export interface Branch {
   readonly reader?: Operator;
 }
 
-export function intoBranches(linked: Linked, from: Operator, branches: readonly Branch[]): Push {
-  const isAudit = linked.task.spec.reportsNondeterminism === true;
+export interface Branches {
+  readonly push: Push;
+  /** Whether all can get this batch itself. */
+  share(batch: Batch): boolean;
+}
+
+export function intoBranches(linked: Linked, from: Operator, all: readonly Branch[]): Branches {
+  const { spec, graph } = linked.task;
   const [copier, mayCopy] = [new RecordCopier(), holdsOnlyData(linked, from)];
-  const pushes = branches.map(({ push, reader }): Push => {
-    const mayChange =
-      reader &&
-      effectsIn(linked.task.graph, functionsFrom(linked, reader)).some(({ isPure }) => !isPure);
-    if (!(isAudit || (mayCopy && mayChange))) return push;
+  const mayChange = (reader: Operator | undefined) =>
+    reader && effectsIn(graph, functionsFrom(linked, reader)).some(({ isPure }) => !isPure);
+  const pushes = all.map(({ push, reader }): Push => {
+    if (spec.reportsNondeterminism !== true && !(mayCopy && mayChange(reader))) return push;
     return (record) => push(typeof record === "object" ? copier.copyIfFit(record) : record);
   });
-  return (record) => {
-    for (const push of pushes) push(record);
+  const copies = pushes.some((push, at) => push !== all[at]!.push);
+  return {
+    push(record) {
+      for (const push of pushes) push(record);
+    },
+    share(batch) {
+      // Each branch would parse these lines again.
+      if (batch.names.length === 0 && batch.recordAt?.json) return false;
+      return !(copies && sharesObjects(asColumn(batch)));
+    },
   };
 }
 

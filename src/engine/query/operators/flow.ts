@@ -108,11 +108,10 @@ export class Flow {
     this.#hasBranches = true;
     const all = intoBranches(this.#parts, operator, branches);
     const needsRecords = task.spec.reportsNondeterminism === true || this.#isCareful;
-    if (needsRecords || !branches.some(({ push }) => this.#ways.takerOf(push))) return all;
+    if (needsRecords || !branches.some(({ push }) => this.#ways.takerOf(push))) return all.push;
     const takes = branches.map(({ push }) => this.#ways.into(push, operator));
-    return this.#ways.add(all, (batch, base) => {
-      // Each branch would parse these lines again.
-      if (batch.names.length === 0 && batch.recordAt?.json) return false;
+    return this.#ways.add(all.push, (batch, base) => {
+      if (!all.share(batch)) return false;
       for (const take of takes) take(batch, base);
       return true;
     });

@@ -1,5 +1,3 @@
-/** The results of a batch take bounded memory, however large each is. */
-
 import { expect, test } from "vitest";
 import { type Batch, rowRange, valueAt } from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
@@ -27,6 +25,22 @@ test.each([
     options,
   );
   expect(map.columnsOf(batch, 0)!.rows).toEqual(rowRange(0, 5));
+});
+
+test("a batch that has failed leaves nothing behind", () => {
+  const f = (row: { size: number }) => (row.size > 0 ? row.size : "XL".repeat(row.size + 1));
+  const options = { progress: new ProgressCells(), id: 0, scope: undefined, isLast: true };
+  const map = new BatchedMap(
+    [{ f, returned: returnedBy(liftAlone(f, [INPUT]))!, isPure: true, isRepeatable: false }],
+    options,
+  );
+  const resultsOf = (...sizes: number[]) => {
+    const columns = [{ kind: "number", values: Float64Array.from(sizes), mayLack: false } as const];
+    const found = map.columnsOf({ names: ["size"], columns, rows: rowRange(0, sizes.length) }, 0)!;
+    return sizes.map((_, row) => valueAt(found.columns[0]!, row));
+  };
+  expect(() => resultsOf(0, 0, -2)).toThrow(RangeError);
+  expect(resultsOf(40, 0)).toEqual([40, "XL"]);
 });
 
 test("a large value that all rows repeat is not held for each", () => {

@@ -81,7 +81,8 @@ export class BatchedMap {
     const areColumns = this.#functions.map(({ returned }) =>
       returned.parts.map(({ path }) => path !== undefined && columnAt(batch, path) !== undefined),
     );
-    const key = JSON.stringify([areColumns, all.map((each) => [...each.keys()])]);
+    const fields = all.map((each) => Array.from(each, ([name, column]) => [name, !column]));
+    const key = JSON.stringify([areColumns, fields]);
     if (!this.#plans.has(key) && this.#plans.size < PLANS_MAX)
       this.#plans.set(key, this.#plan(all, areColumns));
     const plan = this.#plans.get(key);
@@ -172,6 +173,7 @@ interface Computed {
 }
 
 function computedOf({ loop, results }: Plan, batch: Batch, base: number): Computed {
+  for (const result of results) result.begin();
   const rows = loop ? batch.rows.subarray(0, loop(batch, base)) : batch.rows;
   return { rows, computed: results.map((result) => result.take(rows)) };
 }

@@ -60,6 +60,11 @@ export class ResultColumn {
     this.#others.fill(undefined);
   }
 
+  /** Forgets what a batch has kept before it failed. */
+  begin(): void {
+    this.#kinds = this.#count = 0;
+  }
+
   keep(row: number, value: unknown): void {
     this.numbers[row] = Number.NaN;
     while (this.#others.length < row) this.#others.push(undefined);
@@ -92,7 +97,7 @@ export class ResultColumn {
   take(rows: Int32Array): Column {
     const [values, others, kinds] = [this.numbers, this.#others, this.#kinds];
     const hasNumbers = this.#count < rows.length;
-    this.#kinds = this.#count = 0;
+    this.begin();
     const typed = hasNumbers && kinds > (MISSING | NULL) ? undefined : this.#typed(rows, kinds);
     const isPrimitive = (kinds & (DATE | NANOS | OBJECT)) === 0;
     if (typed === undefined) {

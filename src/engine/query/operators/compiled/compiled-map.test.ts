@@ -61,6 +61,13 @@ test.each([
   expect(columns[0]).toMatchObject({ nonNull: { kind } });
 });
 
+test("a flatMap gets the batches for whose types it has no results", async () => {
+  const { e } = await lifted("", "(r) => (typeof r.tags === 'string' ? r.tags.split(',') : [])");
+  const flatMap = compiledFlatMap(e, host, { isLast: true, arePure: true, mayCompare: false })!;
+  expect(flatMap(batchOf([{ tags: 1 }]), 0)).toBeUndefined();
+  expect(flatMap(batchOf([{ tags: "a,b" }]), 0)?.rows).toHaveLength(2);
+});
+
 test("an item and its list are columns only if no later function compares objects", async () => {
   const { e } = await lifted("", "(r) => r.all.map((item) => ({ item, all: r.all }))");
   let listed = 0;

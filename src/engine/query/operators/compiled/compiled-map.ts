@@ -56,7 +56,7 @@ export function compiledMap(
     return buffers.get(key)!;
   };
   const change: ChangeBatch = (batch, base) => {
-    const layout = new Layout(batch, 2 * varied.length + Number(isLast));
+    const layout = new Layout(batch, gives, isLast, varied.length);
     const plan = layout.planIn(plans, (input) => {
       const bound = bind(e, input);
       return bound && new MapPlan(bound, { isLast, gives, varied });

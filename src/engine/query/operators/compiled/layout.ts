@@ -71,9 +71,9 @@ export class Layout {
   /** Primitives that are equal for equal layouts. A string would take long to build and hash. */
   readonly #signature: unknown[];
 
-  /** `variant` is whatever else decides a plan. */
-  constructor(batch: Batch, variant = 0) {
-    this.#signature = [variant];
+  /** `variant` has the primitives that also decide a plan. */
+  constructor(batch: Batch, ...variant: unknown[]) {
+    this.#signature = variant;
     this.#add(asColumn(batch));
   }
 

@@ -95,7 +95,9 @@ export class MapPlan {
     this.#isLast = isLast;
     this.#copiesItems = gives === "listed";
     this.#varied = varied;
-    this.isPossible = true;
+    // The types of a layout may rule out all results.
+    this.isPossible = gives !== "listed" || sitesOf(bound.e).length > 0;
+    if (!this.isPossible) return;
     const storeRecord = (value: Expression) => {
       // Each place that makes a record comes to the same plan.
       for (const all of [this.encodings, this.#computed, this.#passedOn, this.#spreads])

@@ -1,0 +1,41 @@
+/** What operators keep for one batch, one layout or one branch does not show in another. */
+
+import { csv, from, ndjson } from "sheaf";
+import { expect, test } from "vitest";
+import { RunFolder } from "./support/run-folder.ts";
+
+const OPTIONS = { slots: 1, mapTasks: 1 };
+type Row = Record<string, string>;
+
+test("one function serves a map and a flatMap", async () => {
+  using folder = new RunFolder({ "a.csv": "from,to\na,b\nc,d\n" });
+  const edges = from(csv(), { path: folder.at("a.csv") });
+  const ends = (edge: Row) => [edge.from, edge.to];
+  const counts = edges.map(ends).distinct().count().concat(edges.flatMap(ends).distinct().count());
+  expect(await counts.sortBy("count").toArray(OPTIONS)).toEqual([{ count: 2 }, { count: 4 }]);
+});
+
+test.each([
+  ["id\n1\n", "currency,id\nCHF,2\n"],
+  ["currency,id\nCHF,2\n", "id\n1\n"],
+])("a default before a spread is computed for one file and copied for another", async (a, b) => {
+  using folder = new RunFolder({ "in/a.csv": a, "in/b.csv": b });
+  const found = await from(csv(), { path: folder.at("in") })
+    .map((row) => ({ currency: "EUR", ...row, hex: Buffer.from(row.id!).toString("hex") }))
+    .sortBy("hex")
+    .toArray(OPTIONS);
+  expect(found).toEqual([
+    { currency: "EUR", id: "1", hex: "31" },
+    { currency: "CHF", id: "2", hex: "32" },
+  ]);
+});
+
+test("a branch does not see what another does to a computed list", async () => {
+  using folder = new RunFolder({ "a.ndjson": '{"tags":"c b a"}\n' });
+  const lists = from(ndjson<Row>(), { path: folder.at("a.ndjson") }).map((row) => ({
+    tags: row.tags!.split(" "),
+  }));
+  const least = lists.map(({ tags }) => ({ tag: tags.sort()[0] }));
+  const both = least.concat(lists.map(({ tags }) => ({ tag: tags[0] })));
+  expect(await both.sortBy("tag").toArray(OPTIONS)).toEqual([{ tag: "a" }, { tag: "c" }]);
+});

@@ -5,6 +5,8 @@
  * `scalars.ts` defines what each type does with values, and `type-names.ts` how programs name it.
  */
 
+import { EXACT_DIGITS } from "./decimal.ts";
+
 export type TimeUnit = "ms" | "us" | "ns";
 
 /** The parameters of each scalar type. */
@@ -95,6 +97,11 @@ export function structOf(fields: readonly Field[], isOpen = false): StructType {
 
 export function isScalar(type: DataType): type is ScalarType {
   return !["struct", "list", "map", "tuple", "encoded", "unknown"].includes(type.kind);
+}
+
+/** Whether it has more digits than a number, so that a reader may give it as a string. */
+export function isWideDecimal(type: DataType): type is ScalarType<"decimal"> {
+  return type.kind === "decimal" && type.precision > EXACT_DIGITS;
 }
 
 /** Whether the test holds for a type, or for one inside it. */

@@ -1,6 +1,14 @@
 /** The common type of two columns: those of a table's files, or those that `concat` appends. */
 
-import { type DataType, type Field, nullable, structOf, tentative, UNKNOWN } from "./data-type.ts";
+import {
+  type DataType,
+  type Field,
+  isWideDecimal,
+  nullable,
+  structOf,
+  tentative,
+  UNKNOWN,
+} from "./data-type.ts";
 import { DECIMAL_DIGITS_MAX } from "./decimal.ts";
 import { TICKS_PER_MS } from "./times.ts";
 import { typeName } from "./type-names.ts";
@@ -48,6 +56,10 @@ function widened(a: DataType, b: DataType): DataType {
     if (a.storedAs && b.storedAs && typeName(a.storedAs) === typeName(b.storedAs)) return a;
     return a.spells && b.spells ? { ...a, spells: unify(a.spells, b.spells) } : { kind: "string" };
   }
+  // Of decimals that are read as strings, only the wide ones keep their kind.
+  const [text, other] = a.kind === "string" ? [a, b] : [b, a];
+  if (text.kind === "string" && text.spells?.kind === "decimal" && isWideDecimal(other))
+    return widenedNumber(text.spells, other);
   if (a.kind === "timestamp" && b.kind === "timestamp" && a.isUtc === b.isUtc) {
     if (a.isInt96 || b.isInt96) return a.isInt96 ? a : b;
     const finer = TICKS_PER_MS[a.unit] > TICKS_PER_MS[b.unit] ? a : b;
@@ -69,6 +81,13 @@ function widenedNumber(a: DataType, b: DataType): DataType {
     const precision = Math.max(a.precision - a.scale, b.precision - b.scale) + scale;
     return precision > DECIMAL_DIGITS_MAX ? UNKNOWN : { ...a, precision, scale };
   }
+  // Such decimals may be strings, which only their type orders among integers.
+  const [int, wide] = a.kind === "int" ? [a, b] : [b, a];
+  if (int.kind === "int" && isWideDecimal(wide))
+    return widenedNumber(
+      { kind: "decimal", precision: `${2n ** BigInt(int.bits)}`.length, scale: 0 },
+      wide,
+    );
   const isMixed = [a.kind, b.kind].sort().join() === "float,int";
   return isMixed ? { kind: "float", bits: 64, isTentative: true } : UNKNOWN;
 }

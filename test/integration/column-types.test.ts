@@ -413,3 +413,46 @@ test("a fold gets a large sum of integers as a number, as any function does", as
   const { text } = await outputOf(`${sum}.aggregate((of) => ({ type: ${fold} }))`, files);
   expect(text).toBe("type\nnumber\n");
 });
+
+describe("decimals of more than 15 digits", () => {
+  const decimal = (precision: number, scale: number) =>
+    ({ kind: "decimal", precision, scale }) as const;
+  const fileOf = (type: DataType, ...values: unknown[]) =>
+    tableOf(
+      [{ name: "n", type }],
+      values.map((n) => ({ n })),
+    );
+  const linesOf = async (expression: string, files: Files) =>
+    (await outputOf(expression, files)).text.trim().split("\n").slice(1);
+
+  test("do not take a string that a function has padded", async () => {
+    const files = { in: await fileOf(decimal(38, 0), 501) };
+    const padded = 'rows.map((r) => { r.n = String(r.n).padStart(5, "0"); return r; })';
+    expect(await typesIn(padded, files)).toBe("n string");
+  });
+
+  test("are ordered by value beside narrower ones that are read as strings", async () => {
+    const files = {
+      "in/a.parquet": await fileOf(decimal(10, 2), 100, 9),
+      "in/b.parquet": await fileOf(decimal(18, 2), 20),
+    };
+    const sorted = 'read(parquet({ columns: { n: "string" } }), "in").sortBy("n")';
+    expect(await linesOf(sorted, files)).toEqual(["9.00", "20.00", "100.00"]);
+  });
+
+  test("are ordered by value beside integers", async () => {
+    const files = {
+      "in/a.parquet": await fileOf(decimal(20, 2), "-12345678901234.56"),
+      "in/b.parquet": await fileOf(INT64, 5),
+    };
+    expect(await linesOf('rows.sortBy("n")', files)).toEqual(["-12345678901234.56", "5"]);
+    expect(await typesIn("rows", files)).toBe("n decimal(22,2)");
+  });
+
+  test("are a number for a function, also if the same sum is written whole", async () => {
+    const files = { in: await fileOf(decimal(18, 6), "9000000000.000001", "9000000000.000002") };
+    const sum = 'rows.aggregate((of) => ({ n: of.sum("n") }))';
+    const both = `${sum}.concat(${sum}.map(({ n }) => ({ n: typeof n })))`;
+    expect((await linesOf(both, files)).sort()).toEqual(["18000000000.000003", "number"]);
+  });
+});

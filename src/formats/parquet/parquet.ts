@@ -37,7 +37,10 @@ export interface ParquetOptions<C extends ParquetColumns> {
   readonly columns?: C;
   /** If true, rows also have the columns that `columns` does not name, in the file's order. */
   readonly others?: boolean;
-  /** The zone of timestamp columns that have none, such as `"Europe/Berlin"`; UTC by default. */
+  /**
+   * The zone of timestamp columns that have none, such as `"Europe/Berlin"`; UTC by default. It
+   * does not apply within lists, maps and structs, or to columns of strings.
+   */
   readonly timeZone?: string;
 }
 

@@ -9,12 +9,12 @@ import {
   type DataType,
   type Field,
   isScalar,
+  isWideDecimal,
   required,
   STRING,
   structOf,
   UNKNOWN,
 } from "../../types/data-type.ts";
-import { EXACT_DIGITS } from "../../types/decimal.ts";
 import { scalarOf } from "../../types/scalars.ts";
 import { type TypeName, typeName, typeNamed } from "../../types/type-names.ts";
 import { unify } from "../../types/unify.ts";
@@ -201,6 +201,5 @@ function readType(stored: DataType, kind: TypeName | undefined): DataType {
   const { order, family } = scalarOf(stored);
   if (!order) return family === "string" ? stored : STRING;
   // Of the general names, only "string" can read a wide decimal.
-  const isWide = stored.kind === "decimal" && stored.precision > EXACT_DIGITS;
-  return isWide ? stored : { kind: "string", spells: stored };
+  return isWideDecimal(stored) ? stored : { kind: "string", spells: stored };
 }

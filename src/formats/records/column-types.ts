@@ -5,7 +5,7 @@
 
 import type { OutputColumnType } from "../../api/dataset/write-options.ts";
 import { type DataType, type Field, isProven, isScalar, structOf } from "../../types/data-type.ts";
-import { Decimal } from "../../types/decimal.ts";
+import { Decimal, decimalOf } from "../../types/decimal.ts";
 import { scalarOf } from "../../types/scalars.ts";
 import { parseColumnType, typeNamed } from "../../types/type-names.ts";
 import { type Row, rowValues } from "../rows/make-row.ts";
@@ -100,11 +100,17 @@ function presentFitTest(type: DataType): (value: unknown) => boolean {
     case "float":
       return (value) => typeof value === "number" && isExactFloat(value, type.bits);
     default: {
-      const { store, family } = scalarOf(type);
-      // A reader gives a string only for a time that no Date can hold.
-      const isConverted = (value: unknown) =>
+      const { store, parse, family } = scalarOf(type);
+      // A reader gives a string only for a time that no Date can hold, and others in one spelling.
+      const isOwnText = (text: string) =>
         family === "date"
-          ? typeof value === "string" && /^\d/.test(value)
+          ? /^\d/.test(text)
+          : type.kind === "uuid"
+            ? parse(text) !== text
+            : type.kind === "decimal" && String(decimalOf(text)) !== text;
+      const isConverted = (value: unknown) =>
+        typeof value === "string"
+          ? isOwnText(value)
           : value instanceof Decimal && type.kind !== "decimal";
       return (value) => !isConverted(value) && store(value) !== undefined;
     }

@@ -92,6 +92,9 @@ export async function bindTables(
   if (!isOptimized || !mayGain(nodesOf(plan))) return stated;
   const optimizer = await (await import("./optimize-plan.ts")).Optimizer.open(plan, tables, bundle);
   const [{ properties }, mayRescan] = [optimizer, settingOf(settings, "skipBadRecords") === 0];
+  for (const { id, site } of written.graph.operators)
+    if (stated.rewrites.casts[id]?.measures?.some(({ mayWiden }) => mayWiden))
+      properties.widening.add(site);
   const bindPlan: Revising["bind"] = async (candidate, cardinality) => {
     let bound = stated;
     if (candidate !== plan) {

@@ -19,6 +19,8 @@ export class Properties {
   readonly #simplified = new WeakMap<ValueType, Map<object, Expression>>();
   /** The functions that rules have made. */
   readonly generated = new Map<object, Expression>();
+  /** The aggregates whose sums no function gets, so that they may keep all digits as a string. */
+  readonly widening = new Set<Site>();
 
   constructor(
     expressions: ReadonlyMap<object, Expression>,

@@ -27,6 +27,7 @@ function isEquivalent(one: PlanNode, other: PlanNode, properties: Properties): b
   const [inputs, others] = [inputsOf(one), inputsOf(other)];
   if (inputs.length === 0) return one.site === other.site;
   if (one.kind === "repeat" || inputs.length !== others.length) return false;
+  if (properties.widening.has(one.site) !== properties.widening.has(other.site)) return false;
   if (settingsOf(one) !== settingsOf(other)) return false;
   return inputs.every((input, port) => {
     if (!isEquivalent(input, others[port]!, properties)) return false;

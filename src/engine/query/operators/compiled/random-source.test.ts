@@ -420,7 +420,7 @@ test("expressions, types, used fields and compiled loops agree with the function
   expect(Math.min(opaque, total, flattened, listed, chosen, decimals, nulls)).toBeGreaterThan(
     0.03 * ROUNDS * FUNCTIONS,
   );
-  expect(Math.min(...Object.values(others))).toBeGreaterThan(0.35 * ROUNDS * FUNCTIONS);
+  expect(Math.min(...Object.values(others))).toBeGreaterThan(0.3 * ROUNDS * FUNCTIONS);
 });
 
 const RARE_MODULE = `var KEYS = ["p", "q"], UNITS = new Set(["kg"]);

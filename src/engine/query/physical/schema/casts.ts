@@ -12,11 +12,11 @@ import { show } from "../../../../base/wording/show.ts";
 import {
   type DataType,
   isScalar,
+  isWideDecimal,
   memberOf,
-  type ScalarType,
   UNKNOWN,
 } from "../../../../types/data-type.ts";
-import { Decimal, EXACT_DIGITS, unscaler } from "../../../../types/decimal.ts";
+import { Decimal, unscaler } from "../../../../types/decimal.ts";
 import { scalarOf } from "../../../../types/scalars.ts";
 import { typeName } from "../../../../types/type-names.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
@@ -71,10 +71,6 @@ function joinCasts(
   const own = joinCast(join, key.kind === "tuple" ? (key.items.at(-1) ?? UNKNOWN) : key, high);
   const ofLow = cast?.to === "tuple" ? cast.items.at(-1)! : cast;
   return [cast, isWideDecimal(high) ? own : ofLow && (own ?? ofLow)];
-}
-
-function isWideDecimal(type: DataType): type is ScalarType<"decimal"> {
-  return type.kind === "decimal" && type.precision > EXACT_DIGITS;
 }
 
 function tupleCast(items: readonly (Cast | null)[]): Cast | null {

@@ -254,6 +254,14 @@ test.each([
   [`${ENUM} var f = () => { E.A = 1; };`, "E[r.n]"],
   [`${SPACE} var f = () => { S.MIN++; };`, "S.big(r)"],
   [SPACE.replace("S2.big =", "S2.f = () => S2.MIN++; S2.big ="), "S.big(r)"],
+  ["var z = { n: 0 }, S = structuredClone({ a: z, b: z }); var f = () => S.a.n++;", "S.b.n"],
+  ['var T = { "@": [] }; var f = () => T["@"].push(1);', "T[r.s].length"],
+  ["var G = /x/; G.n = 0; var f = () => ++G.n;", "G.n"],
+  ["var S = { n: 0, add() { super.n = 1; } }; var f = () => S.add();", "S.n"],
+  [
+    "var box = { n: 0 }; function* each() { this.box.n++; } var T = { box, [Symbol.iterator]: each }; var f = () => { for (const _ of T); };",
+    "box.n",
+  ],
 ])("with %s, %s may change", async (module, body) => {
   expect(opaqueReasons((await lifted(module, `(r) => ${body}`)).e)).not.toEqual([]);
 });

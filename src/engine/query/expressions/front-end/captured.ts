@@ -31,14 +31,15 @@ function isDecimal(value: object): boolean {
 }
 
 function isPattern(value: object): value is RegExp {
-  return types.isRegExp(value) && Object.getPrototypeOf(value) === RegExp.prototype;
+  const isPlain = types.isRegExp(value) && Object.getPrototypeOf(value) === RegExp.prototype;
+  return isPlain && Reflect.ownKeys(value).length === 1;
 }
 
 /** Whether the object's own properties stay as they are. */
 function keepsProperties({ value, changeable }: Captured): boolean {
   const usesThis = (it: unknown) =>
     typeof it === "function" &&
-    /\bthis\b|\[native code]/.test(Function.prototype.toString.call(it));
+    /\b(this|super)\b|\[native code]/.test(Function.prototype.toString.call(it));
   const contents = types.isTypedArray(value) ? undefined : contentsOf(value);
   if (contents === undefined || contents.some(usesThis)) return false;
   const isRecord = Object.getPrototypeOf(value) === Object.prototype;

@@ -4,11 +4,11 @@ import type { Path } from "../uses.ts";
 
 /** In a path: any property or element. A last step such as "push()" is a call of that method. */
 export const ANY_KEY = "*";
-/** In a path: any key or value of a `Map`. */
-export const MAP_ENTRY = "@";
+/** In a path: any key or value of a `Map`. It must differ from the names of properties. */
+export const MAP_ENTRY = "\0entry";
 
 /** As a whole path: it is a class or an instance, and the paths cover what its methods change. */
-export const OWN_CLASS = "#";
+export const OWN_CLASS = "\0class";
 
 /** What may change of the part `name`, if these paths of the whole may. */
 export function below(paths: readonly Path[], name: string): Path[] {

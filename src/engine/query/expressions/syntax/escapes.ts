@@ -300,6 +300,8 @@ export class Escapes {
       arguments: [first, second],
     } = call;
     const name = this.#calls.globalName(callee);
+    // A clone has an object in as many places as the original.
+    if (name === "structuredClone") return PARTS;
     if (DETACHES.test(name) || (name === "JSON.parse" && !second)) return NONE;
     if (COPIES.test(name)) return second ? PARTS : ifAny(first ? this.#made(first) : NONE);
     if (name === "Object.freeze" && first) return this.#made(first);

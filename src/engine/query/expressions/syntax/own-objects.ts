@@ -109,10 +109,15 @@ export function hasThis(literal: ObjectExpression): boolean {
   const mayPose = literal.properties.some(
     (it) =>
       it.type === "ObjectProperty" &&
-      isReading(nameOf(it.key, it.computed) ?? "") &&
+      (isReading(nameOf(it.key, it.computed) ?? "") || isWellKnownSymbol(it.key)) &&
       !/Literal$|^(Arr|Object|Unary|Binary)/.test(it.value.type),
   );
   return (
-    mayPose || [...treeOf(literal).parents.keys()].some(({ type }) => type === "ThisExpression")
+    mayPose || [...treeOf(literal).parents.keys()].some(({ type }) => /^(This|Super)/.test(type))
   );
+}
+
+/** The language calls such a method by itself. */
+function isWellKnownSymbol(key: Node): boolean {
+  return "object" in key && key.object.type === "Identifier" && key.object.name === "Symbol";
 }

@@ -19,6 +19,7 @@ import {
   projectionOf,
   shuffleProjection,
   storedProjection,
+  windowProjection,
 } from "../../query/physical/projections.ts";
 import type { StepCode, StepJob } from "../../task/step-code.ts";
 
@@ -193,7 +194,9 @@ class DatasetParts {
         .map(([, , port]) =>
           operator.kind === "join"
             ? joinProjection(this.#graph, operator, port)
-            : shuffleProjection(this.#graph, operator),
+            : operator.kind === "window"
+              ? windowProjection(this.#graph, operator)
+              : shuffleProjection(this.#graph, operator),
         );
       return [this.#fieldsOf(sent), channel, isCalled, projections];
     });

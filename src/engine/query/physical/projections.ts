@@ -59,8 +59,11 @@ export function joinProjection(
   return result.find(([name]) => name === String(port))?.[1] ?? [];
 }
 
-/** What a sort, a window, a `distinct` or a `groupBy` needs of the rows that it shuffles. */
-export function shuffleProjection(graph: WholeGraph, operator: Operator): Projection {
+/**
+ * What a sort, a window, a `distinct` or a `groupBy` needs of the rows that it shuffles,
+ * apart from the picked values before `first`.
+ */
+export function shuffleProjection(graph: WholeGraph, operator: Operator, first = 0): Projection {
   if (!("picked" in operator) || operator.kind === "join") return "all";
   const { fields, recordIndex } = operator.picked;
   const isPassed = operator.reads[0]!.others === "passed";
@@ -71,13 +74,15 @@ export function shuffleProjection(graph: WholeGraph, operator: Operator): Projec
       : result;
   if (recordIndex !== undefined) return ofRow(recordIndex, projectionOf(record));
   const keys = fields
-    .slice(operator.kind === "window" ? unsentKeys(operator) : 0)
+    .slice(first)
     .map((name) => (name === undefined ? NO_USES : useAt([name], "kept")));
   return projectionOf(keys.reduce<FieldUse | undefined>(bothUses, record)!);
 }
 
-/** The reducer of a window gets its rows in order, so only ranges need the value of a sort key. */
-function unsentKeys({ picked, measures, descending }: OperatorOf<"window">): number {
+/** What a window sends. Its reducer gets the rows in order, so only ranges need a sort key. */
+export function windowProjection(graph: WholeGraph, window: OperatorOf<"window">): Projection {
+  const { picked, measures, descending } = window;
   const hasRanges = measures.some(({ frame }) => frame === "range" || frame === "duration");
-  return picked.fields.length - measures.length - (hasRanges ? descending.length : 0);
+  const first = picked.values.length - measures.length - (hasRanges ? descending.length : 0);
+  return shuffleProjection(graph, window, first);
 }

@@ -446,7 +446,7 @@ const QUERIES: Query[] = [
     (rows) => {
       const named = rows.map((it) => ({ ...it, name: `é${it.id}` })).filter((it) => it.id % 3 > 0);
       return rows
-        .using({ byId: named.asMap("id"), byName: named.asMap("name") })
+        .using({ byId: named.asMap("id"), byName: named.asMap((it) => `é${it.id}`) })
         .filter((it, { byId }) => byId.has(it.shop!) || byId.get(it.id / 2)?.price !== undefined)
         .flatMap((it, { byName }) => {
           const other = byName.get(`é${it.id + 1}`);

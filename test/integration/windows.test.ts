@@ -269,6 +269,8 @@ test("a sample draws independently from files with one name", async () => {
   const ids = `id\n${range(1000).join("\n")}\n`;
   using folder = new RunFolder(Object.fromEntries(range(4).map((day) => [`in/${day}/a.csv`, ids])));
   const rows = from(csv({ columns: { id: "int" } }), { path: folder.at("in/*/a.csv") });
-  await run(rows.sample(40), { output: folder.at("out.csv"), mapTasks: 4 });
-  expect(new Set(folder.read("out.csv").split("\n")).size).toBeGreaterThan(35);
+  for (const [at, all] of [rows, rows.concat(rows)].entries()) {
+    await run(all.sample(40), { output: folder.at(`${at}.csv`), mapTasks: 4 });
+    expect(new Set(folder.read(`${at}.csv`).split("\n")).size).toBeGreaterThan(35);
+  }
 });

@@ -141,7 +141,7 @@ class DatasetParts {
   }
 
   all(): StepParts {
-    const { inputs, shuffles, reduced, drawsByIndex = false } = this.#work;
+    const { inputs, shuffles, reduced, drawnPathParts } = this.#work;
     const { operators, sources } = this.#graph;
     const maps = inputs.map(({ root, isStored, links }, input): MapPart => {
       const source = isStored ? undefined : sources.find(({ operator }) => operator.id === root);
@@ -150,9 +150,9 @@ class DatasetParts {
       const isListed = records !== undefined;
       return {
         ...part,
-        root: [format, fields, withKeys, part.root, drawsByIndex && input],
+        root: [format, fields, withKeys, part.root, drawnPathParts && [drawnPathParts, input]],
         format,
-        seesIndex: drawsByIndex || (withKeys && format?.wholeFiles !== true),
+        seesIndex: withKeys && format?.wholeFiles !== true,
         isListed,
       };
     });

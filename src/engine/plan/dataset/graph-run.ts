@@ -11,7 +11,7 @@ import { MIB } from "../../../base/limits.ts";
 import { taskFilePath } from "../../../files/commit/step-runs.ts";
 import { userLineOf } from "../../bundle/user-line.ts";
 import { has } from "../../query/expressions/walk.ts";
-import { shareStreams } from "../../query/operators/draw.ts";
+import { tellingPathParts } from "../../query/operators/draw.ts";
 import { flowCode, hashOf } from "../../query/operators/flow-code.ts";
 import { plannedArrays } from "../../query/operators/planned-arrays.ts";
 import type { Work, WorkLink } from "../../query/operators/work.ts";
@@ -214,12 +214,12 @@ export class GraphRun {
     const isGuided = isPredictable(graph) && !step.keepsBorders;
     const tasks = tasksOf(step, roots, options, isGuided ? guess : undefined);
     const isHashed = hashesRecords(step, tasks.partitions);
-    const draws = step.inputs.some(({ links }) => links.some(({ to }) => to.kind === "draw"));
-    const drawsByIndex = draws && shareStreams(tasks.splits);
+    const draws = step.inputs.map(({ links }) => links.some(({ to }) => to.kind === "draw"));
+    const drawnPathParts = tellingPathParts(tasks.splits.filter(({ input }) => draws[input ?? 0]));
     const work = {
       ...planned,
       ...(isHashed && { isHashed }),
-      ...(drawsByIndex && { drawsByIndex }),
+      ...(drawnPathParts > 0 && { drawnPathParts }),
     };
     const locate = await this.#locateOf(roots.filter((root) => "files" in root));
     return {

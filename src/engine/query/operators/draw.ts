@@ -30,17 +30,27 @@ function mix(value: number): number {
   return (bits ^ (bits >>> 16)) >>> 0;
 }
 
-/** A path may differ between machines, but not its last part. */
-function streamOf({ segments }: Split): string {
-  const names = segments.map(
-    ({ file, start, run }) => run?.records ?? [file.name.split(/[/\\]/).at(-1), start],
-  );
-  return String(names);
+const PATH_PARTS_MAX = 32;
+
+/** A path may differ between machines, but not its last parts. */
+function streamOf({ segments, input }: Split, parts: number): string {
+  const names = segments.map(({ file, start, run }) => {
+    if (run && parts === 0) return run.records;
+    return [file.name.split(/[/\\]/).slice(-Math.max(1, parts)), start];
+  });
+  return parts === 0 ? String(names) : `${input} ${names}`;
 }
 
-/** Whether two splits would draw the same, as the files of partitions with equal names do. */
-export function shareStreams(splits: readonly Split[]): boolean {
-  return new Set(splits.map(streamOf)).size < splits.length;
+/**
+ * How many parts of their paths tell these splits apart, together with their inputs. It is 0 if the
+ * names of their files do, which those in partitions do not.
+ */
+export function tellingPathParts(splits: readonly Split[]): number {
+  const differ = (parts: number) =>
+    new Set(splits.map((split) => streamOf(split, parts))).size === splits.length;
+  let parts = 0;
+  while (parts < PATH_PARTS_MAX && !differ(parts)) parts++;
+  return parts;
 }
 
 export function drawSink(
@@ -48,10 +58,8 @@ export function drawSink(
   seed: number,
   next: Push,
 ): Sink & { drawAll: ChangeBatch } {
-  let stream = spec.kind === "map" ? streamOf(spec.split) : String(spec.task);
-  if (spec.kind === "map" && work.drawsByIndex)
-    stream += ` ${spec.split.input} ${spec.split.segments[0]?.file.index}`;
-  const draw = priorities(seed, stream);
+  const stream = spec.kind === "map" ? streamOf(spec.split, work.drawnPathParts ?? 0) : spec.task;
+  const draw = priorities(seed, String(stream));
   const values = new Float64Array(BATCH_ROWS_MAX);
   return {
     check: () => undefined,

@@ -17,7 +17,7 @@ import { freezeAll, freezeEntries, type OpenValues } from "./frozen-values.ts";
 import { joinKeys } from "./join/join-keys.ts";
 import { KeyIndex } from "./join/key-index.ts";
 import { Budget } from "./vectors/store.ts";
-import type { Vector } from "./vectors/vector.ts";
+import { Vector } from "./vectors/vector.ts";
 
 type MapNode = SideNode & { readonly kind: "map" };
 
@@ -28,53 +28,53 @@ export interface KeyedRows {
 }
 
 export class MapSide {
+  readonly size: number;
   readonly #node: MapNode;
-  readonly #records: Vector;
   readonly #open: OpenValues;
-  #map: ReadonlyMap<unknown, unknown> | undefined;
-  /** Set if the keys are this column of the records, and are all strings or all numbers. */
-  readonly #column: string | undefined;
+  /** The columns, with the field that has the keys, until the `Map` takes their place. */
+  #held: { readonly records: Vector; readonly field: string } | ReadonlyMap<unknown, unknown>;
 
   /** `field` is set if the key is known to be that field of a record. */
   constructor(node: MapNode, field: string | undefined, records: Vector, open: OpenValues) {
+    this.size = records.length;
     this.#node = node;
-    this.#records = records;
     this.#open = open;
-    this.#column = field !== undefined && isUniqueColumn(records, field) ? field : undefined;
-    if (this.#column === undefined) this.asMap();
-  }
-
-  get size(): number {
-    return this.#records.length;
+    const hasColumn = field !== undefined && isUniqueColumn(records, field);
+    this.#held = hasColumn ? { records, field } : this.#mapOf(records);
   }
 
   asMap(): ReadonlyMap<unknown, unknown> {
-    if (this.#map !== undefined) return this.#map;
-    const records = Array.from({ length: this.size }, (_, index) =>
-      freezeAll(this.#records.at(index), this.#open),
-    );
-    this.#map = recordsByKey(this.#node, records);
-    return this.#map;
+    if ("records" in this.#held) this.#held = this.#mapOf(this.#held.records);
+    return this.#held;
+  }
+
+  #mapOf(records: Vector): ReadonlyMap<unknown, unknown> {
+    const frozen = (_: unknown, index: number) => freezeAll(records.at(index), this.#open);
+    return recordsByKey(this.#node, Array.from({ length: records.length }, frozen));
   }
 
   /** Undefined unless the keys are all strings or all numbers. */
   get keyKind(): "text" | "number" | undefined {
-    if (this.#column !== undefined)
-      return fieldOf(this.#records.slice(0, 1), this.#column)!.kind as "text" | "number";
-    const keys = [...this.asMap().keys()];
+    const held = this.#held;
+    if ("records" in held)
+      return fieldOf(held.records.slice(0, 1), held.field)!.kind as "text" | "number";
+    const keys = [...held.keys()];
     if (keys.every((it) => typeof it === "string")) return "text";
     return keys.every((it) => typeof it === "number" && !Number.isNaN(it)) ? "number" : undefined;
   }
 
   *batches(): Generator<KeyedRows> {
-    const computed = this.#column === undefined ? [...this.asMap().keys()] : undefined;
-    if (this.#map === undefined) noteFastPath("side columns", this.size);
-    for (const [records, rows, first] of slicesOf(this.#records)) {
-      const keys: Column = computed
-        ? { kind: "values", at: (row) => computed[first + row] }
-        : fieldOf(records, this.#column!)!;
-      yield { keys, records, rows };
+    const held = this.#held;
+    if ("records" in held) {
+      noteFastPath("side columns", this.size);
+      for (const [records, rows] of slicesOf(held.records))
+        yield { keys: fieldOf(records, held.field)!, records, rows };
+      return;
     }
+    const [keys, all] = [[...held.keys()], new Vector(new Budget(this.size))];
+    for (const record of held.values()) all.add(record);
+    for (const [records, rows, first] of slicesOf(all))
+      yield { keys: { kind: "values", at: (row) => keys[first + row] }, records, rows };
   }
 }
 

@@ -50,8 +50,8 @@ export interface Work {
   readonly shuffles: readonly number[];
   /** Set if the shuffle hashes its records instead of sorting them (`hash-shuffle/packs.ts`). */
   readonly isHashed?: boolean;
-  /** Set if a `sample` cannot tell some splits apart by their names (`draw.ts`). */
-  readonly drawsByIndex?: boolean;
+  /** The `tellingPathParts` of the splits that are sampled, unless it is 0. */
+  readonly drawnPathParts?: number;
   /** Those joins among them with a stored side, whose keys are a runtime filter for the other. */
   readonly filtered?: readonly number[];
   /** The links in the reduce tasks. */

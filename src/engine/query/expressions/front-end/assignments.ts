@@ -37,9 +37,10 @@ export function update(machine: Machine, node: UpdateExpression, frame: Frame): 
   return node.prefix ? now : isPlain ? old : by(0);
 }
 
-/** Returns whether it has a computed key. */
+/** Returns whether it has a computed key that is no literal. */
 function checkTarget(machine: Machine, target: Node, frame: Frame): boolean {
   if (target.type !== "MemberExpression" || !target.computed) return false;
+  if (/^(String|Numeric)Literal$/.test(target.property.type)) return false;
   const [steps] = machine.build.apart(() =>
     withoutAssignments(frame, () => machine.expression(target.property, frame)),
   );

@@ -222,7 +222,7 @@ function isOtherIterable(machine: Machine, given: Expression): boolean {
   if (e.kind === "operator" && SELECTS.test(e.name))
     return e.args.slice(-2).some((it) => isOtherIterable(machine, it));
   const { value } = (e.kind === "constant" ? e : machine.build.known(e)) ?? {};
-  return value != null && !Array.isArray(value);
+  return value != null && value !== "" && !Array.isArray(value);
 }
 
 function restOf({ build }: Machine, list: Expression, first: number, maker: Node): Expression {

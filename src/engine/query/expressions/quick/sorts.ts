@@ -2,7 +2,7 @@
 
 const FEW_ITEMS = 16;
 
-/** `list.toSorted()`, which keeps the holes of an array. */
+/** A sorted copy. Unlike `toSorted`, it keeps the holes of an array. */
 export function quickSorted(list: readonly unknown[]): unknown[] {
   // The `slice` of a Buffer is no copy.
   if (!Array.isArray(list)) return list.toSorted();

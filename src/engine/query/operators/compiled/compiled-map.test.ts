@@ -3,10 +3,13 @@ import { onFastPath } from "../../../../../test/support/fast-paths.ts";
 import { lifted } from "../../../../../test/support/lifted.ts";
 import { rowRange, valueAt } from "../../../../api/batch.ts";
 import { ProgressCells } from "../../../task/progress.ts";
+import { infer } from "../../expressions/typing.ts";
+import { DATA } from "../../expressions/value-type.ts";
 import { asBatch, asColumn } from "../batches/columns.ts";
 import { Vector } from "../vectors/vector.ts";
 import { compiledFlatMap } from "./compiled-flat-map.ts";
 import { compiledMap } from "./compiled-map.ts";
+import { comparesObjects } from "./writers/identities.ts";
 
 const host = { progress: new ProgressCells(), scope: {} };
 afterEach(() => vi.unstubAllEnvs());
@@ -66,6 +69,17 @@ test("a flatMap gets the batches for whose types it has no results", async () =>
   const flatMap = compiledFlatMap(e, host, { isLast: true, arePure: true, mayCompare: false })!;
   expect(flatMap(batchOf([{ tags: 1 }]), 0)).toBeUndefined();
   expect(flatMap(batchOf([{ tags: "a,b" }]), 0)?.rows).toHaveLength(2);
+});
+
+test.each([
+  ["(r) => r.all.indexOf(r.item)", true],
+  ["(r) => r.all[0] === r.item", true],
+  ["(r) => r.item.sku === 'a'", false],
+  ["(r) => SKUS.has(r.item.sku)", false],
+  ["(r, { prices }) => prices.get(r.item.sku)", false],
+])("%s may compare objects: %s", async (source, expected) => {
+  const { e } = await lifted("var SKUS = new Set(['a']);", source);
+  expect(comparesObjects(e, infer(e, DATA, DATA))).toBe(expected);
 });
 
 test("an item and its list are columns only if no later function compares objects", async () => {

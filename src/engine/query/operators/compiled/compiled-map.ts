@@ -33,9 +33,7 @@ const plansByExpression = new WeakMap<Expression, Plans<MapPlan | undefined>>();
 /** The computed texts that an encoding could not hold, once for each such encoding. */
 const variedByExpression = new WeakMap<Expression, number[]>();
 
-/**
- * `isLast` says that no function gets the results in this task, and could tell objects from copies.
- */
+/** `isLast` says that no later function of this task could tell objects from copies. */
 export function compiledMap(
   e: Expression,
   host: LoopHost,

@@ -4,6 +4,7 @@
  */
 
 import type { Expression } from "../../../expressions/expression.ts";
+import { isFlat } from "../../../expressions/front-end/captured.ts";
 import type { Inference } from "../../../expressions/typing.ts";
 import { ANY, isPrimitive } from "../../../expressions/value-type.ts";
 import { childrenOf, nodesOf } from "../../../expressions/walk.ts";
@@ -11,12 +12,18 @@ import { type Slot, slotOf } from "../layout.ts";
 
 const SEARCHES = /^(includes|(lastI|i)ndexOf|has|get|matching|Object\.is|new (Set|Map))$/;
 
+/** Whether this method of `of` looks among primitives, as those of a side that is a map do. */
+function searchesPrimitives(method: string, of: Expression | undefined): boolean {
+  if (of?.kind === "constant") return method !== "Object.is" && isFlat(of.value);
+  return of?.kind === "field" && of.of.kind === "scope" && /^(get|has)$/.test(method);
+}
+
 /** Whether it may ask if two objects are the same one. */
 export function comparesObjects(e: Expression, { types }: Inference): boolean {
   const isObject = (it: Expression) => !isPrimitive(types.get(it) ?? ANY);
   const compares = (it: Expression) =>
     (it.kind === "operator" && /^[=!]==?$/.test(it.name)) ||
-    (it.kind === "call" && SEARCHES.test(it.name));
+    (it.kind === "call" && SEARCHES.test(it.name) && !searchesPrimitives(it.name, it.args[0]));
   return nodesOf(e).some(
     (it) => it.kind === "opaque" || (compares(it) && childrenOf(it).slice(0, 2).every(isObject)),
   );

@@ -215,11 +215,13 @@ test.each([
     await run(written, { output: path, slots: 1, mapTasks: 1 });
     const rows = from(parquet({ columns: { key: "int", amount: "number" } }), { path });
     const taken = counted("padded decimals");
+    // After a slow run of one line, the next goes to a thread, whose rows are not counted.
+    const inThisThread = { ...OPTIONS, inline: true };
     const sums = await rows
       .groupBy("key")
       .aggregate((of) => ({ sum: of.sum("amount") }))
       .sortBy("key")
-      .toArray(OPTIONS);
+      .toArray(inThisThread);
     expect(taken.rows).toBeGreaterThan(ROWS / 2);
     const totalOf = (key: number) =>
       all.reduce((sum, it) => (it.key === key ? sum.plus(it.amount) : sum), Decimal.from(0));

@@ -21,8 +21,6 @@ interface ZstdExports {
 
 const INPUT_BYTES = 64 * 1024;
 const OUTPUT_BYTES = 128 * 1024;
-/** The memory of the decoder need not grow for this. */
-const WHOLE_BYTES_MAX = 8 * 1024 * 1024;
 /** A buffer is a struct of three 32-bit numbers: a pointer, a size and a position. */
 const BUFFER_FIELDS = 3;
 const STRUCTS_BYTES = 2 * BUFFER_FIELDS * 4;
@@ -65,16 +63,11 @@ class ZstdStream {
   readonly #zstd: ZstdExports;
   readonly #context: number;
   readonly #structs: number;
-  readonly #inputBytes: number;
-  readonly #outputBytes: number;
 
-  /** A frame that fits both buffers needs no window, which saves a fifth of the time. */
-  constructor(zstd: ZstdExports, inputBytes = INPUT_BYTES, outputBytes = OUTPUT_BYTES) {
+  constructor(zstd: ZstdExports) {
     this.#zstd = zstd;
     this.#context = zstd.ZSTD_createDCtx();
-    this.#structs = zstd.malloc(STRUCTS_BYTES + inputBytes + outputBytes);
-    this.#inputBytes = inputBytes;
-    this.#outputBytes = outputBytes;
+    this.#structs = zstd.malloc(STRUCTS_BYTES + INPUT_BYTES + OUTPUT_BYTES);
   }
 
   /** Decompresses the first of these bytes. The result is valid until the next call. */
@@ -82,11 +75,11 @@ class ZstdStream {
     const zstd = this.#zstd;
     const structs = this.#structs;
     const input = structs + STRUCTS_BYTES;
-    const output = input + this.#inputBytes;
-    const given = bytes.subarray(0, this.#inputBytes);
+    const output = input + INPUT_BYTES;
+    const given = bytes.subarray(0, INPUT_BYTES);
     new Uint8Array(zstd.memory.buffer).set(given, input);
     const before = new Uint32Array(zstd.memory.buffer, structs, 2 * BUFFER_FIELDS);
-    before.set([output, this.#outputBytes, 0, input, given.length, 0]);
+    before.set([output, OUTPUT_BYTES, 0, input, given.length, 0]);
     const result = zstd.ZSTD_decompressStream(this.#context, structs, structs + BUFFER_FIELDS * 4);
     if (result === WINDOW_TOO_LARGE) throw windowTooLarge();
     if (result < 0) throw new Error("its data is damaged");
@@ -94,7 +87,7 @@ class ZstdStream {
     const [, , written = 0, , , used = 0] = new Uint32Array(zstd.memory.buffer, structs, 6);
     this.usedBytes = used;
     this.atFrameEnd = result === 0;
-    this.isFull = !this.atFrameEnd && written === this.#outputBytes;
+    this.isFull = !this.atFrameEnd && written === OUTPUT_BYTES;
     return new Uint8Array(zstd.memory.buffer, output, written);
   }
 
@@ -137,8 +130,7 @@ export async function loadUnzstd(): Promise<Unzstd> {
   library ??= load();
   const zstd = await library;
   return (packed, bytesMax, to) => {
-    const fits = to !== undefined && packed.length + to.length <= WHOLE_BYTES_MAX;
-    const stream = fits ? new ZstdStream(zstd, packed.length, to.length) : new ZstdStream(zstd);
+    const stream = new ZstdStream(zstd);
     try {
       const pieces: Uint8Array[] = [];
       let length = 0;

@@ -69,10 +69,10 @@ export class KeyDigits {
     const found = columns.map((column, index) => this.#digitOf(column, index));
     // The columns of a join's table count as its row, unless they have fewer values together.
     const all = columns.map((it) => origins.get(it));
-    for (const { table, indices } of new Map(
-      all.flatMap((it) => (it ? [[it.indices, it]] : [])),
-    ).values()) {
+    for (const indices of new Set(all.map((it) => it?.indices))) {
+      if (indices === undefined) continue;
       const own = all.flatMap((it, index) => (it?.indices === indices ? index : []));
+      const { table } = all[own[0]!]!;
       if (sizeOf(own.map((index) => found[index]?.[0])) < table.length) continue;
       for (const index of own) {
         const digit = { size: 1, source: table, path: all[index]!.path };

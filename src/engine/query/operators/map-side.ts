@@ -21,7 +21,7 @@ import { Vector } from "./vectors/vector.ts";
 
 type MapNode = SideNode & { readonly kind: "map" };
 
-export interface KeyedRows {
+interface KeyedRows {
   readonly keys: Column;
   readonly records: Column;
   readonly rows: Int32Array;

@@ -72,7 +72,7 @@ export class Schemas {
     const mayChange = lineage.escaped.some((path) => isMutable(path.reduce(memberOf, given)));
     const escaped = hasAliases && mayChange ? items.map((_, port) => [`${port}`]) : lineage.escaped;
     const isOwn = operator.kind === "map" && operator.pickers === undefined;
-    if (hasAliases || (isOwn && repeatsObject(lineage.result, given)))
+    if (hasAliases || (isOwn && returnsObjectTwice(lineage.result, given)))
       this.#withAliases.add(operator.id);
     return { ...lineage, input: escaped.reduce(afterEscape, given) };
   }
@@ -82,7 +82,7 @@ function isMutable(type: DataType): boolean {
   return !isScalar(type) || scalarOf(type).isMutable === true;
 }
 
-function repeatsObject(result: Origin, input: DataType): boolean {
+function returnsObjectTwice(result: Origin, input: DataType): boolean {
   const all = originsIn(result).flatMap((it) => (it.kind === "input" ? [it.path] : []));
   const isWithin = (path: Path, other: Path) =>
     other !== path && other.every((name, at) => name === path[at]);

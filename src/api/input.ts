@@ -15,7 +15,7 @@
  *   `warc/` if each record has a header, and `parquet/` if the reader has to seek.
  */
 
-import type { DataType } from "../types/data-type.ts";
+import type { CommonScales, DataType } from "../types/data-type.ts";
 import type { TypeName } from "../types/type-names.ts";
 import type { BatchReader, DecodeChunk, LookedAt } from "./batch.ts";
 import type { AnyCodec } from "./codec/codec.ts";
@@ -237,6 +237,8 @@ export interface InputFormat<K, V> {
     /** False if no output can hold the annotations of Arrow, which take time to read. */
     needsArrow?: boolean,
   ) => Promise<DataType>;
+  /** Returns a format that reads each file with the `scales` of that schema. @internal */
+  readonly withScales?: (scales: CommonScales) => InputFormat<K, V>;
   /**
    * Returns a format whose "date" columns keep the digits after the millisecond, which is slower:
    * these columns, or else all. @internal

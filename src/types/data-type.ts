@@ -69,7 +69,12 @@ export interface StructType extends Traits {
   readonly isOpen?: boolean | undefined;
   /** Other fields are to be expected, so these are no header for an empty result. */
   readonly isPartial?: boolean | undefined;
+  /** On a table's schema, which then holds only if its files are read with these. */
+  readonly scales?: CommonScales | undefined;
 }
+
+/** The scale of the decimals or times of day that a table's files store differently, by their paths. */
+export type CommonScales = Readonly<Record<string, number>>;
 
 export type DataType =
   | ScalarType

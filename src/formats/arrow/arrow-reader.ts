@@ -15,11 +15,11 @@ import { isFault } from "../parquet/column-piece.ts";
 import { mapOf } from "../parquet/nested-column.ts";
 import { fieldsOf } from "../parquet/parquet-fields.ts";
 import type { ParquetField } from "../parquet/parquet-file.ts";
-import { leafOf } from "../parquet/parquet-types.ts";
+import type { SchemaNode } from "../parquet/parquet-schema.ts";
 import type { Selection } from "../parquet/selection.ts";
 import { unitedSchema } from "../parquet/table-schema.ts";
 import { refusedValue } from "../parquet/values/unfit-value.ts";
-import { textType, valueTypeOf } from "../parquet/values/value-types.ts";
+import { textType } from "../parquet/values/value-types.ts";
 import type { RowBlock } from "../rows/lazy-reader.ts";
 import { type Row, rowMaker } from "../rows/make-row.ts";
 import { ArrowFile, failure, unreadable } from "./arrow-file.ts";
@@ -55,7 +55,9 @@ export async function* readRows(
   const fields = all.filter(({ name }) => selection.only?.includes(name) ?? true);
   const make = rowMaker(fields.map(({ name }) => name));
   const dictionaries: Dictionaries = new Map();
-  const indexes = fields.map(({ column }) => (column ? opened.columns.indexOf(column) : -1));
+  const indexes = fields.map(({ column }) =>
+    opened.columns.findIndex(({ node }) => node.element === column?.node.element),
+  );
   const reads = fields.map((it, at) =>
     fieldReader(file, it, opened.fields[indexes[at]!], dictionaries),
   );
@@ -135,6 +137,7 @@ function fieldReader(
   const isText = column.type === textType && kind === "string";
   const read = valueReader(
     stored!,
+    column.node,
     dictionaries,
     column.isNested ? undefined : isText ? same : convert,
   );
@@ -146,19 +149,30 @@ function same(value: unknown): unknown {
 }
 
 /** `convert` is that of a flat column. Within a list, a map or a struct, each type has its own. */
-function valueReader(field: arrow.Field, dictionaries: Dictionaries, convert?: Read): Read {
-  const read = presentReader(field, dictionaries, convert);
+function valueReader(
+  field: arrow.Field,
+  node: SchemaNode,
+  dictionaries: Dictionaries,
+  convert?: Read,
+): Read {
+  const read = presentReader(field, node, dictionaries, convert);
   // As in Parquet, a missing list, map or struct is undefined.
   const missing = isScalar(dataTypeOf(plainField(field))) ? null : undefined;
   return (value) => (value === null || value === undefined ? missing : read(value));
 }
 
-function presentReader(field: arrow.Field, dictionaries: Dictionaries, convert?: Read): Read {
+function presentReader(
+  field: arrow.Field,
+  node: SchemaNode,
+  dictionaries: Dictionaries,
+  convert?: Read,
+): Read {
   const { type } = field;
-  const inner = (of: arrow.DataType) => childrenOf(of).map((it) => valueReader(it, dictionaries));
+  const inner = (of: arrow.DataType, { children }: SchemaNode) =>
+    childrenOf(of).map((it, at) => valueReader(it, children[at]!, dictionaries));
   switch (type.typeId) {
     case Type.Dictionary: {
-      const read = valueReader({ ...field, type: type.dictionary }, dictionaries, convert);
+      const read = valueReader({ ...field, type: type.dictionary }, node, dictionaries, convert);
       return (index: number | bigint) => {
         const value = dictionaries.get(type.id)?.[Number(index)];
         if (value === undefined) throw new Error("an index lies outside its dictionary");
@@ -166,28 +180,28 @@ function presentReader(field: arrow.Field, dictionaries: Dictionaries, convert?:
       };
     }
     case Type.RunEndEncoded:
-      return valueReader({ ...field, type: type.children[1].type }, dictionaries, convert);
+      return valueReader({ ...field, type: type.children[1].type }, node, dictionaries, convert);
     case Type.List:
     case Type.LargeList:
     case Type.ListView:
     case Type.LargeListView:
     case Type.FixedSizeList: {
-      const [item] = inner(type);
+      const [item] = inner(type, node.children[0]!);
       return (items: Iterable<never>) => Array.from(items, item!);
     }
     case Type.Map: {
-      const [key, item] = inner(type.children[0]!.type);
+      const [key, item] = inner(type.children[0]!.type, node.children[0]!);
       return (pairs: [never, never][]) => mapOf(pairs.map(([k, v]) => [key!(k), item!(v) ?? null]));
     }
     case Type.Struct: {
-      const [names, reads] = [type.children.map(({ name }) => name), inner(type)];
+      const [names, reads] = [type.children.map(({ name }) => name), inner(type, node)];
       const make = rowMaker(names);
       return (row: Row) => make(reads.map((read, index) => read(row[names[index]!] as never)));
     }
     case Type.Interval:
       return (value) => intervalOf(value, type.unit);
     default:
-      return leafReader(field, convert);
+      return leafReader(field, node, convert);
   }
 }
 
@@ -200,11 +214,11 @@ function intervalOf(value: number & number[], unit: number) {
 }
 
 /** Brings a value into the form in which Parquet stores it, and converts that. */
-function leafReader(field: arrow.Field, given: Read | undefined): Read {
+function leafReader(field: arrow.Field, node: SchemaNode, given: Read | undefined): Read {
   const [{ type }, logical] = [field, dataTypeOf(field)];
   if (!isScalar(logical) || given === same) return same;
   if (logical.kind === "string" && given === undefined) return same;
-  const { usual, nested = usual } = valueTypeOf({ name: "", ...leafOf(logical) });
+  const { usual, nested = usual } = node.type!;
   const convert = (given ?? nested) as (stored: unknown) => unknown;
   if (countsSeconds(type))
     return (it: number | bigint) => convert(typeof it === "number" ? it * 1000 : it * 1000n);

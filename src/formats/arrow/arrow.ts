@@ -53,6 +53,7 @@ function arrowFormat(selection: Selection): InputFormat<Position, unknown> {
     guarantee: { columns: typesOf(wanted), others: hasOthers ? "stored" : undefined },
     schemaOf: async (files) => await (await load()).arrowSchema(files, selection),
     only: (only) => arrowFormat({ ...selection, only }),
+    withScales: (scales) => arrowFormat({ ...selection, scales }),
     withFineTimes: (fine = wanted.map(({ name }) => name)) => arrowFormat({ ...selection, fine }),
     splittable: true,
     takesStored: true,

@@ -7,7 +7,6 @@ import { CodedNumbers, type Piece } from "./column-piece.ts";
 import { type Conversion, PageValues } from "./page-values.ts";
 import { type ChunkPages, columnEndsEarly, type RowsPage } from "./pages/chunk-pages.ts";
 import type { Rooms } from "./pages/rooms.ts";
-import type { SchemaNode } from "./parquet-schema.ts";
 
 /** The levels of some entries, as `DataPage` has them. */
 export interface Entries {
@@ -44,10 +43,6 @@ export class LeafCursor {
     this.#rooms = rooms;
     this.#values = new PageValues(pages, conversion, rooms);
     this.#valueLevel = pages.leaf.definition;
-  }
-
-  get leaf(): SchemaNode {
-    return this.#pages.leaf;
   }
 
   /** Loads a row, and returns the end of the rows that are complete. The first call goes there. */

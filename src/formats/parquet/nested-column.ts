@@ -37,7 +37,7 @@ export class NestedColumn implements GroupColumn {
     this.#isVerbatim = isVerbatim;
     this.#makeMap = isVerbatim ? verbatimMapOf : mapOf;
     this.#cursors = cursors;
-    this.#byLeaf = new Map(cursors.map((it) => [it.leaf, it]));
+    this.#byLeaf = new Map(leavesOf(node).map((leaf, at) => [leaf, cursors[at]!]));
     this.#read = this.#field(node);
     this.#lists = PlainLists.of(node, this.#cursors, this.#makeMap);
   }

@@ -7,6 +7,7 @@
 import { FLAGS, type NumberColumn } from "../../api/batch.ts";
 import { clearLong, NO_HIGH } from "../../base/longs.ts";
 import { kernelOf } from "../../kernels/page-memory.ts";
+import type { DataType } from "../../types/data-type.ts";
 import type { TypeName } from "../../types/type-names.ts";
 import { exactColumn } from "../rows/exact-columns.ts";
 import { CodedNumbers, decimalPiece, FlagPiece, type Piece, ValuePiece } from "./column-piece.ts";
@@ -27,8 +28,8 @@ export interface Conversion {
   readonly kind: TypeName | undefined;
   /** Whether a "date" keeps its digits after the millisecond. */
   readonly isFine?: boolean;
-  /** Whether `convert` moves times to a zone, which no kernel does. */
-  readonly isZoned?: boolean;
+  /** See `SchemaNode.readAs`. */
+  readonly readAs?: DataType | undefined;
 }
 
 /** A dictionary has one more entry than the file stores, which stands for null. */
@@ -51,13 +52,15 @@ export class PageValues {
   #indices: Int32Array | undefined;
   #stored: StoredValues = [];
 
-  constructor(pages: ChunkPages, { convert, kind, isFine, isZoned }: Conversion, rooms: Rooms) {
+  constructor(pages: ChunkPages, { convert, kind, isFine, readAs }: Conversion, rooms: Rooms) {
     this.#pages = pages;
     this.#convert = convert as (stored: unknown) => unknown;
     this.#rooms = rooms;
-    this.#rule = isZoned ? undefined : numberRuleOf(pages.leaf, isFine ? undefined : kind);
+    // No kernel changes a zone or a unit. A decimal is the same number at any scale.
+    const isMoved = readAs !== undefined && readAs.kind !== "decimal";
+    this.#rule = isMoved ? undefined : numberRuleOf(pages.leaf, isFine ? undefined : kind);
     this.#isText = convert === textOf || convert === textType.usual;
-    this.#longs = isZoned ? undefined : longRuleOf(pages.leaf, isFine ? undefined : kind);
+    this.#longs = isMoved ? undefined : longRuleOf(pages.leaf, isFine ? undefined : kind);
   }
 
   async open(page: RowsPage): Promise<void> {

@@ -8,8 +8,7 @@ import type { SheafError } from "../../base/error.ts";
 import { nearest } from "../../base/wording/suggest.ts";
 import { excerptOf } from "../../files/encodings/decode-text.ts";
 import { UnreadableContent } from "../../files/input-error.ts";
-import { zoneNamed } from "../../types/time-zones.ts";
-import { isInstant, type TypeName } from "../../types/type-names.ts";
+import type { TypeName } from "../../types/type-names.ts";
 import { columnIndexes } from "../rows/columns.ts";
 import { partitionTexts, partitionValue } from "../rows/partition-values.ts";
 import { twinOf } from "../rows/twins.ts";
@@ -17,6 +16,7 @@ import type { ParquetField, ParquetFile } from "./parquet-file.ts";
 import { projectedNode, type StoredColumn } from "./parquet-schema.ts";
 import { typeOfLeaf } from "./parquet-types.ts";
 import type { Selection, WantedField } from "./selection.ts";
+import { adjusted } from "./values/adjusted-leaves.ts";
 import type { Convert } from "./values/unfit-value.ts";
 import { conversionTo, unmarkedType } from "./values/value-types.ts";
 
@@ -50,9 +50,10 @@ export async function fieldsOf(
     known?.named[index]?.column ? known.named[index] : fieldOf(file, parquet, field, wanted, names),
   );
   last = { columns, wanted, names, named };
-  const fields = hasOthers ? await withOthers(file, parquet, named) : named;
+  const stored = hasOthers ? await withOthers(file, parquet, named) : named;
+  const fields = stored.map((field) => adjusted(withFineTimes(field, selection), selection));
   const twins = fields.filter(({ name }) => selection.twins?.includes(name)).map(twinField);
-  return [...fields.map((field) => withTimes(field, selection)), ...twins];
+  return [...fields, ...twins];
 }
 
 /** The fields that the rows get. A file without rows may have any columns, as pandas writes it. */
@@ -75,27 +76,15 @@ function twinField(field: ParquetField): ParquetField {
   return { ...field, name: twinOf(field.name), ...(convert && { convert }) };
 }
 
-/** Applies the options for timestamps. */
-function withTimes(field: ParquetField, { fine, timeZone }: Selection): ParquetField {
-  if (field.column === undefined || field.column.type.words !== "dates") return field;
-  const { name, kind, column } = field;
-  const type = typeOfLeaf(column.node.element);
-  if (type.kind !== "timestamp") return field;
-  const isFine = kind === "date" && fine?.includes(name) === true;
-  const finely: Convert = (stored) => {
-    const date = column.type.usual(stored);
+function withFineTimes(field: ParquetField, { fine }: Selection): ParquetField {
+  if (!field.column || field.kind !== "date" || !fine?.includes(field.name)) return field;
+  const { node, type } = field.column;
+  if (typeOfLeaf(node.element).kind !== "timestamp") return field;
+  const convert: Convert = (stored) => {
+    const date = type.usual(stored);
     return date instanceof Date ? date : field.convert(stored);
   };
-  const convert = isFine ? finely : field.convert;
-  // Spark writes INT96 in UTC.
-  const isLocal = !type.isUtc && !type.isInt96 && isInstant(kind ?? "date");
-  if (timeZone === undefined || !isLocal) return { ...field, isFine, convert };
-  const zone = zoneNamed(timeZone);
-  const placed: Convert = (stored) => {
-    const date = convert(stored);
-    return date instanceof Date ? zone.place(date) : date;
-  };
-  return { ...field, isZoned: true, convert: placed };
+  return { ...field, isFine: true, convert };
 }
 
 async function withOthers(

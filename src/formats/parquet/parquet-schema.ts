@@ -21,6 +21,8 @@ export interface SchemaNode {
   readonly endLeaf: number;
   /** The type of a leaf's values; undefined for a group. */
   readonly type: ValueType | undefined;
+  /** Set if `type` converts the values to another type than the stored one. */
+  readonly readAs?: DataType;
   /** For a map of which only these keys are read. */
   readonly keys?: readonly string[];
 }
@@ -111,6 +113,7 @@ export function dataTypeOf(node: SchemaNode): DataType {
 
 function occurrenceTypeOf(node: SchemaNode): DataType {
   const { element, children, type } = node;
+  if (node.readAs !== undefined) return node.readAs;
   if (type !== undefined)
     return type === geometryType ? encoded(element, { kind: "bytes" }) : typeOfLeaf(element);
   const group = groupOf(node);

@@ -38,8 +38,8 @@ export interface ParquetOptions<C extends ParquetColumns> {
   /** If true, rows also have the columns that `columns` does not name, in the file's order. */
   readonly others?: boolean;
   /**
-   * The zone of timestamp columns that have none, such as `"Europe/Berlin"`; UTC by default. It
-   * does not apply within lists, maps and structs, or to columns of strings.
+   * The zone of timestamps that have none, such as `"Europe/Berlin"`; UTC by default. It does not
+   * apply to variants or the keys of maps.
    */
   readonly timeZone?: string;
 }
@@ -125,6 +125,7 @@ function parquetFormat(selection: Selection): InputFormat<Position, unknown> {
     schemaOf: async (files, logs, needsArrow = true) =>
       (await import("./table-schema.ts")).tableSchema(files, { ...selection, needsArrow }, logs),
     only: (only, inner) => parquetFormat({ ...selection, only, inner }),
+    withScales: (scales) => parquetFormat({ ...selection, scales }),
     pruning: (filter) => parquetFormat({ ...selection, filter }),
     withFineTimes: (fine = wanted.map(({ name }) => name)) => parquetFormat({ ...selection, fine }),
     verbatim: {

@@ -5,6 +5,7 @@ import { checkNames, flag, timeZoneOption } from "../../api/format-options.ts";
 import type { ScanFilter } from "../../api/scan.ts";
 import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
+import type { CommonScales } from "../../types/data-type.ts";
 import { parseColumnType, type TypeName } from "../../types/type-names.ts";
 import { columnTypeAdvice } from "../rows/columns.ts";
 
@@ -27,6 +28,7 @@ export interface Selection {
   readonly hasOthers: boolean;
   /** The zone of timestamps that name none; undefined for UTC. */
   readonly timeZone?: string | undefined;
+  readonly scales?: CommonScales;
   /** If set, rows get no other fields. */
   readonly only?: readonly string[];
   /** If set, structs get no other fields. */

@@ -25,6 +25,7 @@ import { type ParquetField, ParquetFile } from "./parquet-file.ts";
 import { ARROW_SCHEMA, type FileSchema } from "./parquet-metadata.ts";
 import { dataTypeOf } from "./parquet-schema.ts";
 import type { Selection } from "./selection.ts";
+import { commonScales, scalesOf } from "./values/adjusted-leaves.ts";
 
 const FOOTERS_AT_ONCE = 16;
 const NULL: DataType = { kind: "null" };
@@ -36,9 +37,11 @@ export function tableSchema(
   logs: ReadonlyMap<InputFile, ReadonlyMap<string, TypeName>> | undefined,
   onFooter?: (file: ParquetFile) => void,
 ): Promise<DataType> {
+  const seen = new Set<InputFile>();
   return unitedSchema(files, selection, logs, async (file) => {
     const parquet = await ParquetFile.open(file, READING);
-    onFooter?.(parquet);
+    if (!seen.has(file)) onFooter?.(parquet);
+    seen.add(file);
     return parquet;
   });
 }
@@ -56,7 +59,9 @@ export async function unitedSchema(
     if (!distinct.has(key)) distinct.set(key, schema);
     return distinct.get(key)!;
   };
+  const stored = new Map<string, Set<number>>();
   let last: { stored: object; log: unknown; key: string; schema: Promise<DataType> } | undefined;
+  let own: ReturnType<typeof scalesOf> = [];
   const found = await inParallel(files, FOOTERS_AT_ONCE, async (file) => {
     if (file.sizeBytes === 0) return [];
     try {
@@ -70,7 +75,10 @@ export async function unitedSchema(
       if (last?.stored !== parquet.schema || last.log !== log || last.key !== key) {
         const schema = fileSchema(parquet.schema, fields, selection, log).then(shared);
         last = { stored: parquet.schema, log, key, schema };
+        own = scalesOf(fields);
       }
+      for (const [path, scale] of parquet.rows === 0 ? [] : own)
+        stored.set(path, (stored.get(path) ?? new Set()).add(scale));
       return [{ schema: await last.schema, rows: parquet.rows }];
     } catch (error) {
       // The task that reads the file reports it, or skips it.
@@ -78,6 +86,11 @@ export async function unitedSchema(
       throw error;
     }
   });
+  const scales = selection.scales ? undefined : commonScales(stored);
+  if (scales !== undefined) {
+    const schema = await unitedSchema(files, { ...selection, scales }, logs, open);
+    return schema.kind === "struct" ? { ...schema, scales } : schema;
+  }
   // A file without rows may have any columns, as pandas writes it for an empty table.
   const filled = found.flat().filter(({ rows }) => rows !== 0);
   const schemas = new Set((filled.length > 0 ? filled : found.flat()).map(({ schema }) => schema));
@@ -147,8 +160,9 @@ async function fileSchema(
           : NULL;
       return { name, type };
     }
-    const type = readType(widened(types.get(field.column)!, logged), kind);
-    return { name, type: { ...type, ...(field.isZoned && { isUtc: true, arrow: undefined }) } };
+    // What Arrow states about a column no longer holds once it is adjusted.
+    const type = types.get(field.column) ?? dataTypeOf(field.column.node);
+    return { name, type: readType(widened(type, logged), kind) };
   });
   return structOf(fields);
 }

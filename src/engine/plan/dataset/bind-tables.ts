@@ -181,7 +181,11 @@ async function bind(
   );
   const seen = new Set(aggregates.map(({ site }) => site));
   const casts = operators.map((it) => [it.id, castsOf(it, schemas, !seen.has(it.site))] as const);
-  const rewrites = { casts: Object.fromEntries(casts), twins: twins?.copies ?? [] };
+  const scales = own.map(({ source, schema }) => {
+    const records = source.withKeys ? memberOf(schema, "1") : schema;
+    return (records.kind === "struct" && records.scales) || null;
+  });
+  const rewrites = { casts: Object.fromEntries(casts), twins: twins?.copies ?? [], scales };
   const graph = addWriters(rewrite(lowered, rewrites), destinations);
   const files = own.map((table) => table.files);
   return { graph, files, outputs: { ...planned, destinations }, rewrites, schemas, plan, tables };

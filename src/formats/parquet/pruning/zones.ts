@@ -55,7 +55,7 @@ function boundsOf(field: StoredField, { min, max, isLegacy }: Statistics, writer
   });
   if (!isBound(least) || !isBound(greatest) || !hasOneType(field, least, greatest))
     return undefined;
-  if (!field.isZoned) return [least, greatest] as const;
+  if (field.readAs?.kind !== "timestamp") return [least, greatest] as const;
   // A change of the clocks breaks the order, by a day at most.
   return [new Date(Number(least) - DAY_MS), new Date(Number(greatest) + DAY_MS)] as const;
 }

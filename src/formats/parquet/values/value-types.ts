@@ -259,7 +259,10 @@ function structureType(words: string, json: (stored: Buffer) => unknown): ValueT
 }
 
 /** The type whose conversions get what `decode` makes of a stored value. */
-function after(decode: Convert, { words, kinds, usual, nested = usual }: ValueType): ValueType {
+export function after(
+  decode: Convert,
+  { words, kinds, usual, nested = usual }: ValueType,
+): ValueType {
   const then =
     (convert: Convert): Convert =>
     (stored) =>

@@ -95,11 +95,16 @@ function joinCast(join: OperatorOf<"join">, left: DataType, right: DataType): Ca
   const [one, other] = [left, right].map(
     (it) => isScalar(it) && !it.isTentative && scalarOf(it).family,
   );
-  if (!one || !other || one === other) return null;
+  const hasTwoUnits = left.kind === "time" && right.kind === "time" && left.unit !== right.unit;
+  const differs = hasTwoUnits
+    ? !left.isTentative && !right.isTentative
+    : one && other && one !== other;
+  if (!differs) return null;
+  const example = hasTwoUnits ? 'at: "time(ns)"' : 'id: "int"';
   const [first, second] = keyNames(join);
   const message =
     `${join.how}() can find no match: ${first} has the type ${typeName(left)}, and ${second} has the type ${typeName(right)}. ` +
-    'Give both the same type, as with columns: { id: "int" }, or convert one in a key function.';
+    `Give both the same type, as with columns: { ${example} }, or convert one in a key function.`;
   throw errorAt(join.site, jobInvalid(message));
 }
 

@@ -6,6 +6,7 @@
 import type { UserFunction } from "../../../../api/dataset/nodes.ts";
 import type { Row } from "../../../../formats/rows/make-row.ts";
 import { twinOf } from "../../../../formats/rows/twins.ts";
+import type { CommonScales } from "../../../../types/data-type.ts";
 import { functionOf } from "../../expressions/compile.ts";
 import {
   type Expression,
@@ -26,6 +27,8 @@ export interface Rewrites {
   /** By the ids of operators. */
   readonly casts: Readonly<Record<number, Casts | undefined>>;
   readonly twins: readonly TwinCopy[];
+  /** For each source. */
+  readonly scales?: readonly (CommonScales | null)[];
 }
 
 type MapOperator = OperatorOf<"map" | "flatMap" | "filter">;
@@ -36,7 +39,7 @@ interface Draft extends Facts {
 }
 
 /** The operators keep their ids and their links. */
-export function rewrite(graph: Graph, { casts, twins }: Rewrites): Graph {
+export function rewrite(graph: Graph, { casts, twins, scales }: Rewrites): Graph {
   const draft: Draft = {
     operators: graph.operators.map((it) => (casts[it.id] ? withCasts(it, casts[it.id]!) : it)),
     expressions: new Map(graph.expressions),
@@ -47,7 +50,9 @@ export function rewrite(graph: Graph, { casts, twins }: Rewrites): Graph {
     effects: new Map(graph.effects),
     groupUses: new Map(graph.groupUses),
   };
-  const sources = [...graph.sources];
+  const sources = graph.sources.map((it, at) =>
+    scales?.[at] ? { ...it, format: it.format.withScales!(scales[at]) } : it,
+  );
   for (const id of new Set(twins.map((copy) => copy.id))) {
     const [operator, copies] = [draft.operators[id]!, twins.filter((copy) => copy.id === id)];
     if (operator.kind === "source") {

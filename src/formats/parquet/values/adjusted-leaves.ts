@@ -1,0 +1,122 @@
+/**
+ * Reads leaves as another type than the stored one, at any depth: timestamps without a zone as
+ * instants, and times of day and decimals with the finest scale that a file of their table has. Equal
+ * values of two files are then equal in JavaScript.
+ */
+
+import type { CommonScales, DataType } from "../../../types/data-type.ts";
+import { powerOfTen } from "../../../types/decimal.ts";
+import { type TimeZone, zoneNamed } from "../../../types/time-zones.ts";
+import { namesZone } from "../../../types/times.ts";
+import { isInstant, type TypeName } from "../../../types/type-names.ts";
+import type { ParquetField } from "../parquet-file.ts";
+import { groupOf, type SchemaNode } from "../parquet-schema.ts";
+import { leafOf, typeOfLeaf } from "../parquet-types.ts";
+import type { Selection } from "../selection.ts";
+import { unscaledOf } from "./numbers.ts";
+import type { Convert } from "./unfit-value.ts";
+import { after, type ValueType, valueTypeOf } from "./value-types.ts";
+
+const UNITS = ["ms", "us", "ns"] as const;
+
+export function adjusted(field: ParquetField, { timeZone, scales }: Selection): ParquetField {
+  if (field.column === undefined || (timeZone === undefined && scales === undefined)) return field;
+  const { name, kind, column } = field;
+  const wantsInstants = kind === undefined || kind === "json" || isInstant(kind);
+  const zone = timeZone !== undefined && wantsInstants ? zoneNamed(timeZone) : undefined;
+  if (zone && kind && isInstant(kind) && column.type.words !== "dates")
+    return { ...field, convert: placingTexts(field.convert, zone) };
+  const node = mapLeaves(column.node, JSON.stringify(name), (leaf, path) => {
+    const stored = typeOfLeaf(leaf.element);
+    if (stored.kind !== "timestamp") return rescaled(leaf, kind, scales?.[path]);
+    // Spark writes INT96 in UTC.
+    if (zone === undefined || stored.isUtc || stored.isInt96) return leaf;
+    const { usual, nested = usual } = leaf.type!;
+    const type = { ...leaf.type!, nested: placing(nested, zone) };
+    return { ...leaf, type, readAs: { ...stored, isUtc: true } };
+  });
+  if (node === column.node) return field;
+  if (column.isNested) return { ...field, column: { ...column, node } };
+  const { kinds, usual } = node.type!;
+  const isPlaced = node.readAs!.kind === "timestamp";
+  const convert = isPlaced ? placing(field.convert, zone!) : kind ? kinds[kind]! : usual;
+  return { ...field, column: { ...column, node }, convert, readAs: node.readAs };
+}
+
+/** The leaves whose values depend on their scale, by their paths. */
+export function scalesOf(fields: readonly ParquetField[]): [path: string, scale: number][] {
+  const scales: [string, number][] = [];
+  for (const { name, kind, column } of fields) {
+    if (column === undefined) continue;
+    mapLeaves(column.node, JSON.stringify(name), (leaf, path) => {
+      const scale = scaleOf(typeOfLeaf(leaf.element), kind);
+      if (scale !== undefined) scales.push([path, scale]);
+      return leaf;
+    });
+  }
+  return scales;
+}
+
+/** The finest scale of each leaf that has several; undefined if there is no such leaf. */
+export function commonScales(all: ReadonlyMap<string, Set<number>>): CommonScales | undefined {
+  const mixed = [...all.keys()].filter((path) => all.get(path)!.size > 1).sort();
+  if (mixed.length === 0) return undefined;
+  return Object.fromEntries(mixed.map((path) => [path, Math.max(...all.get(path)!)]));
+}
+
+/** The digits after the point, which for a time are those of its seconds. */
+function scaleOf(stored: DataType, kind: TypeName | undefined): number | undefined {
+  const isUsual = kind === undefined || kind === "json";
+  if (stored.kind === "decimal") return isUsual ? stored.scale : undefined;
+  const isCount = isUsual || /^(int|bigint|number|float)$/.test(kind);
+  return stored.kind === "time" && isCount ? 3 * (UNITS.indexOf(stored.unit) + 1) : undefined;
+}
+
+function rescaled(leaf: SchemaNode, kind: TypeName | undefined, scale = 0): SchemaNode {
+  const stored = typeOfLeaf(leaf.element);
+  const added = scale - (scaleOf(stored, kind) ?? scale);
+  if (added <= 0) return leaf;
+  const readAs =
+    stored.kind === "decimal"
+      ? { ...stored, scale, precision: stored.precision + added }
+      : { ...stored, unit: UNITS[scale / 3 - 1]! };
+  const type: ValueType = after(
+    (value: Buffer) => unscaledOf(value) * powerOfTen(added),
+    valueTypeOf({ name: "", ...leafOf(readAs) }),
+  );
+  return { ...leaf, type, readAs };
+}
+
+function placing(convert: Convert, zone: TimeZone): Convert {
+  return (stored) => {
+    const date = convert(stored);
+    return date instanceof Date ? zone.place(date) : date;
+  };
+}
+
+function placingTexts(convert: Convert, zone: TimeZone): Convert {
+  const place = placing(convert, zone);
+  return (stored) =>
+    (Buffer.isBuffer(stored) && !namesZone(String(stored)) ? place : convert)(stored);
+}
+
+/**
+ * A path ends with the leaf's type, and has no names for the levels of lists and maps, which differ
+ * among writers. The keys of maps stay as they are, since two wall-clock times may be one instant.
+ */
+function mapLeaves(
+  node: SchemaNode,
+  path: string,
+  change: (leaf: SchemaNode, path: string) => SchemaNode,
+  wrapped?: SchemaNode,
+): SchemaNode {
+  if (node.type !== undefined) return change(node, `${path} ${typeOfLeaf(node.element).kind}`);
+  const group = groupOf(node);
+  if (group.kind === "variant") return node;
+  const children = node.children.map((child) => {
+    if (wrapped !== undefined) return child === wrapped ? mapLeaves(child, path, change) : child;
+    if ("item" in group) return mapLeaves(child, path, change, group.item);
+    return mapLeaves(child, path + JSON.stringify(child.element.name), change);
+  });
+  return children.every((it, at) => it === node.children[at]) ? node : { ...node, children };
+}

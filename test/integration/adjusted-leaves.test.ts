@@ -1,0 +1,107 @@
+/** Time zones and the common scales of a table apply at any depth, in Parquet and in Arrow. */
+
+import { writeFileSync } from "node:fs";
+import { arrow, type Dataset, from, parquet, run } from "sheaf";
+import { describe, expect, test } from "vitest";
+import { type DataType, STRING, structOf } from "../../src/types/data-type.ts";
+import { type TypeName, typeNamed } from "../../src/types/type-names.ts";
+import { tableOf } from "../support/typed-tables.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+const everywhere = (v: unknown, inner = v) => ({
+  v,
+  struct: { v: inner },
+  list: [inner],
+  items: [{ v: inner }],
+  map: { k: inner },
+});
+
+function fileOf(name: TypeName, value: unknown) {
+  const { type } = typeNamed(name);
+  const struct = structOf([{ name: "v", type }]);
+  const list = (item: DataType): DataType => ({ kind: "list", item });
+  const map: DataType = { kind: "map", key: STRING, item: type };
+  const columns = { v: type, struct, list: list(type), items: list(struct), map };
+  return tableOf(columns, [everywhere(value)]);
+}
+
+describe.each([
+  ["parquet", parquet],
+  ["arrow", arrow as typeof parquet],
+])("%s", (ending, format) => {
+  async function tableIn(folder: RunFolder, ...files: Promise<Buffer>[]) {
+    for (const [index, file] of files.entries()) {
+      const path = folder.at(`${index}.parquet`);
+      writeFileSync(path, await file);
+      await run(from(parquet(), { path }), { output: folder.at(`in/${index}.${ending}`) });
+    }
+    return { path: folder.at("in") };
+  }
+
+  async function expectRows(folder: RunFolder, rows: Dataset<object>, all: object[]) {
+    const path = folder.at("out.parquet");
+    await run(rows, { output: path });
+    // An output that still had no zone would be moved again.
+    expect(await from(parquet({ timeZone: "Asia/Tokyo" }), { path }).toArray()).toEqual(all);
+  }
+
+  test("timeZone applies to nested timestamps", async () => {
+    using folder = new RunFolder({});
+    const table = await tableIn(folder, fileOf("timestamp(us)", "2025-07-01T14:00:00"));
+    const rows = from(format({ timeZone: "Europe/Berlin" }), table);
+    const noon = new Date("2025-07-01T12:00Z");
+    expect(await rows.toArray()).toEqual([everywhere(noon)]);
+    const parts = rows.map((row) => {
+      const { struct, list, items, map } = row as ReturnType<typeof everywhere>;
+      return [struct.v, list[0], items[0]!.v, map.k];
+    });
+    expect(await parts.toArray()).toEqual([[noon, noon, noon, noon]]);
+    await expectRows(folder, rows, [everywhere(noon)]);
+  });
+
+  test("timeZone applies to strings that name no zone", async () => {
+    using folder = new RunFolder({});
+    const files = ["14:00:00", "13:00:00+01:00"].map((it) => fileOf("string", `2025-07-01T${it}`));
+    const read = format({ columns: { v: "timestamp(ms,UTC)" }, timeZone: "Europe/Berlin" });
+    const rows = from(read, await tableIn(folder, ...files));
+    expect(await rows.distinct().toArray()).toEqual([{ v: new Date("2025-07-01T12:00Z") }]);
+  });
+
+  test.each<[TypeName, TypeName, string, object]>([
+    ["time(ms)", "time(us)", "00:00:02", everywhere(2e6, 2_000_000n)],
+    ["decimal(20,2)", "decimal(22,4)", "123456789012345.67", everywhere("123456789012345.6700")],
+    ["decimal(20,0)", "decimal(22,2)", "12345678901234567", everywhere("12345678901234567.00")],
+    ["decimal(9,1)", "decimal(9,3)", "2.5", everywhere(2.5)],
+  ])("files with %s and %s give equal values", async (coarse, fine, text, row) => {
+    using folder = new RunFolder({});
+    const rows = from(format(), await tableIn(folder, fileOf(coarse, text), fileOf(fine, text)));
+    expect(await rows.toArray()).toEqual([row, row]);
+    expect(await rows.filter(({ v }) => Number(v) > 2001 || v === 2.5).toArray()).toHaveLength(2);
+    await expectRows(folder, rows, [row, row]);
+  });
+});
+
+test("a cached task runs again once a new file has a finer unit", async () => {
+  const job = `import { from, parquet } from "sheaf";
+    export default from(parquet()).groupBy("v").count();`;
+  const coarse = await fileOf("time(ms)", "00:00:02");
+  using folder = new RunFolder({ "job.ts": job, "in/a.parquet": coarse });
+  const counts = async (name: string) => {
+    const path = folder.at(`${name}.parquet`);
+    const options = { inputs: [folder.at("in")], cache: folder.at("cache"), mapTasks: 2 };
+    await run(folder.at("job.ts"), { ...options, output: path });
+    return from(parquet(), { path }).toArray();
+  };
+  expect(await counts("first")).toEqual([{ v: 2000, count: 1 }]);
+  writeFileSync(folder.at("in/b.parquet"), await fileOf("time(us)", "00:00:02"));
+  expect(await counts("second")).toEqual([{ v: 2e6, count: 2 }]);
+});
+
+test("a join of times of day in two units is refused", async () => {
+  const [a, b] = [await fileOf("time(ms)", "00:00:02"), await fileOf("time(us)", "00:00:02")];
+  using folder = new RunFolder({ a, b });
+  const [left, right] = ["a", "b"].map((name) => from(parquet(), { path: folder.at(name) }));
+  await expect(left!.join(right!, "v" as never, "v" as never).toArray()).rejects.toThrow(
+    'has the type time(us). Give both the same type, as with columns: { at: "time(ns)" }',
+  );
+});

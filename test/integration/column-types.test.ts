@@ -456,3 +456,26 @@ describe("decimals of more than 15 digits", () => {
     expect((await linesOf(both, files)).sort()).toEqual(["18000000000.000003", "number"]);
   });
 });
+
+describe("the rounds of repeat", () => {
+  const rows = [
+    { a: 1, b: "-12345678901234.56" },
+    { a: 2, b: 5 },
+  ];
+  const files = async () => ({ in: await tableOf({ a: "int8", b: "decimal(20,2)" }, rows) });
+  const twice = (calls: string) => `rows.repeat((it) => it${calls}, { times: 2 })`;
+
+  test.each([
+    [".distinct()", "a int8; b decimal(20,2)"],
+    [".map((r) => ({ ...r, a: r.a * 1.5 }))", "a float64; b decimal(20,2)"],
+    [".map((r) => ({ a: 0.5, b: r.a }))", "a float64; b float64"],
+    [".map((r) => ({ a: { a: r.a }, b: r.b }))", "a int64; b decimal(20,2)"],
+  ])("%s gives %s", async (calls, types) => {
+    expect(await typesIn(twice(calls), await files())).toBe(types);
+  });
+
+  test("order decimals by value", async () => {
+    const { text } = await outputOf(twice('.sortBy("b").take(1)'), await files());
+    expect(text).toBe("a,b\n1,-12345678901234.56\n");
+  });
+});

@@ -20,7 +20,7 @@ import { scalarOf } from "../../../../types/scalars.ts";
 import { unify } from "../../../../types/unify.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { Path } from "../../expressions/uses.ts";
-import type { Operator } from "../operators.ts";
+import type { Operator, OperatorOf } from "../operators.ts";
 import {
   inputsOf,
   type Lineage,
@@ -31,11 +31,16 @@ import {
   originsIn,
 } from "./lineage.ts";
 
+/** A type that still changes after so many rounds, as one that nests itself does, is unknown. */
+const ROUNDS_MAX = 4;
+
 export class Schemas {
   readonly #operators: readonly Operator[];
   readonly #ofSource: (source: number) => DataType;
   readonly #lineages: Lineages;
   readonly #types: DataType[] = [];
+  /** By their `before`. */
+  readonly #loops = new Map<Operator, OperatorOf<"repeat">>();
   /** The operators whose records may have one object in two places. A change shows in both. */
   readonly #withAliases = new Set<number>();
 
@@ -48,6 +53,7 @@ export class Schemas {
     this.#operators = operators;
     this.#ofSource = ofSource;
     this.#lineages = lineages;
+    for (const it of operators) if (it.kind === "repeat") this.#loops.set(it.before, it);
   }
 
   of({ id }: Operator): DataType {
@@ -55,12 +61,26 @@ export class Schemas {
     while (this.#types.length <= id) {
       const operator = this.#operators[this.#types.length]!;
       if (operator.kind === "source") this.#types.push(required(this.#ofSource(operator.source)));
+      else if (this.#loops.has(operator)) this.#addLoop(this.#loops.get(operator)!);
       else {
         const { result, input } = this.lineageOf(operator);
         this.#types.push(typeOf(result, input));
       }
     }
     return this.#types[id]!;
+  }
+
+  /** A round gets the start or the result of a round, so its type is widened until it holds both. */
+  #addLoop({ start, before, after }: OperatorOf<"repeat">): void {
+    let type = this.of(start);
+    for (let round = 0; round < ROUNDS_MAX; round++) {
+      this.#types.push(type);
+      const wider = unify(type, this.of(after));
+      if (JSON.stringify(wider) === JSON.stringify(unify(type, type))) return;
+      this.#types.length = before.id;
+      type = wider;
+    }
+    this.#types.push(UNKNOWN);
   }
 
   /** `input` is the type at which the paths begin, after the operator's functions have run. */

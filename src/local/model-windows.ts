@@ -1,7 +1,7 @@
 /** The meaning of windows, `asOfJoin` and `rangeJoin`, for `dataset-model.ts`. */
 
 import type { MeasureNode, Picker, SortOrder } from "../api/dataset/nodes.ts";
-import { positionOf } from "../engine/query/operators/window/frames.ts";
+import { isWithin, positionOf } from "../engine/query/operators/window/positions.ts";
 import { grouped, identityOf, isMissing, measured, picker, sorted } from "./model-values.ts";
 
 /** The result of a measure for each record of a sorted group. */
@@ -20,10 +20,9 @@ export function windowed(
     if (frame === "peers") return other <= at || identities[other] === identities[at];
     if (frame === "running" || frame === "rows")
       return other <= at && (frame === "running" || other >= at - distance);
-    const [here, there] = [at, other].map(
-      (it) => (orders[0]!.isDescending ? -1 : 1) * positionOf(keys[it]![0], measure),
-    );
-    return Object.is(here, there) || (there! <= here! && there! >= here! - distance);
+    const ends = orders[0]!.isDescending ? [at, other] : [other, at];
+    const [low, high] = ends.map((it) => positionOf(keys[it]![0], measure));
+    return Object.is(low, high) || (isWithin(high!, low!, 0) && isWithin(low!, high!, distance));
   };
   return identities.map((identity, at) => {
     if (frame === "rank") return identities.indexOf(identity) + 1;

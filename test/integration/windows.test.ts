@@ -1,7 +1,7 @@
 /** Windows, as-of and range joins, samples and failures as records, against the array model. */
 
 import fc from "fast-check";
-import { csv, type Dataset, type FrameMeasures, from, run, sinkOutput } from "sheaf";
+import { csv, type Dataset, type Distance, type FrameMeasures, from, run, sinkOutput } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, expectTypeOf, test } from "vitest";
 import { RunFolder } from "./support/run-folder.ts";
@@ -273,4 +273,29 @@ test("a sample draws independently from files with one name", async () => {
     await run(all.sample(40), { output: folder.at(`${at}.csv`), mapTasks: 4 });
     expect(new Set(folder.read(`${at}.csv`).split("\n")).size).toBeGreaterThan(35);
   }
+});
+
+test.each<[string, string, Distance]>([
+  ["number", "0.1 0.4 0.7000001", { range: 0.3 }],
+  ["decimal(9,2)", "0.10 0.40 0.71", { range: 0.3 }],
+  ["bigint", [1n, 3n, 6n].map((it) => it + 2n ** 62n).join(" "), { range: 2 }],
+  ["float64", "1 2 Infinity", { range: 1 }],
+  ["date", "@00 @01.001 @02.003", { seconds: 1.001 }],
+  ["timestamp(ns)", "@00.000000005 @01.000000005 @02.000000006", { seconds: 1 }],
+])("a frame over keys of %s ends exactly at its distance", async (type, keys, distance) => {
+  const cells = keys.replaceAll("@", "2026-01-01T00:00:").split(" ");
+  using folder = new RunFolder({ a: `id,key\n${cells.map((it, id) => `${id},${it}\n`).join("")}` });
+  const read = from(csv({ columns: { id: "int", key: type as "number" } }), {
+    path: folder.at("a"),
+  });
+  const counts = (order: "key" | { descending: "key" }, rows = read) =>
+    rows
+      .sortBy(order)
+      .window((of) => ({ n: of.preceding(distance).count() }))
+      .sortBy("id")
+      .map(({ n }) => n);
+  expect(await counts("key").toArray()).toEqual([1, 2, 1]);
+  expect(await counts({ descending: "key" }).toArray()).toEqual([2, 1, 1]);
+  const all = from(await read.toArray());
+  expect((await testDataset(counts("key", all), {})).output).toEqual([1, 2, 1]);
 });

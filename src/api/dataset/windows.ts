@@ -4,6 +4,7 @@
  */
 
 import { jobInvalid } from "../../base/error.ts";
+import { Decimal } from "../../types/decimal.ts";
 import { checkArity } from "../arity.ts";
 import { checkBy, checkCount, checkFlag, wrongArgument } from "./arguments.ts";
 import type { By, ValueOf } from "./fields.ts";
@@ -98,7 +99,12 @@ function preceding(given: unknown): object {
     if (unit === "rows") return framed({ frame: unit, distance: checkCount("rows", size, 0) });
     if (unit === "range") return framed({ frame: unit, distance: size });
     if (Object.hasOwn(UNIT_MS, unit))
-      return framed({ frame: "duration", distance: size * UNIT_MS[unit as "days"] });
+      return framed({
+        frame: "duration",
+        distance: Decimal.from(size)
+          .times(UNIT_MS[unit as "days"])
+          .toNumber(),
+      });
   }
   const wanted = "one of rows, range, seconds, minutes, hours and days, such as { rows: 6 }";
   throw wrongArgument("of.preceding()", wanted, given);

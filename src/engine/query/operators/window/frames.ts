@@ -4,15 +4,11 @@
  */
 
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
-import { errorAt } from "../../../../api/defined-in.ts";
-import { jobInvalid } from "../../../../base/error.ts";
-import { timeValue } from "../../../../base/fine-date.ts";
-import { show } from "../../../../base/wording/show.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
-import { refusedAt } from "../flow-task.ts";
 import type { Vector } from "../vectors/vector.ts";
 import type { GroupRows } from "./group-rows.ts";
 import type { FrameState } from "./held-values.ts";
+import { isWithin, type Position, positionOf } from "./positions.ts";
 
 type Window = OperatorOf<"window">;
 
@@ -109,23 +105,6 @@ function ranks(isDense: boolean, rows: GroupRows): WindowFunction {
   });
 }
 
-/** Where a sort key lies on the axis of a range; NaN if it is missing. */
-export function positionOf(key: unknown, { frame, site }: MeasureNode): number {
-  if (key === undefined || key === null) return Number.NaN;
-  if (frame === "range" && typeof key === "number" && !Number.isNaN(key)) return key;
-  if (frame === "duration" && key instanceof Date && !Number.isNaN(key.getTime()))
-    return timeValue(key);
-  const wanted = frame === "range" ? "numbers" : "dates";
-  const message = `A ${frame} in of.preceding() needs ${wanted} as the first sort key, but got ${show(key)}.`;
-  // A column has dates or has none, so skipping records would not help.
-  if (key instanceof Date === (frame === "duration")) throw refusedAt(site, message);
-  const fix =
-    frame === "range"
-      ? "For dates, use a duration such as { days: 7 }."
-      : 'Sort by a column of type "date" first, or use { range: 7 } for numbers.';
-  throw errorAt(site, jobInvalid(`${message} ${fix}`));
-}
-
 function moving(
   sorting: Window,
   measure: MeasureNode,
@@ -135,15 +114,18 @@ function moving(
 ): WindowFunction {
   const { frame, distance = 0 } = measure;
   const { picked, descending } = sorting;
-  const [key, sign] = [picked.values.length - descending.length, descending[0] ? -1 : 1];
-  const axis = (at: number): number => {
+  const key = picked.values.length - descending.length;
+  const isReversed = frame !== "rows" && descending[0];
+  const reaches = (earlier: Position, later: Position, by: number): boolean =>
+    isReversed ? isWithin(later, earlier, by) : isWithin(earlier, later, by);
+  const axis = (at: number): Position => {
     if (frame === "rows") return at;
     const { columns, start } = rows.blockAt(at);
     const column = columns[key]!;
     // The sink has checked their type.
     if (column.kind === "number" || column.kind === "date")
-      return sign * column.values[rows.start + at - start]!;
-    return sign * positionOf(rows.valueAt(key, at), measure);
+      return column.values[rows.start + at - start]!;
+    return positionOf(rows.valueAt(key, at), measure);
   };
   const valueAt = (at: number) => rows.valueAt(input, at);
   const way = measure.fold ? refolding : state.remove ? subtracting : stacking;
@@ -159,8 +141,8 @@ function moving(
     const [here, isFirst] = [axis(position), high === 0];
     const isMissing = Number.isNaN(here);
     do high++;
-    while (frame !== "rows" && rows.has(high) && (isMissing || axis(high) === here));
-    while (low < position && !(axis(low) >= here - distance)) low++;
+    while (frame !== "rows" && rows.has(high) && (isMissing || reaches(here, axis(high), 0)));
+    while (low < position && !reaches(axis(low), here, distance)) low++;
     own.oldest = low;
     result = slide(low, high, isFirst);
     to.add(result);

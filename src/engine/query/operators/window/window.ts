@@ -32,9 +32,10 @@ import { orderParts, writeOrders } from "../sort/sort.ts";
 import { Projector } from "../vectors/projector.ts";
 import { type Budget, ReusingBudget } from "../vectors/store.ts";
 import { Vector } from "../vectors/vector.ts";
-import { frameOf, positionOf, sortingOf } from "./frames.ts";
+import { frameOf, sortingOf } from "./frames.ts";
 import { GroupRows } from "./group-rows.ts";
 import { heldValues } from "./held-values.ts";
+import { positionOf } from "./positions.ts";
 import { BLOCK_ROWS_MAX, MARK, type RowBlock } from "./row-block.ts";
 
 type Window = OperatorOf<"window">;

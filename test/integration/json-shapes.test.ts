@@ -173,3 +173,20 @@ test.each<[FastPath, string, (sales: Dataset<Sale>) => unknown]>([
   expect(sorted(found)).toEqual(sorted(output));
   expect(taken).toBeGreaterThan(0);
 });
+
+test("properties whose names are integers keep their values and their order", async () => {
+  let taken = 0;
+  onFastPath("lines of several shapes", (rows) => {
+    taken += rows;
+  });
+  const lines = Array.from({ length: 40_000 }, (_, id) => {
+    const inner = id < 20_000 ? '{"a":1}' : '{"a":1,"7":2}';
+    return `{"name":"n${id}","${id % 2 ? 404 : 200}":${id},"inner":${inner}}\n`;
+  });
+  using folder = new RunFolder({ "a.ndjson": lines.join("") });
+  const copies = from(ndjson<object>(), { path: folder.at("a.ndjson") }).map((it) => ({ ...it }));
+  await run(copies, { output: folder.at("b.ndjson"), inline: true, mapTasks: 1, partitions: 1 });
+  const written = folder.read("b.ndjson").split("\n");
+  expect(lines.findIndex((it, at) => JSON.stringify(JSON.parse(it)) !== written[at])).toBe(-1);
+  expect(taken).toBeGreaterThan(5000);
+});

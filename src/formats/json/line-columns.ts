@@ -26,6 +26,7 @@ import { textColumn } from "../rows/column-texts.ts";
 import { exactColumn, plainKindOf } from "../rows/exact-columns.ts";
 import { type MakeRow, rowMaker } from "../rows/make-row.ts";
 import { plainNumber } from "../rows/plain-cells.ts";
+import { asKeys } from "../rows/record-shapes.ts";
 import { type CellRange, cellsAt, flagsIn, objectsIn } from "./cell-range.ts";
 import { CellShapes } from "./cell-shapes.ts";
 import {
@@ -53,6 +54,7 @@ type Functions = Record<
 >;
 
 interface InnerNames {
+  /** In the order of the cells, which is that of an object's keys. */
   readonly names: readonly string[];
   readonly encoded: Buffer | undefined;
   readonly make: MakeRow;
@@ -284,8 +286,8 @@ export class LineColumns {
 
   /** Those of the properties that are found at these cells, and at the ones after each. */
   columnsOf(all: CellRange, lookedAt: LookedAt): Column[] {
-    return Array.from(lookedAt, ([name, inner], index) =>
-      this.columnOf(cellsAt(all, index), name, inner, true),
+    return this.#innerOf(lookedAt).names.map((name, index) =>
+      this.columnOf(cellsAt(all, index), name, lookedAt.get(name), true),
     );
   }
 
@@ -306,7 +308,7 @@ export class LineColumns {
 
   #innerOf(lookedAt: LookedAt): InnerNames {
     if (!this.#inner.has(lookedAt)) {
-      const names = [...lookedAt.keys()];
+      const names = asKeys([...lookedAt.keys()]);
       const [encoded, make] = [encodedNames(names, () => false), rowMaker(names)];
       this.#inner.set(lookedAt, { names, encoded, make, shapes: new CellShapes(names) });
     }

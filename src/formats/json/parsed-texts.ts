@@ -10,6 +10,7 @@ import { ByteCopier } from "../../base/bytes/copy-bytes.ts";
 import { MIB } from "../../base/limits.ts";
 import { PARSED_TEXTS_SCRATCH as SCRATCH } from "../../kernels/scratch.ts";
 import { currentSlotMemory } from "../../kernels/slot-memory.ts";
+import { asKeys } from "../rows/record-shapes.ts";
 import { ABSENT, CELL_BYTES, encodedNames, JsonCells, UNSURE } from "./json-cells.ts";
 import { LineColumns } from "./line-columns.ts";
 
@@ -41,7 +42,7 @@ export class ParsedTexts {
 
   /** Undefined if the kernel cannot find these properties. */
   static open(lookedAt: LookedAt): ParsedTexts | undefined {
-    const names = encodedNames([...lookedAt.keys()], () => false);
+    const names = encodedNames(asKeys([...lookedAt.keys()]), () => false);
     const scratch = currentSlotMemory()?.scratch;
     const cells = scratch && JsonCells.on(scratch);
     return names && cells && new ParsedTexts(lookedAt, names, cells);

@@ -10,6 +10,7 @@ import {
   rowRange,
   type ValueColumn,
 } from "../../../../api/batch.ts";
+import { assert } from "../../../../base/assert.ts";
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
@@ -135,7 +136,7 @@ export class ListStore implements Store {
       const row = rows[i]!;
       const start = starts[indices[row]!]!;
       const length = lengths[indices[row]!]!;
-      if (count + length > BATCH_ROWS_MAX)
+      if (this.#isCut || count + length > BATCH_ROWS_MAX)
         return { kind: "values", at: (each) => this.at(indices[each]!), isData: true };
       places[2 * row] = count;
       places[2 * row + 1] = length;
@@ -174,11 +175,14 @@ export class ListStore implements Store {
   }
 
   encode(start: number, end: number, to: ByteWriter): void {
+    assert(!this.#isCut || start === 0, "a decoded chunk is written from its first row");
     writeArray(to, this.#lengths.subarray(start), 4 * (end - start));
     const last = this.#starts[end]!;
     let first = this.#starts[start]!;
     do {
-      this.#runs[0]!.encode(first, Math.min(last, first + BATCH_ROWS_MAX), to);
+      const before = this.#isCut ? first : 0;
+      const run = this.#runs[before / BATCH_ROWS_MAX]!;
+      run.encode(first - before, Math.min(last, first + BATCH_ROWS_MAX) - before, to);
       first += BATCH_ROWS_MAX;
     } while (first < last);
   }

@@ -162,7 +162,11 @@ it("lists keep their items when they are moved, and when these exceed a batch", 
   for (const first of [0, 200]) {
     to.position = 0;
     writeChunk(to, vector, first);
-    const read = reader.read(Buffer.from(to.written()), 0).slice(0, 300 - first);
+    const [chunk, again] = [reader.read(Buffer.from(to.written()), 0), new ByteWriter()];
+    // A join that spills writes its chunks again.
+    writeChunk(again, chunk);
+    expect(again.written().equals(to.written())).toBe(true);
+    const read = chunk.slice(0, 300 - first);
     expect(valuesOf(read, 300 - first)).toEqual(all.toReversed().slice(first));
   }
   const copy = Vector.of(vector.layout);

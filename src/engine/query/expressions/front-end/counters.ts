@@ -3,7 +3,7 @@
  * Its bounds follow from constants and lengths, so it soon ends for any record, and may move.
  */
 
-import type { ForStatement } from "@babel/types";
+import type { ForStatement, Node } from "@babel/types";
 import { call, constant, type Expression, operator } from "../expression.ts";
 import { nodesInBody, rangeOf, type Turn, turnOf, variable } from "../loops.ts";
 import { childrenOf, has, isSame } from "../walk.ts";
@@ -13,7 +13,7 @@ import type { Name } from "./parsed.ts";
 
 export interface Counter {
   readonly turn: Turn;
-  /** Evaluates the body of a turn. @throws Inexact if that changes the counter or its bound. */
+  /** Evaluates the body of a turn. @throws Inexact if that changes the counter, its step or its bound. */
   around(body: () => void): void;
 }
 
@@ -31,17 +31,13 @@ export function counterOf(
   const tested = () => machine.build.region(() => machine.expression(test, frame));
   frame.locals = new Map(before).set(id, probe);
   const goesOn = tested();
-  const updated = machine.build.region(() => machine.expression(update, frame));
-  const [after, next] = [frame.locals, frame.locals.get(id)!];
+  const onlyTests = frame.locals.get(id) === probe && hasOnlyChanged(frame, before, id);
+  const step = onlyTests ? stepIn(machine, frame, update, id) : 0;
   frame.locals = before;
-  const isAlone = [...after].every(([at, it]) => at === id || it === before.get(at));
-  if (!isAlone || !isExpression(next) || goesOn.kind !== "operator") return undefined;
-  const [step, [left, bound]] = [stepOf(next, probe), goesOn.args];
-  const onlySteps = [...nodesInBody(updated)].every(
-    (it) => it === updated || nodesInBody(next).has(it),
-  );
+  if (goesOn.kind !== "operator") return undefined;
+  const [left, bound] = goesOn.args;
   const ends = step > 0 ? /^<=?$/ : /^>=?$/;
-  if (!step || !onlySteps || left !== probe || !ends.test(goesOn.name)) return undefined;
+  if (!step || left !== probe || !ends.test(goesOn.name)) return undefined;
   if (!isNumber(first) || !isBounded(first) || !isBounded(bound!)) return undefined;
   if (nodesInBody(bound!).has(probe)) return undefined;
   if (Math.abs((numberIn(bound!) - numberIn(first)) / step) < UNROLLED_MAX) return undefined;
@@ -52,8 +48,26 @@ export function counterOf(
     if (!isSame(tested(), operator(goesOn.name, turn.item, bound!))) throw new Inexact(LOOP);
     body();
     if (frame.locals.get(id) !== turn.item) throw new Inexact(LOOP);
+    if (stepIn(machine, frame, update, id) !== step) throw new Inexact(LOOP);
   };
   return { turn, around };
+}
+
+/** What the update would now add to the counter; 0 if it does anything else. */
+function stepIn(machine: Machine, frame: Frame, update: Node, id: number): number {
+  const [before, probe] = [frame.locals, variable("number")];
+  frame.locals = new Map(before).set(id, probe);
+  const updated = machine.build.region(() => machine.expression(update, frame));
+  const [isAlone, next] = [hasOnlyChanged(frame, before, id), frame.locals.get(id)!];
+  frame.locals = before;
+  if (!isAlone || !isExpression(next)) return 0;
+  const parts = nodesInBody(next);
+  const onlySteps = [...nodesInBody(updated)].every((it) => it === updated || parts.has(it));
+  return onlySteps ? stepOf(next, probe) : 0;
+}
+
+function hasOnlyChanged({ locals }: Frame, before: Frame["locals"], id: number): boolean {
+  return [...locals].every(([at, it]) => at === id || it === before.get(at));
 }
 
 /** Whether the head of a loop whose variables are declared gives it few turns, for all records. */

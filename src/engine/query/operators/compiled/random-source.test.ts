@@ -329,6 +329,8 @@ test.each([
   "{ const all = r.ns.slice(1); return (r.n > 1 ? all : r.ns) === all; }",
   "{ const [unit] = UNITS; return { weight: unit === 'kg' ? r.n : r.m }; }",
   "{ const [sign] = '😀!'; return { n: sign === '😀' ? r.n : r.m }; }",
+  "{ let n = 0, step = 1; for (let i = 0; i < r.ns.length; i += step) { n++; step++; } return n; }",
+  "{ let a = 0, b = a; for (let i = 0; i < r.ns.length; b = a, i++) a += r.ns[i]; return b; }",
 ])("they agree for %s", async (body) => {
   const { functions, e } = await lifted(RARE_MODULE, `(r, { count }) => ${body}`);
   for (const next of [1, 2, 3].map(seededNumbers))

@@ -39,3 +39,18 @@ test("a branch does not see what another does to a computed list", async () => {
   const both = least.concat(lists.map(({ tags }) => ({ tag: tags[0] })));
   expect(await both.sortBy("tag").toArray(OPTIONS)).toEqual([{ tag: "a" }, { tag: "c" }]);
 });
+
+test("a key whose fields change their order between batches keeps its last record", async () => {
+  const lines = (k: number, i: number) => `k,i\n${`${k},${i}\n`.repeat(100)}`;
+  using folder = new RunFolder({ "in/a": lines(0, 1), "in/b": lines(1, 2), "in/c": lines(0, 3) });
+  const keys = from([
+    { k: 0, key: { a: 1, b: 2 } },
+    { k: 1, key: { b: 2, a: 1 } },
+  ]);
+  const last = from(csv({ columns: { k: "int", i: "int" } }), { path: folder.at("in") })
+    .leftJoin(keys, "k", "k")
+    .map(([{ i }, found]) => ({ i, key: found!.key }))
+    .groupBy("key" as never)
+    .aggregate((of) => ({ i: of.last("i") }));
+  expect(await last.toArray(OPTIONS)).toMatchObject([{ i: 3 }]);
+});

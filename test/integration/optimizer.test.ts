@@ -141,3 +141,12 @@ test("a runtime filter may stand in a branch of concat that lacks its key", asyn
   expect((await sheaf(folder.path, "explain", "job.ts")).stdout).toContain("runtime filters");
   expect((await sheaf(folder.path, "run", "job.ts", "-o", "-")).stdout).toBe("k,count\n7,1\n");
 });
+
+test("a measure that allows for missing records is not moved to where it would fail", async () => {
+  const keys = (length: number) => from(Array.from({ length }, (_, n) => ({ k: n % 10, n })));
+  const counted = keys(20_000)
+    .map((it) => (it.n > 0 ? it : undefined))
+    .join(keys(100), "k" as never, "k")
+    .aggregate((of) => ({ n: of.count(([it]) => it?.n === 1) }));
+  expect(await counted.toArray()).toEqual([{ n: 10 }]);
+});

@@ -36,22 +36,24 @@ type Aggregate = NodeOf<"aggregate">;
 type Join = NodeOf<"join">;
 
 function isSplittable(node: Aggregate, join: Join, port: number, { properties }: RuleContext) {
+  const input = inputsOf(join)[port]!;
   const reads = (it: Expression, side: number) =>
     pathsOf(it).every(([name]) => name === String(side));
   const isOwn = ({ kind, by }: MeasureNode): boolean => {
     const value = by === undefined ? constant(true) : properties.picked(by, join);
     const type = typeOf(value, properties.typeOf(join)).kind;
     const isExtreme = (kind === "min" || kind === "max") && (type === "number" || type === "date");
-    return (kind === "count" || isExtreme) && reads(value, port);
+    if (!(kind === "count" || isExtreme) || !reads(value, port)) return false;
+    // Below the join it also gets missing records, which find no match.
+    const below = properties.composed(value, { kind: "array", args: [INPUT, INPUT] }, input);
+    return properties.isTotal(below, input);
   };
   const key = properties.evaluatedBy(join, port)[0]!;
   return (
     node.measures.every(isOwn) &&
     properties.isTransparent(node) &&
     properties.isTransparent(join, port) &&
-    /^(number|string|bigint|date)$/.test(
-      typeOf(key, properties.typeOf(inputsOf(join)[port]!)).kind,
-    ) &&
+    /^(number|string|bigint|date)$/.test(typeOf(key, properties.typeOf(input)).kind) &&
     reads(properties.keyOf(node.key?.by ?? [], join), 1 - port)
   );
 }

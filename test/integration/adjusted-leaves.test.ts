@@ -105,3 +105,16 @@ test("a join of times of day in two units is refused", async () => {
     'has the type time(us). Give both the same type, as with columns: { at: "time(ns)" }',
   );
 });
+
+test("a common scale holds for an exact type of integers, and for statistics", async () => {
+  const rows = [1n, 123456789012345678n, 10n ** 18n].map((n) => ({ n, at: "00:00:02" }));
+  using folder = new RunFolder({
+    "in/a": await tableOf({ n: "decimal(20,0)", at: "time(ms)" }, rows),
+    "in/b": await tableOf({ n: "decimal(20,2)", at: "time(us)" }, rows.slice(0, 1)),
+  });
+  const table = from(parquet({ columns: { at: "int64" }, others: true }), {
+    path: folder.at("in"),
+  });
+  const found = table.filter(({ n }) => n === "123456789012345678.00").select("at");
+  expect(await found.toArray()).toEqual([{ at: 2_000_000n }]);
+});

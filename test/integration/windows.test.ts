@@ -281,6 +281,7 @@ test.each<[string, string, Distance]>([
   ["bigint", [1n, 3n, 6n].map((it) => it + 2n ** 62n).join(" "), { range: 2 }],
   ["float64", "1 2 Infinity", { range: 1 }],
   ["date", "@00 @01.001 @02.003", { seconds: 1.001 }],
+  ["date", "@00 @20 @41", { minutes: 1 / 3 }],
   ["timestamp(ns)", "@00.000000005 @01.000000005 @02.000000006", { seconds: 1 }],
 ])("a frame over keys of %s ends exactly at its distance", async (type, keys, distance) => {
   const cells = keys.replaceAll("@", "2026-01-01T00:00:").split(" ");

@@ -4,7 +4,6 @@
  */
 
 import { jobInvalid } from "../../base/error.ts";
-import { Decimal } from "../../types/decimal.ts";
 import { checkArity } from "../arity.ts";
 import { checkBy, checkCount, checkFlag, wrongArgument } from "./arguments.ts";
 import type { By, ValueOf } from "./fields.ts";
@@ -98,13 +97,9 @@ function preceding(given: unknown): object {
   if (others.length === 0 && typeof size === "number" && size >= 0 && Number.isFinite(size)) {
     if (unit === "rows") return framed({ frame: unit, distance: checkCount("rows", size, 0) });
     if (unit === "range") return framed({ frame: unit, distance: size });
-    if (Object.hasOwn(UNIT_MS, unit))
-      return framed({
-        frame: "duration",
-        distance: Decimal.from(size)
-          .times(UNIT_MS[unit as "days"])
-          .toNumber(),
-      });
+    // The product has a rounding error for 1.001 seconds.
+    const distance = Number((size * UNIT_MS[unit as "days"]).toPrecision(15));
+    if (Object.hasOwn(UNIT_MS, unit)) return framed({ frame: "duration", distance });
   }
   const wanted = "one of rows, range, seconds, minutes, hours and days, such as { rows: 6 }";
   throw wrongArgument("of.preceding()", wanted, given);

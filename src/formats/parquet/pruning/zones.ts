@@ -61,13 +61,13 @@ function boundsOf(field: StoredField, { min, max, isLegacy }: Statistics, writer
 }
 
 /** Whether all values between two converted numbers have their type, and their order. */
-function hasOneType({ kind, column }: StoredField, least: Bound, greatest: Bound): boolean {
+function hasOneType({ kind, column, readAs }: StoredField, least: Bound, greatest: Bound): boolean {
   if (typeof least !== typeof greatest || typeof least === "string") return false;
   if (kind !== undefined) return true;
   // Without a declaration, small integers are numbers, and decimals with many digits are strings.
   if (typeof least === "bigint") return least > 0 || Number(greatest) < 0;
   const { meaning } = column.type;
-  if (meaning?.name !== "decimal" || meaning.scale === 0) return true;
+  if (meaning?.name !== "decimal" || (meaning.scale === 0 && !readAs)) return true;
   return Math.max(-Number(least), Number(greatest)) < 10 ** (EXACT_DIGITS - meaning.scale);
 }
 

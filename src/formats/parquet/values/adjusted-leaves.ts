@@ -8,14 +8,14 @@ import type { CommonScales, DataType } from "../../../types/data-type.ts";
 import { powerOfTen } from "../../../types/decimal.ts";
 import { type TimeZone, zoneNamed } from "../../../types/time-zones.ts";
 import { namesZone } from "../../../types/times.ts";
-import { isInstant, type TypeName } from "../../../types/type-names.ts";
+import { isInstant, type TypeName, typeNamed } from "../../../types/type-names.ts";
 import type { ParquetField } from "../parquet-file.ts";
 import { groupOf, type SchemaNode } from "../parquet-schema.ts";
 import { leafOf, typeOfLeaf } from "../parquet-types.ts";
 import type { Selection } from "../selection.ts";
 import { unscaledOf } from "./numbers.ts";
 import type { Convert } from "./unfit-value.ts";
-import { after, type ValueType, valueTypeOf } from "./value-types.ts";
+import { after, conversionTo, valueTypeOf } from "./value-types.ts";
 
 const UNITS = ["ms", "us", "ns"] as const;
 
@@ -37,9 +37,9 @@ export function adjusted(field: ParquetField, { timeZone, scales }: Selection): 
   });
   if (node === column.node) return field;
   if (column.isNested) return { ...field, column: { ...column, node } };
-  const { kinds, usual } = node.type!;
+  const read = kind ? conversionTo(kind, node.type!)! : node.type!.usual;
   const isPlaced = node.readAs!.kind === "timestamp";
-  const convert = isPlaced ? placing(field.convert, zone!) : kind ? kinds[kind]! : usual;
+  const convert = isPlaced ? placing(field.convert, zone!) : read;
   return { ...field, column: { ...column, node }, convert, readAs: node.readAs };
 }
 
@@ -68,7 +68,7 @@ export function commonScales(all: ReadonlyMap<string, Set<number>>): CommonScale
 function scaleOf(stored: DataType, kind: TypeName | undefined): number | undefined {
   const isUsual = kind === undefined || kind === "json";
   if (stored.kind === "decimal") return isUsual ? stored.scale : undefined;
-  const isCount = isUsual || /^(int|bigint|number|float)$/.test(kind);
+  const isCount = isUsual || typeNamed(kind).family === "number";
   return stored.kind === "time" && isCount ? 3 * (UNITS.indexOf(stored.unit) + 1) : undefined;
 }
 
@@ -80,7 +80,7 @@ function rescaled(leaf: SchemaNode, kind: TypeName | undefined, scale = 0): Sche
     stored.kind === "decimal"
       ? { ...stored, scale, precision: stored.precision + added }
       : { ...stored, unit: UNITS[scale / 3 - 1]! };
-  const type: ValueType = after(
+  const type = after(
     (value: Buffer) => unscaledOf(value) * powerOfTen(added),
     valueTypeOf({ name: "", ...leafOf(readAs) }),
   );

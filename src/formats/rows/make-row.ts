@@ -16,8 +16,22 @@ export type MakeRow = (values: readonly unknown[]) => Row;
 export function rowMaker(names: readonly string[]): MakeRow {
   const values = names.map((_, index) => `values[${index}]`);
   const make = compiled<MakeRow>(["values"], `return ${literal(names, values)};`);
-  return make ?? ((given) => Object.fromEntries(names.map((name, index) => [name, given[index]])));
+  if (make === undefined)
+    return (given) => Object.fromEntries(names.map((name, index) => [name, given[index]]));
+  if (!samples.has(make))
+    samples.set(
+      make,
+      [null, 0].map((it) => make(names.map(() => it))),
+    );
+  return make;
 }
+
+/**
+ * Rows that tell V8 that their fields may hold anything. A user's literal with the same names has
+ * the same hidden class. If a double from a column replaced that class, the user's optimized code
+ * would go on making objects of the old one, and each would be migrated, which takes 1 µs.
+ */
+const samples = new WeakMap<MakeRow, Row[]>();
 
 /** Returns the function that gives a new list of a row's own values, in the order of the names. */
 export function rowValues(names: readonly string[]): (row: Row) => unknown[] {

@@ -34,9 +34,8 @@ export function shapeReader(shape: Shape): ReadShape | undefined {
     };`,
   );
   if (make === undefined || readers.has(make)) return make && readers.get(make);
-  // This tells V8 that the fields may hold anything. If a field of integers got a fraction later,
-  // it could go on making objects of the old hidden class, and migrate each of them.
-  for (const value of [null, 0, 0.5]) rowMaker(shape)(shape.map(() => value));
+  // It widens the fields of the hidden class.
+  rowMaker(shape);
   return readers.set(make, make(new ByteViews(), RecentTexts)).get(make);
 }
 

@@ -17,9 +17,8 @@ import type { Operator } from "../../query/physical/operators.ts";
 import {
   joinProjection,
   projectionOf,
-  shuffleProjection,
+  sentProjection,
   storedProjection,
-  windowProjection,
 } from "../../query/physical/projections.ts";
 import type { StepCode, StepJob } from "../../task/step-code.ts";
 
@@ -194,9 +193,7 @@ class DatasetParts {
         .map(([, , port]) =>
           operator.kind === "join"
             ? joinProjection(this.#graph, operator, port)
-            : operator.kind === "window"
-              ? windowProjection(this.#graph, operator)
-              : shuffleProjection(this.#graph, operator),
+            : sentProjection(this.#graph, operator),
         );
       return [this.#fieldsOf(sent), channel, isCalled, projections];
     });

@@ -60,10 +60,15 @@ export function joinProjection(
 }
 
 /**
- * What a sort, a window, a `distinct` or a `groupBy` needs of the rows that it shuffles,
- * apart from the picked values before `first`.
+ * What a sort, a window, a `distinct` or a `groupBy` needs of the rows that it shuffles, with only
+ * the picked values [first, end).
  */
-export function shuffleProjection(graph: WholeGraph, operator: Operator, first = 0): Projection {
+export function shuffleProjection(
+  graph: WholeGraph,
+  operator: Operator,
+  first = 0,
+  end?: number,
+): Projection {
   if (!("picked" in operator) || operator.kind === "join") return "all";
   const { fields, recordIndex } = operator.picked;
   const isPassed = operator.reads[0]!.others === "passed";
@@ -74,15 +79,18 @@ export function shuffleProjection(graph: WholeGraph, operator: Operator, first =
       : result;
   if (recordIndex !== undefined) return ofRow(recordIndex, projectionOf(record));
   const keys = fields
-    .slice(first)
+    .slice(first, end)
     .map((name) => (name === undefined ? NO_USES : useAt([name], "kept")));
   return projectionOf(keys.reduce<FieldUse | undefined>(bothUses, record)!);
 }
 
-/** What a window sends. Its reducer gets the rows in order, so only ranges need a sort key. */
-export function windowProjection(graph: WholeGraph, window: OperatorOf<"window">): Projection {
-  const { picked, measures, descending } = window;
+/** What it sends of these. Groups and windows get their rows in order, so only ranges need a sort key. */
+export function sentProjection(graph: WholeGraph, operator: Operator): Projection {
+  if (operator.kind === "groups")
+    return shuffleProjection(graph, operator, 0, operator.grouping.names?.length);
+  if (operator.kind !== "window") return shuffleProjection(graph, operator);
+  const { picked, measures, descending } = operator;
   const hasRanges = measures.some(({ frame }) => frame === "range" || frame === "duration");
   const first = picked.values.length - measures.length - (hasRanges ? descending.length : 0);
-  return shuffleProjection(graph, window, first);
+  return shuffleProjection(graph, operator, first);
 }

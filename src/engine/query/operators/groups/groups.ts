@@ -9,6 +9,7 @@ import { SheafError } from "../../../../base/error.ts";
 import { show } from "../../../../base/wording/show.ts";
 import { rowMaker } from "../../../../formats/rows/make-row.ts";
 import type { Grouping, OperatorOf, Picked } from "../../physical/operators.ts";
+import { sentProjection } from "../../physical/projections.ts";
 import { fieldsOf } from "../batches/columns.ts";
 import { keyParts, valueParts } from "../batches/row-parts.ts";
 import { writeKey } from "../encoding/keys.ts";
@@ -22,6 +23,7 @@ import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { withSides } from "../sides.ts";
 import { firstRecordsInBatches, orderParts, writeOrders } from "../sort/sort.ts";
+import { Projector } from "../vectors/projector.ts";
 
 /** Appends the key of a row's group. */
 export function writeGroupKey(
@@ -67,18 +69,20 @@ export function groupSink(
   const { key, value, encoder } = writer;
   const count = typeof each === "number" ? each : Number.POSITIVE_INFINITY;
   const sends = BatchedSends.of(task, writer, { kind: "beaten", count });
+  const hasSortFields = picked.recordIndex === undefined && operator.descending.length > 0;
+  const projector = new Projector(hasSortFields ? sentProjection(task.graph, operator) : "all");
   const write = (row: unknown): boolean => {
     writeGroupKey(key, grouping, picked, row);
     writer.endGroup();
     writeOrders(key, operator, row);
     if (grouping.names === undefined) encoder.write(value, picked.values[0]!(row), grouping.site);
-    encoder.write(value, picked.record(row), maker);
+    encoder.write(value, projector.value(picked.record(row)), maker);
     return true;
   };
   const sink = sendingSink(writer, picked, write, ({ values, record }, rows) => {
     const keys = keyColumns(grouping, values);
     if (keys === undefined) return false;
-    const sent = grouping.names === undefined ? [...keys, record] : [record];
+    const sent = [...(grouping.names === undefined ? keys : []), projector.column(record)];
     return sends?.send(rows, {
       group: keys.flatMap((column) => keyParts(column, rows)),
       order: orderParts(values, rows, operator),

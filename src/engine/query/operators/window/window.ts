@@ -9,7 +9,7 @@ import { MIB } from "../../../../base/limits.ts";
 import { show } from "../../../../base/wording/show.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
-import { windowProjection } from "../../physical/projections.ts";
+import { sentProjection } from "../../physical/projections.ts";
 import { accumulatorsOf } from "../aggregate/accumulators.ts";
 import {
   asBatch,
@@ -48,7 +48,7 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
   const [accumulators, sends] = [accumulatorsOf(task, window), BatchedSends.of(task, writer)];
   const ranges = measures.filter(({ frame }) => frame === "range" || frame === "duration");
   const firstOrder = first - window.descending.length;
-  const sent = new Projector(windowProjection(task.graph, window));
+  const sent = new Projector(sentProjection(task.graph, window));
   const write = (row: unknown): boolean => {
     checkWindowed(picked.record(row), site);
     for (const [at, each] of accumulators.entries()) each.check(picked.values[first + at]!(row));

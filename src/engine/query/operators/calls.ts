@@ -88,6 +88,8 @@ export class Calls implements Sink {
     const { concurrency } = this.#operator.settings;
     const queued = this.#queued;
     this.#queued = [];
+    // Results that wait for the window to fill would outlive V8's young generation.
+    while (this.#begun[0]?.end !== undefined) await this.#handOn(this.#begun.shift()!);
     for (const call of queued) {
       while (this.#running >= concurrency || this.#begun.length >= concurrency * WINDOW_PER_CALL) {
         await this.#waitForChange();

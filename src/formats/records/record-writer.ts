@@ -178,7 +178,7 @@ class PartsWriter implements RecordWriter {
   /** Whether the shapes of its records make no difference. */
   #takesAsTable({ recordAt }: Batch): boolean {
     const { format, partitionBy } = this.#options.destination;
-    const shapes = isTabular(format) && !this.#names ? wholeShapes(recordAt?.some) : undefined;
+    const shapes = isTabular(format) ? wholeShapes(recordAt?.some) : undefined;
     return shapes?.all.every((it) => partitionBy.every((name) => it.includes(name))) === true;
   }
 

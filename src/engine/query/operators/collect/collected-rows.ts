@@ -7,16 +7,27 @@ import {
   BATCH_ROWS_USUAL,
   type Batch,
   type Column,
+  columnOfFlags,
   columnOfLongs,
+  type Fields,
   NO_COLUMN,
+  type RecordShapes,
   rowRange,
 } from "../../../../api/batch.ts";
 import type { FoundWords } from "../../../../api/words/found-words.ts";
 import { compiled } from "../../../../base/compiled.ts";
 import { NO_LONG } from "../../../../base/longs.ts";
+import { codesIn } from "../../../../formats/rows/record-shapes.ts";
 import type { Getter } from "../../physical/operators.ts";
 import { putNanos } from "../batches/column-values.ts";
-import { asBatch, columnOf, listOf } from "../batches/columns.ts";
+import {
+  asBatch,
+  columnNamed,
+  columnOf,
+  columnOfShapes,
+  listOf,
+  withNullsAt,
+} from "../batches/columns.ts";
 import type { Push } from "../flow-task.ts";
 import { JoinedTexts } from "./joined-texts.ts";
 import { CHECKS, checksOf, type Layout, type Leaf } from "./layout.ts";
@@ -31,7 +42,7 @@ const SLICED_CHARS_MIN = 13;
 const SLICED_ROWS_MAX = 32;
 
 /** Where the values of a leaf are. */
-type Cells = Float64Array | BigInt64Array | Int32Array | JoinedTexts | unknown[] | undefined;
+type Cells = Float64Array | BigInt64Array | Int32Array | JoinedTexts | undefined;
 
 /** How the rows are made, if they are lists of what functions pick from records. */
 export interface Picking {
@@ -134,25 +145,39 @@ export class CollectedRows {
   /** The records so far. The batch is valid until the next one is added. */
   take(): Batch {
     const { count, mayLack } = this;
+    const rows = rowRange(0, count);
     let leaves = 0;
     const columnFor = (part: Layout): Column => {
       if (typeof part === "object") {
         const columns = part.parts.map(columnFor);
+        if (part.kind === "nullable") return withNullsAt(columns[0]!, columns[1]!, rows);
+        if (part.shapes) {
+          const codes = this.#cells[leaves++] as Int32Array;
+          return shapedColumn({ names: part.names, columns }, { all: part.shapes, codes }, rows);
+        }
         return columnOf(part.kind === "list" ? listOf(columns) : { names: part.names, columns });
       }
       const cells = this.#cells[leaves++];
       if (cells instanceof JoinedTexts) return cells.take(count);
+      if (part === "flag") return columnOfFlags(cells as Int32Array);
       if (cells instanceof BigInt64Array) return columnOfLongs("bigint", cells);
       if (cells instanceof Int32Array)
         return columnOfLongs("date", new BigInt64Array(cells.buffer));
       if (cells instanceof Float64Array)
         return { kind: part as "number" | "date", values: cells, mayLack };
-      return cells ? { kind: "values", at: (row) => cells[row], isPrimitive: true } : NO_COLUMN;
+      return NO_COLUMN;
     };
     this.count = this.chars = this.slicedRows = 0;
     this.mayLack = false;
-    return asBatch(columnFor(this.layout), rowRange(0, count));
+    return asBatch(columnFor(this.layout), rows);
   }
+}
+
+/** More operators take records of one shape. */
+function shapedColumn(fields: Fields, shapes: RecordShapes, rows: Int32Array): Column {
+  const [names, other] = codesIn(shapes, rows).map((code) => shapes.all[code]!);
+  if (names === undefined || other !== undefined) return columnOfShapes(fields, shapes);
+  return columnOf({ names, columns: names.map((name) => columnNamed(fields, name)!) });
 }
 
 function codeOf(
@@ -176,7 +201,7 @@ function codeOf(
 
 function cellsOf(leaf: Leaf): Cells {
   if (leaf === "text") return new JoinedTexts();
-  if (leaf === "flag") return new Array(BATCH_ROWS_USUAL).fill(undefined);
+  if (leaf === "flag" || leaf === "shape") return new Int32Array(BATCH_ROWS_USUAL);
   if (leaf === "bigint") return new BigInt64Array(BATCH_ROWS_USUAL);
   if (leaf === "nanos") return new Int32Array(2 * BATCH_ROWS_USUAL);
   return leaf === "nothing" ? undefined : new Float64Array(BATCH_ROWS_USUAL);
@@ -185,7 +210,8 @@ function cellsOf(leaf: Leaf): Cells {
 /** The code that stores the variable `it` in the `row` of these cells. */
 function storeOf(leaf: Leaf, it: string, cells: string): string {
   if (leaf === "nothing") return "";
-  if (leaf === "flag") return `${cells}[row] = ${it};`;
+  if (leaf === "flag") return `${cells}[row] = ${it} ? 1 : ${it} === false ? 0 : 2;`;
+  if (leaf === "shape") return `${cells}[row] = ${it};`;
   if (leaf === "text") return `${cells}.add(row, ${it});`;
   if (leaf === "bigint") return `${cells}[row] = ${it} ?? ${NO_LONG}n;`;
   if (leaf === "nanos") return `putNanos(${cells}, row, ${it});`;

@@ -19,8 +19,8 @@ import type { Push, Sink } from "../flow-task.ts";
 import { CollectedRows, type NotedOrdinals, type Picking } from "./collected-rows.ts";
 import { layoutOf } from "./layout.ts";
 
-/** With more, the records have no common layout. */
-const LAYOUTS_MAX = 8;
+/** With more, the records have no common layout. Each new shape or null makes one. */
+const LAYOUTS_MAX = 24;
 const LAYOUT_CHARS_MAX = 4096;
 /** To send a batch costs about as much as collecting this many records saves. */
 const BATCH_COST = 256;

@@ -3,17 +3,24 @@
  * records of such a layout. Names of fields appear in the code only as string literals.
  */
 
+import type { Shape } from "../../../../api/batch.ts";
+import { mayShareColumns, ShapeTable } from "../../../../formats/rows/record-shapes.ts";
 import { isLong, isNanos, timeOf } from "../batches/column-values.ts";
 import { fieldsOfArray } from "../encoding/record-format.ts";
 
-/** Each also allows `undefined`, and "flag" allows booleans and `null`. */
-export type Leaf = "number" | "text" | "date" | "nanos" | "bigint" | "flag" | "nothing";
+/** Each also allows `undefined`. A "shape" is an index in the `shapes` of an object. */
+export type Leaf = "number" | "text" | "date" | "nanos" | "bigint" | "flag" | "shape" | "nothing";
 
 interface Nested {
-  /** Of "fields", only these are read, and the value need not be a plain object. */
-  readonly kind: "object" | "list" | "fields";
+  /**
+   * Of "fields", only these are read, and the value need not be a plain object. The parts of
+   * "nullable" are a leaf, and the flag that says whether it is null.
+   */
+  readonly kind: "object" | "list" | "fields" | "nullable";
   readonly names: readonly string[];
   readonly parts: readonly Layout[];
+  /** Set for objects of several shapes. `names` then has those of all. */
+  readonly shapes?: readonly Shape[];
 }
 
 export type Layout = Leaf | Nested;
@@ -25,7 +32,7 @@ const LIST_LENGTH_MAX = 16;
 
 /**
  * Undefined if the record has a value that no column holds. With `fields`, the layout has only
- * these. A missing value has the type that it has in `before`.
+ * these. A missing value has the type that it has in `before`, whose nulls and shapes stay allowed.
  */
 export function layoutOf(
   record: unknown,
@@ -45,6 +52,12 @@ export function layoutOf(
     return parts.includes(undefined) ? undefined : { kind, names, parts: parts as Layout[] };
   };
   const find = (value: unknown, old: Layout | undefined): Layout | undefined => {
+    const wasNull = typeof old === "object" && old.kind === "nullable";
+    const own = withoutNull(value, wasNull ? old.parts[0] : old);
+    const isNullable = typeof own === "string" && (wasNull || value === null);
+    return isNullable ? { kind: "nullable", names: [], parts: [own, "flag"] } : own;
+  };
+  const withoutNull = (value: unknown, old: Layout | undefined): Layout | undefined => {
     if (value === undefined || value === null) return old ?? "nothing";
     if (typeof value === "number") return "number";
     if (typeof value === "string") return "text";
@@ -59,11 +72,39 @@ export function layoutOf(
         ? undefined
         : nested("list", Array.from(value.keys(), String), value, old);
     if (Object.getPrototypeOf(value) !== Object.prototype) return undefined;
-    return nested("object", Object.keys(value), value, old);
+    const shapes = shapesWith(Object.keys(value), old);
+    const names = shapes ? [...new Set(shapes.flat())].sort() : Object.keys(value);
+    const own = nested("object", names, value, old);
+    return own && shapes ? { ...own, shapes } : own;
   };
   if (fields === undefined) return find(record, before);
   const isObject = typeof record === "object" && record !== null;
   return isObject ? nested("fields", fields, record, before) : undefined;
+}
+
+/** They are sorted, so that tasks share their code. Undefined for one, or for unlike ones. */
+function shapesWith(shape: Shape, old: Layout | undefined): Shape[] | undefined {
+  if (typeof old !== "object" || old.kind !== "object") return undefined;
+  const table = new ShapeTable();
+  for (const each of [...(old.shapes ?? [old.names]), shape].sort()) table.add(each);
+  return table.all.length > 1 && mayShareColumns(table.all) ? table.all : undefined;
+}
+
+/** Code that finds an object's shape as the variable `it` + "Shape". It goes from prefix to prefix. */
+function shapeCode(shapes: readonly Shape[], it: string, refusal: string): string {
+  const prefixes = new ShapeTable();
+  for (const shape of shapes) prefixes.add(shape);
+  const steps: Set<string>[] = [];
+  for (const shape of shapes)
+    for (const [at, name] of shape.entries()) {
+      const [from, to] = [prefixes.add(shape.slice(0, at)), prefixes.add(shape.slice(0, at + 1))];
+      steps[from] ??= new Set();
+      steps[from].add(`if (name === ${JSON.stringify(name)}) ${it}Shape = ${to}; else`);
+    }
+  const cases = steps.map((all, from) => `case ${from}: ${[...all].join(" ")} ${refusal} break;`);
+  return `let ${it}Shape = ${prefixes.add([])};
+    for (const name in ${it}) switch (${it}Shape) { ${cases.join(" ")} default: ${refusal} }
+    if (${it}Shape >= ${shapes.length}) ${refusal}`;
 }
 
 /**
@@ -85,25 +126,24 @@ export function checksOf(
       leaves.push([part, it]);
       return;
     }
-    const { kind, names, parts } = part;
+    const { kind, names, parts, shapes } = part;
+    if (kind === "nullable") {
+      lines.push(`const ${it}_0 = ${it} ?? undefined, ${it}_1 = ${it} === null;`);
+      for (const [i, each] of parts.entries()) visit(each, `${it}_${i}`);
+      return;
+    }
     const keys = names.map((name) => JSON.stringify(name));
     if (kind === "list") refuse(`!Array.isArray(${it}) || ${it}.length !== ${names.length}`);
     else refuse(`typeof ${it} !== "object" || ${it} === null`);
     if (kind === "list" && !isLiteral) refuse(`fieldsOfArray(${it})`);
-    const isChecked = kind === "object" && !isLiteral;
-    if (isChecked) {
-      const cases = keys.map((key, i) => `case ${i}: if (name !== ${key}) ${refusal} break;`);
-      lines.push(`let ${it}Count = 0;
-        for (const name in ${it}) switch (${it}Count++) {
-          ${cases.join(" ")} default: ${refusal}
-        }`);
-      refuse(`${it}Count !== ${names.length}`);
-    }
+    const isChecked = kind === "object" && (!isLiteral || shapes !== undefined);
+    if (isChecked) lines.push(shapeCode(shapes ?? [names], it, refusal));
     for (const [i, key] of keys.entries())
       lines.push(`const ${it}_${i} = ${it}[${kind === "list" ? i : key}];`);
     // After a field was read, V8 knows the prototype without a call.
     if (isChecked) refuse(`Object.getPrototypeOf(${it}) !== Object.prototype`);
     for (const [i, each] of parts.entries()) visit(each, `${it}_${i}`);
+    if (shapes) visit("shape", `${it}Shape`);
   };
   if (areLiterals === undefined) visit(layout, "record");
   else (layout as Nested).parts.forEach((it, i) => void visit(it, `record_${i}`, areLiterals[i]));
@@ -119,6 +159,7 @@ const TESTS: Readonly<Record<Leaf, string>> = {
   date: "timeOf($) > -1 / 0",
   nanos: "isNanos($)",
   bigint: "isLong($)",
-  flag: 'typeof $ === "boolean" || $ === null',
+  flag: 'typeof $ === "boolean"',
+  shape: "true",
   nothing: "false",
 };

@@ -38,7 +38,11 @@ describe.each([
     return { path: folder.at("in") };
   }
 
-  async function expectRows(folder: RunFolder, rows: Dataset<object>, all: object[]) {
+  async function expectRows(
+    folder: RunFolder,
+    rows: Dataset<Record<string, unknown>>,
+    all: object[],
+  ) {
     const path = folder.at("out.parquet");
     await run(rows, { output: path });
     // An output that still had no zone would be moved again.

@@ -146,7 +146,7 @@ test("a measure that allows for missing records is not moved to where it would f
   const keys = (length: number) => from(Array.from({ length }, (_, n) => ({ k: n % 10, n })));
   const counted = keys(20_000)
     .map((it) => (it.n > 0 ? it : undefined))
-    .join(keys(100), "k" as never, "k")
+    .join(keys(100), "k" as never, "k" as never)
     .aggregate((of) => ({ n: of.count(([it]) => it?.n === 1) }));
   expect(await counted.toArray()).toEqual([{ n: 10 }]);
 });

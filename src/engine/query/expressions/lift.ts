@@ -9,7 +9,7 @@ import { type Expression, INPUT, SCOPE, UNDEFINED, yieldedBy } from "./expressio
 import { Closures } from "./front-end/closures.ts";
 import { evaluateFunction } from "./front-end/evaluator.ts";
 import type { FieldsAt, Program } from "./front-end/machine.ts";
-import type { ParsedFunction } from "./front-end/parsed.ts";
+import type { GroupArgument, ParsedFunction } from "./front-end/parsed.ts";
 import { type LoadedModule, loadedModules } from "./loaded-modules.ts";
 import type { FunctionParser } from "./syntax/parse-functions.ts";
 import { bothUses, type FieldUse, NO_USES, useAt } from "./uses.ts";
@@ -202,12 +202,16 @@ async function parse(
 }
 
 /** What the function of a group uses of each record. */
-export async function groupUseOf(f: object, context: LiftContext): Promise<FieldUse> {
+export async function groupUseOf(
+  f: object,
+  context: LiftContext,
+  given: GroupArgument = "all",
+): Promise<FieldUse> {
   const [known, text] = [await knownOf(context), Function.prototype.toString.call(f)];
   if (!known.parsed.has(text)) await parse([text], known, context);
   const parsed = known.parsed.get(text);
   if (!parsed) return "kept";
-  const { touched, kept, callsArrayFrom } = parsed.groupUses;
+  const { touched, kept, callsArrayFrom } = parsed.groupUses[given];
   const closures = new Closures(known.read);
   try {
     const frame = { f, parsed, locals: new Map(), outer: undefined, isExact: true };

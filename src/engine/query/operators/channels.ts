@@ -44,7 +44,7 @@ function sinkOf(task: FlowTask, operator: Operator, port: number, writer: Channe
   const projecting = (sink: Sink) => projected(shuffleProjection(task.graph, operator), sink);
   switch (operator.kind) {
     case "aggregate":
-      return aggregateSink(task, operator, writer);
+      return projecting(aggregateSink(task, operator, writer));
     case "groups":
       return projecting(groupSink(task, operator, writer));
     case "distinct":

@@ -136,11 +136,15 @@ export function projected(projection: Projection, sink: Sink): Sink {
   if (projection === "all") return sink;
   const projector = new Projector(projection);
   return {
-    ...sink,
+    callsUser: sink.callsUser === true,
+    finish: () => sink.finish?.(),
+    discard: () => sink.discard?.(),
     check: (record) => sink.check(projector.value(record)),
     push: (record) => sink.push(projector.value(record)),
-    takeBatch: (batch, base) =>
-      sink.takeBatch!(asBatch(projector.column(asColumn(batch)), batch.rows), base),
+    ...(sink.takeBatch && {
+      takeBatch: (batch, base) =>
+        sink.takeBatch!(asBatch(projector.column(asColumn(batch)), batch.rows), base),
+    }),
   };
 }
 

@@ -19,7 +19,15 @@ import {
 } from "../expressions/uses.ts";
 import { GraphBuilder, PASSES, READS_ALL } from "./graph-builder.ts";
 import { withLoopedLists } from "./looped-lists.ts";
-import { type Graph, isFilter, type Operator, type Source, wholeUseOf } from "./operators.ts";
+import {
+  type Graph,
+  isFilter,
+  type Operator,
+  type OperatorOf,
+  pickedUses,
+  type Source,
+  wholeUseOf,
+} from "./operators.ts";
 
 /** An input, and the fields of it that are used; undefined for all. */
 export interface ReadSource extends Source {
@@ -102,11 +110,15 @@ export function usedFields(
 ): FieldUse[] {
   const { expressions } = graph;
   // What is read keeps a lacking field absent, so it may be less than a function's `uses`.
-  const readBy = (f: object): FieldUse => {
-    const use = inputUse(expressions.get(f)!, "kept") ?? NO_USES;
+  const readBy = (by: object | string | undefined, wanted: FieldUse = "kept"): FieldUse => {
+    if (by === undefined) return NO_USES;
+    if (typeof by === "string") return useAt([by], wanted);
+    const use = inputUse(expressions.get(by)!, wanted) ?? NO_USES;
     return typeof use === "object" ? use : "kept";
   };
   const used: FieldUse[] = operators.map(() => NO_USES);
+  /** The `pickedUses` of an aggregate, by the map that makes its rows. */
+  const ofRows = new Map<number, FieldUse[]>();
   for (const [{ id }, names] of needed) used[id] = new Map(names.map((name) => [name, "kept"]));
   for (const operator of [...operators].reverse()) {
     const stored =
@@ -116,6 +128,19 @@ export function usedFields(
       used[it.id] = typeof use === "object" ? bothUses(used[it.id], use)! : "kept";
     }
     const wanted = used[operator.id]!;
+    const ofValues = pickedUses(graph, operator, wanted) ?? ofRows.get(operator.id);
+    if (ofValues !== undefined) {
+      const [{ id }, picked] = [
+        operator.parents[0]!,
+        operator.kind === "aggregate" && operator.picked,
+      ];
+      const pickers = picked ? picked.fields : (operator as OperatorOf<"map">).pickers!;
+      if (picked && picked.recordIndex !== undefined) ofRows.set(id, ofValues);
+      else
+        for (const [at, by] of pickers.entries())
+          used[id] = bothUses(used[id], readBy(by, ofValues[at]))!;
+      continue;
+    }
     const makesPairs =
       operator.kind === "join" ? !isFilter(operator.how) : operator.kind === "window";
     const mapped = operator.kind === "map" ? expressions.get(operator.f) : undefined;
@@ -123,8 +148,8 @@ export function usedFields(
       const { fields, others, functions = [] } = operator.reads[port]!;
       const passed = makesPairs ? fieldOf(wanted, String(port)) : wanted;
       used[id] = [
-        ...fields.map((name) => useAt([name], "kept")),
-        ...(mapped ? [inputUse(mapped, wanted)] : functions.map(readBy)),
+        ...fields.map((name) => readBy(name)),
+        ...(mapped ? [inputUse(mapped, wanted)] : functions.map((f) => readBy(f))),
         others === "none" ? undefined : others === "passed" ? passed : wholeUseOf(graph, operator),
       ].reduce<FieldUse | undefined>(bothUses, used[id])!;
     }

@@ -49,6 +49,8 @@ export async function factsOf(
   for (const operator of operators) {
     if (operator.kind === "groups" && typeof operator.each === "function")
       facts.groupUses.set(operator.each, await groupUseOf(operator.each, { remember, bundle }));
+    for (const { fold } of operator.kind === "aggregate" ? operator.measures : [])
+      if (fold) facts.groupUses.set(fold, await groupUseOf(fold.add, { remember, bundle }, "each"));
     const sides = "sides" in operator ? operator.sides : [];
     const names = sides.filter(({ node }) => node.kind === "resource").map(({ name }) => name);
     const keys = sides.flatMap(({ node }) =>

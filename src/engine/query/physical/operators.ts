@@ -20,6 +20,7 @@ import type { InputFormat } from "../../../api/input.ts";
 import type { DataType, ScalarType } from "../../../types/data-type.ts";
 import type { SumTyping } from "../aggregates/aggregate.ts";
 import type { Expression } from "../expressions/expression.ts";
+import { fieldOf } from "../expressions/field-uses.ts";
 import type { LiftByFields } from "../expressions/lift.ts";
 import type { Effects, FieldUses, Returned } from "../expressions/uses.ts";
 import { bothUses, type FieldUse, useAt } from "../expressions/uses.ts";
@@ -247,7 +248,7 @@ export interface Graph {
   readonly returns: ReadonlyMap<object, Returned>;
   /** What they may do outside themselves. */
   readonly effects: ReadonlyMap<object, Effects>;
-  /** For the functions of groups: what they use of each record. */
+  /** For the functions of groups, and for folds: what they use of each record. */
   readonly groupUses: ReadonlyMap<object, FieldUse>;
 }
 
@@ -278,6 +279,30 @@ export function wholeUseOf({ groupUses }: Graph, operator: Operator): FieldUse {
   if (operator.kind !== "groups" || typeof operator.each !== "function") return "kept";
   const keys = (operator.grouping.names ?? []).map((name) => useAt([name], "kept"));
   return keys.reduce<FieldUse | undefined>(bothUses, groupUses.get(operator.each) ?? "kept")!;
+}
+
+/**
+ * What an aggregate needs of each picked value, if its results have this use. A measure may only
+ * choose among its values, or fold some of their fields. Undefined if it needs all of them whole.
+ */
+export function pickedUses(
+  { groupUses }: Graph,
+  operator: Operator,
+  wanted: FieldUse,
+): FieldUse[] | undefined {
+  if (operator.kind !== "aggregate") return undefined;
+  const { picked, measures } = operator;
+  const uses = picked.fields.map((_, at): FieldUse => {
+    const {
+      kind = "",
+      name = "",
+      fold,
+    } = measures[at - picked.fields.length + measures.length] ?? {};
+    const chooses = /^(first|last|minBy|maxBy)$/.test(kind);
+    const use = fold ? groupUses.get(fold) : chooses ? fieldOf(wanted, name) : undefined;
+    return typeof use === "object" && use.size > 0 ? use : "kept";
+  });
+  return uses.some((it) => it !== "kept") ? uses : undefined;
 }
 
 /** Whether a join gives left records, and no pairs. */

@@ -6,7 +6,7 @@
 import { hashBytes } from "../../../base/bytes/hash.ts";
 import { AS_LIST, bothUses, type FieldUse, NO_USES, useAt } from "../expressions/uses.ts";
 import type { WholeGraph } from "./add-writers.ts";
-import { isFilter, type Operator, type OperatorOf, wholeUseOf } from "./operators.ts";
+import { isFilter, type Operator, type OperatorOf, pickedUses, wholeUseOf } from "./operators.ts";
 
 /** The whole value, or these fields of it, sorted by name. It is plain data, for a cache's keys. */
 export type Projection = "all" | readonly (readonly [name: string, inner: Projection])[];
@@ -33,10 +33,12 @@ function ofRow(values: number, record: Projection): Projection {
 }
 
 /** What later steps read of an operator's stored records. */
-export function storedProjection({ used }: WholeGraph, operator: Operator): Projection {
+export function storedProjection(graph: WholeGraph, operator: Operator): Projection {
   if (/^(write|best|draw)$/.test(operator.kind)) return "all";
-  const record = projectionOf(used[operator.id]!);
+  const record = projectionOf(graph.used[operator.id]!);
   const pickers = operator.kind === "map" ? operator.pickers : undefined;
+  const reader = pickers && graph.operators.find(({ parents }) => parents[0]?.id === operator.id);
+  if (reader?.kind === "aggregate") return shuffleProjection(graph, reader);
   return pickers ? ofRow(pickers.length, record) : record;
 }
 
@@ -60,8 +62,8 @@ export function joinProjection(
 }
 
 /**
- * What a sort, a window, a `distinct` or a `groupBy` needs of the rows that it shuffles, with only
- * the picked values [first, end).
+ * What a wide operator other than a join needs of the rows that it gets, with only the picked
+ * values [first, end).
  */
 export function shuffleProjection(
   graph: WholeGraph,
@@ -71,6 +73,13 @@ export function shuffleProjection(
 ): Projection {
   if (!("picked" in operator) || operator.kind === "join") return "all";
   const { fields, recordIndex } = operator.picked;
+  if (operator.kind === "aggregate") {
+    const uses = pickedUses(graph, operator, graph.used[operator.id]!);
+    const named = uses?.map((use, at) =>
+      fields[at] === undefined ? NO_USES : useAt([fields[at]], use),
+    );
+    return projectionOf(named?.reduce<FieldUse | undefined>(bothUses, NO_USES) ?? "kept");
+  }
   const isPassed = operator.reads[0]!.others === "passed";
   const result = isPassed ? graph.used[operator.id]! : wholeUseOf(graph, operator);
   const record =

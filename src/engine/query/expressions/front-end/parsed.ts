@@ -18,8 +18,11 @@ export interface ParsedFunction {
   /** Its free names that no inner scope of the module declares, if they were asked for. */
   readonly outermost: readonly string[];
   /** For the function of a group. */
-  readonly groupUses: GroupUses;
+  readonly groupUses: Readonly<Record<GroupArgument, GroupUses>>;
 }
+
+/** `flatMap` gets all records of a group, and the `add` of a fold each. */
+export type GroupArgument = "all" | "each";
 
 /** The values of a group's records that a function reaches, and those that it needs whole. */
 export interface GroupUses {

@@ -1,11 +1,12 @@
 /**
- * Finds what the function of `groupBy().flatMap()` reads of a group's records, so that their other
- * fields need not be decoded or shuffled. It follows the records forward through the function's own
- * variables, loops and callbacks. A value that goes anywhere else is needed whole.
+ * Finds what the function of `groupBy().flatMap()`, or the `add` of a fold, reads of a group's
+ * records, so that their other fields need not be decoded or shuffled. It follows the records
+ * forward through the function's own variables, loops and callbacks. A value that goes anywhere else
+ * is needed whole.
  */
 
 import type { Node } from "@babel/types";
-import type { GroupUses } from "../front-end/parsed.ts";
+import type { GroupArgument, GroupUses } from "../front-end/parsed.ts";
 import { AS_LIST, type Path } from "../uses.ts";
 import { isCall, isWritten, memberName, partsOfPattern } from "./function-code.ts";
 import type { Variables } from "./variables.ts";
@@ -30,10 +31,10 @@ const METHODS: readonly (readonly [RegExp, readonly (Flow | undefined)[], Flow?]
   [/^reduce$/, [undefined, ...VISITED]],
 ];
 
-/** `root` is a function, whose second parameter gets the records. */
-export function groupUsesOf(root: Node, variables: Variables): GroupUses {
+/** `root` is a function, whose second parameter gets all records, or each in turn. */
+export function groupUsesOf(root: Node, variables: Variables, given: GroupArgument): GroupUses {
   const flows = new Flows(variables);
-  flows.call(root, [undefined, "records"]);
+  flows.call(root, [undefined, given === "all" ? "records" : RECORD]);
   return flows.uses;
 }
 

@@ -3,6 +3,7 @@
 import type { Identifier, Node } from "@babel/types";
 import type {
   Finishing,
+  GroupArgument,
   GroupUses,
   Inline,
   Listed,
@@ -84,9 +85,11 @@ export class FunctionParser {
         fixed.set(id.name, this.#module.changeable(text, id.start! - tree.root.start!));
       }
     }
+    const usesOf = (given: GroupArgument) =>
+      root === tree.root ? groupUsesOf(root, variables, given) : WHOLE;
     const parsed = {
       root,
-      groupUses: root === tree.root ? groupUsesOf(root, variables) : WHOLE,
+      groupUses: { all: usesOf("all"), each: usesOf("each") },
       fixed: Object.fromEntries(fixed),
       varying: [...fixed.keys()].filter((name) => fixed.get(name) && this.#module!.mayVary(name)),
       outermost: this.#isByName ? [...fixed.keys()] : [],

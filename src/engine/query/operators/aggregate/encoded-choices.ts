@@ -76,7 +76,7 @@ function typeOf(part: RowPart, rows: Int32Array): string | undefined {
   if (form === FORM.undo) return undefined;
   // Of other values, only booleans and shapes have codes. Their bytes tell which shapes these are.
   if (form === FORM.raw)
-    return column.kind === "text" && column.codes ? column.bytes.toString("hex") : undefined;
+    return column.kind === "text" && column.codes ? column.bytes.join() : undefined;
   return column.kind === "number" && hasMinusZero(column.values, rows)
     ? undefined
     : scalarKindOf(column);

@@ -165,7 +165,7 @@ it("lists keep their items when they are moved, and when these exceed a batch", 
     const [chunk, again] = [reader.read(Buffer.from(to.written()), 0), new ByteWriter()];
     // A join that spills writes its chunks again.
     writeChunk(again, chunk);
-    expect(again.written().equals(to.written())).toBe(true);
+    expect(Buffer.compare(again.written(), to.written())).toBe(0);
     const read = chunk.slice(0, 300 - first);
     expect(valuesOf(read, 300 - first)).toEqual(all.toReversed().slice(first));
   }

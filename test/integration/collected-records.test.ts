@@ -2,20 +2,21 @@
 
 import { inspect } from "node:util";
 import fc from "fast-check";
-import { type Dataset, from, text } from "sheaf";
+import { type Dataset, from, run, text } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
+import { recordJson } from "../../src/formats/records/record-json.ts";
 import { onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
-const OPTIONS = { inline: true, mapTasks: 1 };
+const OPTIONS = { inline: true, mapTasks: 1, slots: 1 };
 type Row = { id: number; k: number; a?: string; b?: number; inner: { c?: boolean } };
 
 const among = (...values: unknown[]) =>
   fc.subarray([...values, null], { minLength: 1 }).map((some) => fc.constantFrom(...some));
 /** A few records, of which each line has one. */
 const kinds = fc.tuple(among("", "é"), among(0, 1.5), among(true, false)).chain(([a, b, c]) => {
-  const inner = fc.record({ c }, { requiredKeys: [] });
+  const inner = fc.record({ c }, { requiredKeys: [], noNullPrototype: true });
   const record = fc.record({ a, b, 7: c, inner }, { requiredKeys: ["inner"] });
   const shuffled = record
     .map(Object.entries)
@@ -60,4 +61,21 @@ test.each<[string, (rows: Dataset<Row>) => Dataset<never> | object]>([
     expect(collected - before).toBeGreaterThan(350);
   });
   await fc.assert(property, { numRuns: 8 });
+});
+
+test("NDJSON has the text of each record", async () => {
+  let collected = 0;
+  onFastPath("collected rows", (rows) => {
+    collected += rows;
+  });
+  const property = fc.asyncProperty(kinds, fc.double({ noNaN: true }), async (all, n) => {
+    const odd = { n, text: '"\n\ud800', at: new Date(-1e15), big: 2n ** 62n, none: undefined };
+    const records = Array.from({ length: 200 }, (_, id) => ({ ...all[id % all.length], ...odd }));
+    using folder = new RunFolder({});
+    const once = from([0]).flatMap(() => records);
+    await run(once, { ...OPTIONS, output: folder.at("a.ndjson") });
+    expect(folder.read("a.ndjson")).toBe(records.map((it) => `${recordJson(it)}\n`).join(""));
+  });
+  await fc.assert(property, { numRuns: 15 });
+  expect(collected).toBeGreaterThan(15 * 180);
 });

@@ -40,16 +40,22 @@ export async function outputSink(
 ): Promise<Sink> {
   const destination =
     operator.kind === "write" ? task.work.destinations[operator.output] : undefined;
-  if (destination === undefined || task.work.writesRuns === true) {
-    const run = projected(storedProjection(task.graph, operator), runSink(task, operator, open()));
+  const collecting = (sink: Sink): Sink => {
     const reading = { id: operator.id + STORE_ID, port: 0, fields: [], isNarrow: false };
-    return mayCollect && takesCollected(run) ? new CollectingSink(run, reading) : run;
-  }
+    return mayCollect && takesCollected(sink) ? new CollectingSink(sink, reading) : sink;
+  };
+  if (destination === undefined || task.work.writesRuns === true)
+    return collecting(
+      projected(storedProjection(task.graph, operator), runSink(task, operator, open())),
+    );
   if (destination.format === "sink" || destination.format === "records")
     return await encodedSink(task, operator as OperatorOf<"write">, open());
   const summaries: unknown[] = [];
   for (const need of operator.needs) await readSide(task, need, (it) => summaries.push(it));
   const parts = await partsSink(task, operator, destination, summaries, open);
+  // Other formats and folders may refuse a value, and must then name its record.
+  if (destination.format === "ndjson" && destination.partitionBy.length === 0)
+    return collecting(parts);
   const { shuffles, inputs } = task.work;
   const isStored = inputs[0]!.isStored && inputs[0]!.root === operator.parents[0]!.id;
   if (summaries.length === 0 || shuffles.length > 0 || isStored) return parts;

@@ -1,7 +1,7 @@
 /**
- * Stands before a shuffle, a stored result or a broadcast join, and makes batches of the records
- * that come one by one: from a `flatMap`, an opaque function, a function of groups. A record of
- * another layout goes to the sink as it is, after those that were collected.
+ * Stands before a shuffle, a stored result, a broadcast join or NDJSON, and makes batches of the
+ * records that come one by one: from a `flatMap`, an opaque function, a function of groups. A record
+ * of another layout goes to the sink as it is, after those that were collected.
  *
  * What always holds: the sink cannot refuse a collected record, which no message could name any
  * more without `NotedOrdinals`. A sink refuses a value for its type or its size, and it has taken
@@ -19,8 +19,8 @@ import type { Push, Sink } from "../flow-task.ts";
 import { CollectedRows, type NotedOrdinals, type Picking } from "./collected-rows.ts";
 import { layoutOf } from "./layout.ts";
 
-/** With more, the records have no common layout. Each new shape or null makes one. */
-const LAYOUTS_MAX = 24;
+/** With more, the records have no common layout. One that adds a shape or a null counts a third. */
+const LAYOUTS_MAX = 8;
 const LAYOUT_CHARS_MAX = 4096;
 /** To send a batch costs about as much as collecting this many records saves. */
 const BATCH_COST = 256;
@@ -139,9 +139,9 @@ export class CollectingSink implements Sink {
     // A field that is no column may still be one that the record inherits or hides.
     const names = typeof layout === "object" ? layout.names : [];
     if (layout === undefined || !fields.every((name) => names.includes(name))) return;
-    const text = JSON.stringify(layout);
-    if (text.length > LAYOUT_CHARS_MAX || text === JSON.stringify(before)) return;
-    this.#layouts++;
+    const [text = "", old = ""] = [layout, before].map((it) => JSON.stringify(it));
+    if (text.length > LAYOUT_CHARS_MAX || text === old) return;
+    this.#layouts += text.length > old.length ? 1 / 3 : 1;
     this.#takesWords =
       !this.#noted && text === JSON.stringify(layoutOf(this.#textRow, only, undefined));
     this.rows = new CollectedRows(layout, this.#id, () => this.#send(), this.#picking, this.#noted);

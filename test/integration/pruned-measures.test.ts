@@ -52,6 +52,25 @@ test.each<[string, number, (all: Dataset<Row>) => object]>([
         .aggregate((of) => ({ row: of.last("row") }))
         .map(({ row }) => row!.id),
   ],
+  [
+    "records that a function passes on",
+    0,
+    (all) =>
+      all
+        .groupBy("k")
+        .flatMap((_, own) => Array.from(own, (it, at) => ({ ...it, at })))
+        .select("id", "at"),
+  ],
+  [
+    "the previous record",
+    0,
+    (all) =>
+      all
+        .groupBy("k")
+        .sortBy("id")
+        .window((of) => ({ before: of.lag((it) => it) }))
+        .map(({ id, before }) => [id, before?.n ?? -1]),
+  ],
   ["a fold of fields", 0, folded((state, { id }) => [...state, id])],
   ["a fold that keeps records", 2, folded((state, row) => [...state, row])],
   [

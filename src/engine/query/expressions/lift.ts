@@ -12,7 +12,7 @@ import type { FieldsAt, Program } from "./front-end/machine.ts";
 import type { GroupArgument, ParsedFunction } from "./front-end/parsed.ts";
 import { type LoadedModule, loadedModules } from "./loaded-modules.ts";
 import type { FunctionParser } from "./syntax/parse-functions.ts";
-import { bothUses, type FieldUse, NO_USES, useAt } from "./uses.ts";
+import { bothUses, type FieldUse, type GroupUse, NO_USES, useAt } from "./uses.ts";
 import { has, nodesOf } from "./walk.ts";
 
 /** May give what `compute` has given for the same text before, which spares a thread the parser. */
@@ -201,26 +201,27 @@ async function parse(
   for (const [at, text] of texts.entries()) known.parsed.set(text, all[at]!);
 }
 
-/** What the function of a group uses of each record. */
 export async function groupUseOf(
   f: object,
   context: LiftContext,
   given: GroupArgument = "all",
-): Promise<FieldUse> {
+): Promise<GroupUse> {
   const [known, text] = [await knownOf(context), Function.prototype.toString.call(f)];
   if (!known.parsed.has(text)) await parse([text], known, context);
   const parsed = known.parsed.get(text);
-  if (!parsed) return "kept";
-  const { touched, kept, callsArrayFrom } = parsed.groupUses[given];
+  if (!parsed) return () => "kept";
+  const { touched, kept, callsArrayFrom, givesRecords } = parsed.groupUses[given];
   const closures = new Closures(known.read);
   try {
     const frame = { f, parsed, locals: new Map(), outer: undefined, isExact: true };
-    if (callsArrayFrom && closures.lookUp(frame, "Array") !== "global") return "kept";
+    if (callsArrayFrom && closures.lookUp(frame, "Array") !== "global") return () => "kept";
   } finally {
     closures.close();
   }
   const uses = [...touched.map((it) => useAt(it, NO_USES)), ...kept.map((it) => useAt(it, "kept"))];
-  return uses.reduce<FieldUse | undefined>(bothUses, NO_USES)!;
+  const own = uses.reduce<FieldUse | undefined>(bothUses, NO_USES)!;
+  if (!givesRecords) return () => own;
+  return (wanted) => (typeof wanted === "object" ? bothUses(own, wanted)! : "kept");
 }
 
 /** For a constant, or for the whole expression of a function. */

@@ -13,6 +13,9 @@ import type { LookedAt } from "../../../api/batch.ts";
 export type FieldUse = "number" | "asked" | "looked at" | FieldUses | "kept";
 export type FieldUses = ReadonlyMap<string, FieldUse>;
 
+/** What the function of a group uses of each record, if its results have the use `wanted`. */
+export type GroupUse = (wanted: FieldUse) => FieldUse;
+
 /** Is among the uses of a value that is read as a list. */
 export const AS_LIST = "[]";
 export const NO_USES: FieldUses = new Map();

@@ -23,7 +23,6 @@ import {
   type Graph,
   isFilter,
   type Operator,
-  type OperatorOf,
   pickedUses,
   type Source,
   wholeUseOf,
@@ -117,7 +116,7 @@ export function usedFields(
     return typeof use === "object" ? use : "kept";
   };
   const used: FieldUse[] = operators.map(() => NO_USES);
-  /** The `pickedUses` of an aggregate, by the map that makes its rows. */
+  /** The `pickedUses` of an operator, by the map that makes its rows. */
   const ofRows = new Map<number, FieldUse[]>();
   for (const [{ id }, names] of needed) used[id] = new Map(names.map((name) => [name, "kept"]));
   for (const operator of [...operators].reverse()) {
@@ -129,28 +128,28 @@ export function usedFields(
     }
     const wanted = used[operator.id]!;
     const ofValues = pickedUses(graph, operator, wanted) ?? ofRows.get(operator.id);
-    if (ofValues !== undefined) {
-      const [{ id }, picked] = [
-        operator.parents[0]!,
-        operator.kind === "aggregate" && operator.picked,
-      ];
-      const pickers = picked ? picked.fields : (operator as OperatorOf<"map">).pickers!;
-      if (picked && picked.recordIndex !== undefined) ofRows.set(id, ofValues);
-      else
-        for (const [at, by] of pickers.entries())
-          used[id] = bothUses(used[id], readBy(by, ofValues[at]))!;
-      continue;
-    }
+    const picked = "measures" in operator ? operator.picked : undefined;
+    const hasRows = picked?.recordIndex !== undefined;
+    if (ofValues && hasRows) ofRows.set(operator.parents[0]!.id, ofValues);
+    const pickers = operator.kind === "map" ? operator.pickers : hasRows ? [] : picked?.fields;
+    const narrowed = ofValues && pickers?.map((by, at) => readBy(by, ofValues[at]));
     const makesPairs =
       operator.kind === "join" ? !isFilter(operator.how) : operator.kind === "window";
     const mapped = operator.kind === "map" ? expressions.get(operator.f) : undefined;
     for (const [port, { id }] of operator.parents.entries()) {
       const { fields, others, functions = [] } = operator.reads[port]!;
       const passed = makesPairs ? fieldOf(wanted, String(port)) : wanted;
-      used[id] = [
+      const own = narrowed ?? [
         ...fields.map((name) => readBy(name)),
         ...(mapped ? [inputUse(mapped, wanted)] : functions.map((f) => readBy(f))),
-        others === "none" ? undefined : others === "passed" ? passed : wholeUseOf(graph, operator),
+      ];
+      used[id] = [
+        ...own,
+        others === "none"
+          ? undefined
+          : others === "passed"
+            ? passed
+            : wholeUseOf(graph, operator, wanted),
       ].reduce<FieldUse | undefined>(bothUses, used[id])!;
     }
   }

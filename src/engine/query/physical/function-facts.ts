@@ -14,7 +14,7 @@ import {
   type Remember,
   speculationOf,
 } from "../expressions/lift.ts";
-import type { Effects, FieldUse, FieldUses, Returned } from "../expressions/uses.ts";
+import type { Effects, FieldUses, GroupUse, Returned } from "../expressions/uses.ts";
 import { has, nodesOf } from "../expressions/walk.ts";
 import { functionsAt, type Graph, type Operator } from "./operators.ts";
 
@@ -28,7 +28,7 @@ export interface Facts {
   readonly uses: Map<object, FieldUses>;
   readonly returns: Map<object, Returned>;
   readonly effects: Map<object, Effects>;
-  readonly groupUses: Map<object, FieldUse>;
+  readonly groupUses: Map<object, GroupUse>;
 }
 
 export async function factsOf(
@@ -49,7 +49,7 @@ export async function factsOf(
   for (const operator of operators) {
     if (operator.kind === "groups" && typeof operator.each === "function")
       facts.groupUses.set(operator.each, await groupUseOf(operator.each, { remember, bundle }));
-    for (const { fold } of operator.kind === "aggregate" ? operator.measures : [])
+    for (const { fold } of "measures" in operator ? operator.measures : [])
       if (fold) facts.groupUses.set(fold, await groupUseOf(fold.add, { remember, bundle }, "each"));
     const sides = "sides" in operator ? operator.sides : [];
     const names = sides.filter(({ node }) => node.kind === "resource").map(({ name }) => name);

@@ -23,7 +23,7 @@ import type { Expression } from "../expressions/expression.ts";
 import { fieldOf } from "../expressions/field-uses.ts";
 import type { LiftByFields } from "../expressions/lift.ts";
 import type { Effects, FieldUses, Returned } from "../expressions/uses.ts";
-import { bothUses, type FieldUse, useAt } from "../expressions/uses.ts";
+import { bothUses, type FieldUse, type GroupUse, useAt } from "../expressions/uses.ts";
 
 /** A call of a dataset's method. */
 export interface Call {
@@ -249,7 +249,7 @@ export interface Graph {
   /** What they may do outside themselves. */
   readonly effects: ReadonlyMap<object, Effects>;
   /** For the functions of groups, and for folds: what they use of each record. */
-  readonly groupUses: ReadonlyMap<object, FieldUse>;
+  readonly groupUses: ReadonlyMap<object, GroupUse>;
 }
 
 /** A map task keeps up to so many records of each group. With more, sending all costs less. */
@@ -275,22 +275,26 @@ export function functionsAt(operator: Operator): readonly object[] {
 }
 
 /** What an operator that gets whole records really uses. A group takes its key from the first. */
-export function wholeUseOf({ groupUses }: Graph, operator: Operator): FieldUse {
+export function wholeUseOf({ groupUses }: Graph, operator: Operator, wanted: FieldUse): FieldUse {
   if (operator.kind !== "groups" || typeof operator.each !== "function") return "kept";
   const keys = (operator.grouping.names ?? []).map((name) => useAt([name], "kept"));
-  return keys.reduce<FieldUse | undefined>(bothUses, groupUses.get(operator.each) ?? "kept")!;
+  return keys.reduce<FieldUse | undefined>(
+    bothUses,
+    groupUses.get(operator.each)?.(wanted) ?? "kept",
+  )!;
 }
 
 /**
- * What an aggregate needs of each picked value, if its results have this use. A measure may only
- * choose among its values, or fold some of their fields. Undefined if it needs all of them whole.
+ * What an aggregate or a window needs of each picked value, if its results have this use. A measure
+ * may only choose among its values, or fold some of their fields. Undefined if it needs all whole.
  */
 export function pickedUses(
   { groupUses }: Graph,
   operator: Operator,
   wanted: FieldUse,
 ): FieldUse[] | undefined {
-  if (operator.kind !== "aggregate") return undefined;
+  if (!("measures" in operator)) return undefined;
+  const results = operator.kind === "window" ? fieldOf(wanted, "1") : wanted;
   const { picked, measures } = operator;
   const uses = picked.fields.map((_, at): FieldUse => {
     const {
@@ -299,7 +303,7 @@ export function pickedUses(
       fold,
     } = measures[at - picked.fields.length + measures.length] ?? {};
     const chooses = /^(first|last|minBy|maxBy)$/.test(kind);
-    const use = fold ? groupUses.get(fold) : chooses ? fieldOf(wanted, name) : undefined;
+    const use = fold ? groupUses.get(fold)?.("kept") : chooses ? fieldOf(results, name) : undefined;
     return typeof use === "object" && use.size > 0 ? use : "kept";
   });
   return uses.some((it) => it !== "kept") ? uses : undefined;

@@ -4,6 +4,7 @@
  */
 
 import { hashBytes } from "../../../base/bytes/hash.ts";
+import { fieldOf } from "../expressions/field-uses.ts";
 import { AS_LIST, bothUses, type FieldUse, NO_USES, useAt } from "../expressions/uses.ts";
 import type { WholeGraph } from "./add-writers.ts";
 import { isFilter, type Operator, type OperatorOf, pickedUses, wholeUseOf } from "./operators.ts";
@@ -21,15 +22,23 @@ export function projectionOf(use: FieldUse): Projection {
 
 /** Of what these operators store or shuffle. The threads that exchange it must agree. */
 export function projectionsHash(graph: WholeGraph, ids: readonly number[]): number {
-  const uses = ids.flatMap((id) => [graph.used[id]!, wholeUseOf(graph, graph.operators[id]!)]);
+  const uses = ids.flatMap((id) => [
+    graph.used[id]!,
+    wholeUseOf(graph, graph.operators[id]!, graph.used[id]!),
+  ]);
+  for (const operator of graph.operators)
+    uses.push(...(pickedUses(graph, operator, graph.used[operator.id]!) ?? []));
   const bytes = Buffer.from(JSON.stringify(uses.map(projectionOf)));
   return hashBytes(bytes, 0, bytes.length);
 }
 
 /** For a row of `Picked`: the picked values, and this much of the record after them. */
-function ofRow(values: number, record: Projection): Projection {
-  if (record === "all") return record;
-  return Array.from({ length: values + 1 }, (_, at) => [String(at), at < values ? "all" : record]);
+function ofRow(values: number, record: Projection, uses?: readonly FieldUse[]): Projection {
+  if (record === "all" && uses === undefined) return record;
+  return Array.from({ length: values + 1 }, (_, at) => [
+    String(at),
+    at < values ? projectionOf(uses?.[at] ?? "kept") : record,
+  ]);
 }
 
 /** What later steps read of an operator's stored records. */
@@ -38,7 +47,7 @@ export function storedProjection(graph: WholeGraph, operator: Operator): Project
   const record = projectionOf(graph.used[operator.id]!);
   const pickers = operator.kind === "map" ? operator.pickers : undefined;
   const reader = pickers && graph.operators.find(({ parents }) => parents[0]?.id === operator.id);
-  if (reader?.kind === "aggregate") return shuffleProjection(graph, reader);
+  if (reader && "measures" in reader) return shuffleProjection(graph, reader);
   return pickers ? ofRow(pickers.length, record) : record;
 }
 
@@ -73,24 +82,22 @@ export function shuffleProjection(
 ): Projection {
   if (!("picked" in operator) || operator.kind === "join") return "all";
   const { fields, recordIndex } = operator.picked;
-  if (operator.kind === "aggregate") {
-    const uses = pickedUses(graph, operator, graph.used[operator.id]!);
-    const named = uses?.map((use, at) =>
-      fields[at] === undefined ? NO_USES : useAt([fields[at]], use),
-    );
-    return projectionOf(named?.reduce<FieldUse | undefined>(bothUses, NO_USES) ?? "kept");
-  }
-  const isPassed = operator.reads[0]!.others === "passed";
-  const result = isPassed ? graph.used[operator.id]! : wholeUseOf(graph, operator);
-  const record =
-    operator.kind === "window" && typeof result === "object"
-      ? (result.get("0") ?? NO_USES)
-      : result;
-  if (recordIndex !== undefined) return ofRow(recordIndex, projectionOf(record));
-  const keys = fields
-    .slice(first, end)
-    .map((name) => (name === undefined ? NO_USES : useAt([name], "kept")));
-  return projectionOf(keys.reduce<FieldUse | undefined>(bothUses, record)!);
+  const wanted = graph.used[operator.id]!;
+  const uses = pickedUses(graph, operator, wanted);
+  if (operator.kind === "aggregate" && uses === undefined) return "all";
+  const { others } = operator.reads[0]!;
+  const result =
+    others === "passed"
+      ? wanted
+      : others === "none"
+        ? NO_USES
+        : wholeUseOf(graph, operator, wanted);
+  const record = operator.kind === "window" ? (fieldOf(result, "0") ?? NO_USES) : result;
+  if (recordIndex !== undefined) return ofRow(recordIndex, projectionOf(record), uses);
+  const keys = fields.map((name, at) =>
+    name === undefined ? NO_USES : useAt([name], uses?.[at] ?? "kept"),
+  );
+  return projectionOf(keys.slice(first, end).reduce<FieldUse | undefined>(bothUses, record)!);
 }
 
 /** What it sends of these. Groups and windows get their rows in order, so only ranges need a sort key. */

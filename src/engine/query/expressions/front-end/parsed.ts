@@ -28,6 +28,8 @@ export type GroupArgument = "all" | "each";
 export interface GroupUses {
   readonly touched: readonly Path[];
   readonly kept: readonly Path[];
+  /** Whether records, or objects into which they are spread, are among its results. */
+  readonly givesRecords: boolean;
   /** If so, all this holds only if `Array` is the global. */
   readonly callsArrayFrom: boolean;
 }

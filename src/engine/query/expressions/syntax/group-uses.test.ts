@@ -13,9 +13,14 @@ function shown(use: FieldUse): string {
     .join(" ")}}`;
 }
 
-async function useOf(source: string, module = "var seen, helper = (it) => it;") {
+const MODULE = `var seen, helper = (it) => { seen = it; }, same = (it) => it, other = same;
+  function total(_, all) { let sum = 0; for (const it of all) sum += size(it); return sum; }
+  var size = (it) => it.a, large = (all) => [...all].filter((it) => it.b > 1);
+  var again = (it) => again(it), replace = () => { other = helper; };`;
+
+async function useOf(source: string, module = MODULE, wanted: FieldUse = "kept") {
   const { functions, context } = await lifted(module, source);
-  return shown(await groupUseOf(functions[0]!, context));
+  return shown((await groupUseOf(functions[0]!, context))(wanted));
 }
 
 test.each([
@@ -45,7 +50,7 @@ test.each([
   ],
   ...[
     "map(helper)",
-    "map((it) => it)",
+    "map((it) => it).join()",
     "map((...all) => all)",
     "sort()",
     "reduce((a) => a)",
@@ -79,4 +84,35 @@ test.each([
 
 test("groupUseOf does not trust an Array of the program's own", async () => {
   expect(await useOf("(key, rows) => [Array.from(rows).length]", "var Array = {};")).toBe("*");
+});
+
+test.each([
+  ["yield total(0, rows)", "{a*}"],
+  ["yield* large(rows)", "{b* z*}"],
+  ["for (const it of rows) if (it.a > 1) yield it", "{a* z*}"],
+  ["for (const it of rows) yield { n: 1, ...it }", "{z*}"],
+  ["yield* [...rows].map((it, n) => ({ ...it, n })).filter((it) => it.a > 1)", "{a* z*}"],
+  ["let all = []; for (const it of rows) { all.push(it); if (all[0].a > 1) all = [it]; }", "{a*}"],
+  ...[
+    ...["yield rows", "yield same(rows)", "other(rows)", "again(rows)", "total(...key, rows)"],
+    ...["return rows", "f(() => rows)", "yield* [...rows].map(async (it) => it)"],
+    ...[
+      ...[
+        "yield [it]",
+        "yield* it",
+        "yield { it }",
+        "f(same(it))",
+        "key.push(it)",
+        "seen.push(it)",
+      ],
+      "yield { ...it, get z() { return this.a; } }",
+      "yield { ...it, __proto__: key }",
+      "let all = []; all = seen; all.push(it)",
+      "const all = []; seen = all; all.push(it)",
+      "(key ? [it] : seen).map(() => it)",
+    ].map((statement) => `for (const it of rows) { ${statement} }`),
+  ].map((body) => [body, "*"]),
+])("if only z is read of its results, %s uses %s", async (body, expected) => {
+  const source = `function* (key, rows) { ${body} }`;
+  expect(await useOf(source, MODULE, new Map([["z", "kept"]]))).toBe(expected);
 });

@@ -1,29 +1,42 @@
 /**
  * Finds what the function of `groupBy().flatMap()`, or the `add` of a fold, reads of a group's
  * records, so that their other fields need not be decoded or shuffled. It follows the records
- * forward through the function's own variables, loops and callbacks. A value that goes anywhere else
- * is needed whole.
+ * forward through the function's own variables, loops, lists and callbacks, into its helpers, and to
+ * its results. A value that goes anywhere else is needed whole.
  */
 
 import type { Node } from "@babel/types";
 import type { GroupArgument, GroupUses } from "../front-end/parsed.ts";
 import { AS_LIST, type Path } from "../uses.ts";
-import { isCall, isWritten, memberName, partsOfPattern } from "./function-code.ts";
-import type { Variables } from "./variables.ts";
+import {
+  functionTree,
+  isCall,
+  isWritten,
+  memberName,
+  nameOf,
+  partsOfPattern,
+} from "./function-code.ts";
+import { Variables } from "./variables.ts";
 
-/** What a node may evaluate to: an iterable of records, or the value at this path of a record. */
+/**
+ * What a node may evaluate to: an iterable with records among its items, or the value at this path
+ * of a record. An object into which such a value is spread counts as that value.
+ */
 type Flow = "records" | Path;
 
 const RECORD: Path = [];
 /** It ends a loop such as `node = node.next`. */
 const PATH_LENGTH_MAX = 3;
 const FLOWS_MAX = 1000;
+/** It also ends a recursion. */
+const HELPER_CALLS_MAX = 32;
 
 const VISITED = [RECORD, undefined, "records"] as const;
 /** For methods of lists: what the parameters of their callback get, if any, and their result. */
 const METHODS: readonly (readonly [RegExp, readonly (Flow | undefined)[], Flow?])[] = [
   [/^(slice|reverse|toReversed|toArray)$/, [], "records"],
   [/^(at|pop|shift)$/, [], RECORD],
+  [/^(push|unshift)$/, []],
   [/^(sort|toSorted)$/, [RECORD, RECORD], "records"],
   [/^filter$/, VISITED, "records"],
   [/^find(Last)?$/, VISITED, RECORD],
@@ -31,20 +44,53 @@ const METHODS: readonly (readonly [RegExp, readonly (Flow | undefined)[], Flow?]
   [/^reduce$/, [undefined, ...VISITED]],
 ];
 
-/** `root` is a function, whose second parameter gets all records, or each in turn. */
-export function groupUsesOf(root: Node, variables: Variables, given: GroupArgument): GroupUses {
-  const flows = new Flows(variables);
-  flows.call(root, [undefined, given === "all" ? "records" : RECORD]);
-  return flows.uses;
+export interface FunctionSyntax {
+  readonly text: string;
+  readonly root: Node;
+  readonly variables: Variables;
 }
 
-class Flows {
-  readonly uses = { touched: [] as Path[], kept: [] as Path[], callsArrayFrom: false };
-  readonly #variables: Variables;
-  readonly #followed = new Set<string>();
+/** The source of the function that the free name at this offset of a source always means. */
+export type HelperAt = (source: string, offset: number) => string | undefined;
 
-  constructor(variables: Variables) {
-    this.#variables = variables;
+/** The function's second parameter gets all records, or each in turn. */
+export function groupUsesOf(
+  f: FunctionSyntax,
+  given: GroupArgument,
+  helperAt: HelperAt,
+): GroupUses {
+  const uses: Found = { touched: [], kept: [], callsArrayFrom: false };
+  let calls = 0;
+  const flows = new Flows(f, uses, (...at) =>
+    ++calls > HELPER_CALLS_MAX ? undefined : helperAt(...at),
+  );
+  flows.call(f.root, [undefined, given === "all" ? "records" : RECORD]);
+  return { ...uses, givesRecords: flows.givesRecords };
+}
+
+interface Found {
+  readonly touched: Path[];
+  readonly kept: Path[];
+  callsArrayFrom: boolean;
+}
+
+/** Within one call of a function. */
+class Flows {
+  readonly uses: Found;
+  /** Whether what it returns is such an iterable. */
+  givesRecords = false;
+  readonly #own: FunctionSyntax;
+  readonly #variables: Variables;
+  readonly #helperAt: HelperAt;
+  readonly #followed = new Set<string>();
+  /** The callbacks whose results become a list. */
+  readonly #mappers = new Set<Node | undefined>();
+
+  constructor(own: FunctionSyntax, uses: Found, helperAt: HelperAt) {
+    this.uses = uses;
+    this.#own = own;
+    this.#variables = own.variables;
+    this.#helperAt = helperAt;
   }
 
   #keep(flow: Flow): void {
@@ -87,7 +133,8 @@ class Flows {
     return [...path, name];
   }
 
-  #follow(node: Node, flow: Flow): void {
+  /** `origin` is the value that was spread, if the node is such a copy. */
+  #follow(node: Node, flow: Flow, origin = node): void {
     const parent = this.#variables.parents.get(node)!;
     if (flow !== "records") this.uses.touched.push(flow);
     if (isOnlyTested(node, parent)) return;
@@ -98,10 +145,66 @@ class Flows {
       if (parent.right === node) this.#bind(parent.left, flow);
       return this.#follow(parent, flow);
     }
+    if (isResult(node, parent)) return this.#give(parent, flow, origin);
+    if (this.#passToHelper(node, parent, flow)) return;
     if (flow === "records") return this.#followRecords(node, parent);
+    const around = this.#variables.parents.get(parent)!;
+    if (parent.type === "SpreadElement" && isPlainLiteral(around))
+      return this.#follow(around, flow, origin);
+    if (flow.length === 0 && parent.type === "ArrayExpression")
+      return this.#follow(parent, "records");
+    const list = flow.length === 0 && this.#listOfPush(parent);
+    if (list) return this.#bind(list, "records");
     const name = memberName(parent, node);
     if (name === undefined || !this.#isOnlyRead(parent)) this.#keep(flow);
     else this.#follow(parent, this.#into(flow, name));
+  }
+
+  /** `exit` returns or yields the value. */
+  #give(exit: Node, flow: Flow, origin: Node): void {
+    const [f, isRecord] = [this.#variables.ownerOf(exit), flow !== "records" && flow.length === 0];
+    const isItem = exit.type === "YieldExpression" && !exit.delegate;
+    if (!("generator" in f) || f.async || f.generator !== (exit.type === "YieldExpression"))
+      return this.#keep(flow);
+    // Only a callback's own argument shows that a real list has called it.
+    const { id, writes } = this.#variables.named.get(origin) ?? {};
+    const isMapped = this.#mappers.has(f) && id === f.params[0] && writes?.length === 0;
+    if (f === this.#own.root && (isItem ? isRecord : flow === "records")) this.givesRecords = true;
+    else if (isMapped && isRecord && !f.generator)
+      this.#follow(this.#variables.parents.get(f)!, "records");
+    else this.#keep(flow);
+  }
+
+  /** False unless the node is an argument of a function that the module declares. */
+  #passToHelper(node: Node, call: Node, flow: Flow): boolean {
+    if (!isCall(call) || call.callee.type !== "Identifier" || call.callee === node) return false;
+    const hasSpread = call.arguments.some(({ type }) => type === "SpreadElement");
+    if (hasSpread || this.#variables.named.get(call.callee)) return false;
+    const text = this.#helperAt(this.#own.text, call.callee.start! - this.#own.root.start!);
+    const tree = text && functionTree(text);
+    if (!tree) return false;
+    const helper = { text, root: tree.root, variables: new Variables(tree) };
+    const inner = new Flows(helper, this.uses, this.#helperAt);
+    inner.call(
+      tree.root,
+      call.arguments.map((it) => (it === node ? flow : undefined)),
+    );
+    if (inner.givesRecords) this.#follow(call, "records");
+    return true;
+  }
+
+  /** The variable in `list.push(...)`, if it only ever gets literals, which nothing else has yet. */
+  #listOfPush(call: Node): Node | undefined {
+    if (!isCall(call) || !("object" in call.callee)) return undefined;
+    const [{ object }, { named, parents }] = [call.callee, this.#variables];
+    const list =
+      /^(push|unshift)$/.test(memberName(call.callee, object) ?? "") && named.get(object);
+    const getsLiteral = (target: Node): boolean => {
+      const it = parents.get(target)!;
+      if (it.type === "VariableDeclarator") return it.init?.type === "ArrayExpression";
+      return it.type === "AssignmentExpression" && it.right.type === "ArrayExpression";
+    };
+    return list && [list.id, ...list.writes].every(getsLiteral) ? object : undefined;
   }
 
   /** A method, and whatever changes a field, gets the owner too. */
@@ -124,6 +227,7 @@ class Flows {
     if (isCall(parent) && parent.arguments[0] === node && this.#isArrayFrom(parent.callee)) {
       this.uses.callsArrayFrom = true;
       const [, f] = parent.arguments;
+      this.#mappers.add(f);
       return f ? this.call(f, [RECORD]) : this.#follow(parent, "records");
     }
     if (!("computed" in parent && "object" in parent) || parent.object !== node)
@@ -136,6 +240,7 @@ class Flows {
     const [f, start] = around.arguments;
     // Without a start, `reduce` begins with a record.
     if (name === "reduce" && (!start || start.type === "SpreadElement")) return this.#keep(RECORD);
+    if (name === "map") this.#mappers.add(f);
     if (params.length > 0) this.call(f, params);
     if (result) this.#follow(around, result);
   }
@@ -149,6 +254,19 @@ class Flows {
       memberName(callee, object) === "from"
     );
   }
+}
+
+function isResult(node: Node, parent: Node): boolean {
+  if (parent.type === "ArrowFunctionExpression") return parent.body === node;
+  return parent.type === "ReturnStatement" || parent.type === "YieldExpression";
+}
+
+/** Whether it is an object without a getter, which could read any field of `this`. */
+function isPlainLiteral(node: Node): boolean {
+  const isData = (it: Node) =>
+    it.type === "SpreadElement" ||
+    (it.type === "ObjectProperty" && nameOf(it.key, false) !== "__proto__");
+  return node.type === "ObjectExpression" && node.properties.every(isData);
 }
 
 /** Whether only its truth or its identity matters. */

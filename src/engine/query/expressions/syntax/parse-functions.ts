@@ -16,7 +16,7 @@ import { constructorOf } from "./constructors.ts";
 import { isDraft } from "./drafts.ts";
 import { Escapes } from "./escapes.ts";
 import { functionTree, isCall, memberName, ownCodeOf } from "./function-code.ts";
-import { groupUsesOf } from "./group-uses.ts";
+import { groupUsesOf, type HelperAt } from "./group-uses.ts";
 import { endOfDraft, frameOf } from "./pushed-lists.ts";
 import { lentMentionsOf } from "./set-dates.ts";
 import { type Variable, Variables } from "./variables.ts";
@@ -24,7 +24,7 @@ import { mayVary } from "./varying.ts";
 
 const LAYOUT = new Set(["start", "end", "loc", "extra", "errors", "comments"]);
 
-const WHOLE: GroupUses = { touched: [], kept: [[]], callsArrayFrom: false };
+const WHOLE: GroupUses = { touched: [], kept: [[]], callsArrayFrom: false, givesRecords: false };
 
 export class FunctionParser {
   readonly #code: string;
@@ -39,6 +39,11 @@ export class FunctionParser {
     this.#isByName = isByName;
     this.#code = code;
   }
+
+  readonly #helperAt: HelperAt = (source, offset) => {
+    this.#module ??= new Module(this.#code);
+    return this.#isByName ? undefined : this.#module.helperAt(source, offset);
+  };
 
   /** Null if the code is not known, or may reach its variables without their names. */
   parse(text: string): ParsedFunction | null {
@@ -86,7 +91,7 @@ export class FunctionParser {
       }
     }
     const usesOf = (given: GroupArgument) =>
-      root === tree.root ? groupUsesOf(root, variables, given) : WHOLE;
+      root === tree.root ? groupUsesOf({ text, root, variables }, given, this.#helperAt) : WHOLE;
     const parsed = {
       root,
       groupUses: { all: usesOf("all"), each: usesOf("each") },
@@ -177,19 +182,29 @@ class Module {
     return [...this.#variables!.named.values()].flatMap((it) => (it?.id.name === name ? it : []));
   }
 
-  /**
-   * For the name at this offset of a function, wherever the module has that text. Undefined if the
-   * variable may get another value.
-   */
   changeable(source: string, offset: number): Path[] | undefined {
+    return this.#fixedAt(source, offset)?.flatMap((it) => this.#escapes!.changeable(it));
+  }
+
+  helperAt(source: string, offset: number): string | undefined {
+    const [only, other] = new Set(this.#fixedAt(source, offset));
+    const f = only && !other && this.#variables!.fixedValueOf(only.id);
+    return f && "params" in f ? this.#own!.text.slice(f.start!, f.end!) : undefined;
+  }
+
+  /**
+   * What the name at this offset of a function means, wherever the module has that text. Undefined
+   * if a variable may get another value.
+   */
+  #fixedAt(source: string, offset: number): Variable[] | undefined {
     if (!this.#own?.text.includes(source) || this.#own.unread.includes(source)) return undefined;
     const { text } = this.#own;
-    const paths: Path[] = [];
+    const all: Variable[] = [];
     for (let at = text.indexOf(source); at >= 0; at = text.indexOf(source, at + 1)) {
       const variable = this.#variables!.named.get(this.#byOffset.get(at + offset)!);
       if (!variable || !this.#escapes!.isFixed(variable)) return undefined;
-      paths.push(...this.#escapes!.changeable(variable));
+      all.push(variable);
     }
-    return paths;
+    return all;
   }
 }

@@ -35,10 +35,12 @@ export function accumulatorTakes({ kind, key }: MeasureNode, column: Column): bo
   if (AGGREGATES[kind].callsUser) return true;
   if (AGGREGATES[kind].takes === "numbers") return column.kind === "number";
   const [value = column, by = NO_COLUMN] = key === undefined ? [] : innerOf(column)!.columns;
-  const isPlain = (it: Column) =>
-    it.kind !== "values" || it.isPrimitive === true || it.longs !== undefined;
   if (!AGGREGATES[kind].chooses) return isPlain(value);
   return isPlain(by) && withNested(value).every((it) => isPlain(it) || innerOf(it));
+}
+
+export function isPlain(column: Column): boolean {
+  return column.kind !== "values" || column.isPrimitive === true || column.longs !== undefined;
 }
 
 /** Whether its objects are new each time, and its strings keep no block of the input in memory. */

@@ -11,6 +11,7 @@ import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { sentProjection } from "../../physical/projections.ts";
 import { accumulatorsOf } from "../aggregate/accumulators.ts";
+import { accumulatorTakes, isPlain } from "../aggregate/input-values.ts";
 import {
   asBatch,
   asColumn,
@@ -71,7 +72,7 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
       if (column.kind === "values" && column.decimals) return true;
       if (AGGREGATES[kind].takes === "numbers")
         return /^(number|bigint)$/.test(scalarKindOf(column) ?? "");
-      return column.kind !== "values" || column.isPrimitive === true || column.longs !== undefined;
+      return accumulatorTakes(measures[at]!, column) || isPlain(column);
     });
   return {
     ...sendingSink(writer, picked, write, () => false),

@@ -73,7 +73,7 @@ export interface StructType extends Traits {
   readonly scales?: CommonScales | undefined;
 }
 
-/** The scale of the decimals or times of day that a table's files store differently, by their paths. */
+/** By path: the scale of decimals or times of day that a table's files store differently. */
 export type CommonScales = Readonly<Record<string, number>>;
 
 export type DataType =

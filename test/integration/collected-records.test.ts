@@ -71,6 +71,9 @@ test("NDJSON has the text of each record", async () => {
   const property = fc.asyncProperty(kinds, fc.double({ noNaN: true }), async (all, n) => {
     const odd = { n, text: '"\n\ud800', at: new Date(-1e15), big: 2n ** 62n, none: undefined };
     const records = Array.from({ length: 200 }, (_, id) => ({ ...all[id % all.length], ...odd }));
+    records[150]!.inner = Object.defineProperty({ ...records[150]!.inner }, "toJSON", {
+      value: () => 7,
+    });
     using folder = new RunFolder({});
     const once = from([0]).flatMap(() => records);
     await run(once, { ...OPTIONS, output: folder.at("a.ndjson") });

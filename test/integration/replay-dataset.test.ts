@@ -52,3 +52,14 @@ test("a skipped group runs again, and with new code its results reach no sink", 
   const wider = await folder.sheaf(["replay", bad, "--new-code"]);
   expect(wider.stderr).toContain("warning: This code reads other fields than the run did.");
 });
+
+test("a replay warns if new code folds a field that was not kept", async () => {
+  const fold = "{ start: () => 0, add: (sum, it) => sum + inverse(it.n), merge: (a, b) => a + b }";
+  const job = `${HEAD}export default rows.sortBy("n")
+  .aggregate((of) => ({ sum: of.fold((it) => it, ${fold}) }));`;
+  using folder = new KeptFolder({ "job.ts": job, "in/a.txt": LINES });
+  const command = await folder.failure("--max-attempts", "1");
+  writeFileSync(folder.at("job.ts"), job.replace("it.n", "it.kind"));
+  const { stderr } = await folder.sheaf([...command, "--new-code"]);
+  expect(stderr).toContain("warning: This code reads other fields than the run did.");
+});

@@ -100,7 +100,7 @@ export function shuffleProjection(
   return projectionOf(keys.slice(first, end).reduce<FieldUse | undefined>(bothUses, record)!);
 }
 
-/** What it sends of these. Groups and windows get their rows in order, so only ranges need a sort key. */
+/** What it sends of these. Groups get their rows in order, so only ranges need a sort key. */
 export function sentProjection(graph: WholeGraph, operator: Operator): Projection {
   if (operator.kind === "groups")
     return shuffleProjection(graph, operator, 0, operator.grouping.names?.length);

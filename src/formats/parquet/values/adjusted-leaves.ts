@@ -1,7 +1,7 @@
 /**
  * Reads leaves as another type than the stored one, at any depth: timestamps without a zone as
- * instants, and times of day and decimals with the finest scale that a file of their table has. Equal
- * values of two files are then equal in JavaScript.
+ * instants, and times of day and decimals with the finest scale that a file of their table has.
+ * Equal values of two files are then equal in JavaScript.
  */
 
 import type { CommonScales, DataType } from "../../../types/data-type.ts";

@@ -13,7 +13,7 @@ import type { Name } from "./parsed.ts";
 
 export interface Counter {
   readonly turn: Turn;
-  /** Evaluates the body of a turn. @throws Inexact if that changes the counter, its step or its bound. */
+  /** Evaluates a turn. @throws Inexact if that changes the counter, its step or its bound. */
   around(body: () => void): void;
 }
 

@@ -106,6 +106,7 @@ test.each([
         "seen.push(it)",
       ],
       "yield { ...it, get z() { return this.a; } }",
+      "yield { ...it, [Symbol.iterator]: key }",
       "yield { ...it, __proto__: key }",
       "let all = []; all = seen; all.push(it)",
       "const all = []; seen = all; all.push(it)",

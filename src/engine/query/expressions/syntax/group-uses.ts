@@ -1,8 +1,8 @@
 /**
  * Finds what the function of `groupBy().flatMap()`, or the `add` of a fold, reads of a group's
  * records, so that their other fields need not be decoded or shuffled. It follows the records
- * forward through the function's own variables, loops, lists and callbacks, into its helpers, and to
- * its results. A value that goes anywhere else is needed whole.
+ * forward through the function's own variables, loops, lists and callbacks, into its helpers, and
+ * to its results. A value that goes anywhere else is needed whole.
  */
 
 import type { Node } from "@babel/types";
@@ -193,7 +193,7 @@ class Flows {
     return true;
   }
 
-  /** The variable in `list.push(...)`, if it only ever gets literals, which nothing else has yet. */
+  /** The variable in `list.push(...)`, if it only ever gets literals, which have no alias. */
   #listOfPush(call: Node): Node | undefined {
     if (!isCall(call) || !("object" in call.callee)) return undefined;
     const [{ object }, { named, parents }] = [call.callee, this.#variables];
@@ -261,11 +261,11 @@ function isResult(node: Node, parent: Node): boolean {
   return parent.type === "ReturnStatement" || parent.type === "YieldExpression";
 }
 
-/** Whether it is an object without a getter, which could read any field of `this`. */
+/** Whether it is an object without a getter or an iterator, which could read any field of `this`. */
 function isPlainLiteral(node: Node): boolean {
   const isData = (it: Node) =>
     it.type === "SpreadElement" ||
-    (it.type === "ObjectProperty" && nameOf(it.key, false) !== "__proto__");
+    (it.type === "ObjectProperty" && !it.computed && nameOf(it.key, false) !== "__proto__");
   return node.type === "ObjectExpression" && node.properties.every(isData);
 }
 

@@ -1,7 +1,7 @@
 /**
  * Stands before a shuffle, a stored result, a broadcast join or NDJSON, and makes batches of the
- * records that come one by one: from a `flatMap`, an opaque function, a function of groups. A record
- * of another layout goes to the sink as it is, after those that were collected.
+ * records that come one by one: from a `flatMap`, an opaque function, a function of groups. A
+ * record of another layout goes to the sink as it is, after those that were collected.
  *
  * What always holds: the sink cannot refuse a collected record, which no message could name any
  * more without `NotedOrdinals`. A sink refuses a value for its type or its size, and it has taken

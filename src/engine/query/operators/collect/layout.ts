@@ -90,7 +90,7 @@ function shapesWith(shape: Shape, old: Layout | undefined): Shape[] | undefined 
   return table.all.length > 1 && mayShareColumns(table.all) ? table.all : undefined;
 }
 
-/** Code that finds an object's shape as the variable `it` + "Shape". It goes from prefix to prefix. */
+/** Code that finds an object's shape, name by name, as the variable `it` + "Shape". */
 function shapeCode(shapes: readonly Shape[], it: string, refusal: string): string {
   const prefixes = new ShapeTable();
   for (const shape of shapes) prefixes.add(shape);
@@ -141,7 +141,7 @@ export function checksOf(
     for (const [i, key] of keys.entries())
       lines.push(`const ${it}_${i} = ${it}[${kind === "list" ? i : key}];`);
     // After a field was read, V8 knows the prototype without a call.
-    if (isChecked) refuse(`Object.getPrototypeOf(${it}) !== Object.prototype`);
+    if (isChecked) refuse(`Object.getPrototypeOf(${it}) !== Object.prototype || ${it}.toJSON`);
     for (const [i, each] of parts.entries()) visit(each, `${it}_${i}`);
     if (shapes) visit("shape", `${it}Shape`);
   };

@@ -1,6 +1,6 @@
 /**
- * The axis of `preceding({ range })` and of durations. A number stands for the decimal that it prints
- * as, so 0.1 lies within 0.3 of 0.4, although 0.4 - 0.3 is more than 0.1 in doubles.
+ * The axis of `preceding({ range })` and of durations. A number stands for the decimal that it
+ * prints as, so 0.1 lies within 0.3 of 0.4, although 0.4 - 0.3 is more than 0.1 in doubles.
  */
 
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";

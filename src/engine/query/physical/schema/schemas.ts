@@ -70,7 +70,7 @@ export class Schemas {
     return this.#types[id]!;
   }
 
-  /** A round gets the start or the result of a round, so its type is widened until it holds both. */
+  /** A round gets the start or the result of a round, so its type must hold both. */
   #addLoop({ start, before, after }: OperatorOf<"repeat">): void {
     let type = this.of(start);
     for (let round = 0; round < ROUNDS_MAX; round++) {

@@ -29,7 +29,13 @@ test.each<[string, (rows: Dataset<Row>) => Dataset<never> | object]>([
   ["a sort", (rows) => rows.sortBy("id")],
   ["a broadcast join", (rows) => rows.join(keys, "k", "k").map(([it, { k }]) => ({ a: k, ...it }))],
   ["a shuffle join", (rows) => rows.fullJoin(keys, "k", "k")],
-  ["a window", (rows) => rows.sortBy("id").window((of) => ({ n: of.lag((it) => it.b) }))],
+  [
+    "a window",
+    (rows) =>
+      rows
+        .sortBy("id")
+        .window((of) => ({ n: of.lag((it) => it.b), sum: of.running().sum((it) => it.b) })),
+  ],
   ["distinct", (rows) => rows.distinct((it) => [it.a, it.b, it.inner.c])],
   [
     "an aggregate",

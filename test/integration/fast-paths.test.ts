@@ -153,6 +153,36 @@ const QUERIES: Query[] = [
           .map((it) => ({ ...it, most: String(it.most) })),
     ],
   ),
+  ...(["best values", "merged choices"] as const).map(
+    (path): Query => [
+      path,
+      "values that are chosen by several keys",
+      (rows) =>
+        rows
+          .groupBy((it) => ({ key: it.id % 700 }))
+          .aggregate((of) => ({
+            most: of.maxBy("id", ({ id }) => [
+              ((id % 3) - 1) * (id % 2),
+              `é\0${"a".repeat(id % 9)}`,
+            ]),
+            least: of.minBy(
+              (it) => it.price,
+              ({ id, at }) => [(id % 3) / 4, at],
+            ),
+            sparse: of.minBy("id", ({ id, shop }) => [id % 3 ? shop : null, id % 9 > 4]),
+          })),
+    ],
+  ),
+  [
+    "window rows",
+    "a frame over dates among which some are null",
+    (rows) =>
+      rows
+        .map(({ id, at }) => ({ id, key: id % 500, at: id % 7 ? at : null }))
+        .groupBy("key")
+        .sortBy("at", "id")
+        .window((of) => ({ n: of.preceding({ days: 30 }).count(), before: of.lag("at") })),
+  ],
   [
     "collected rows",
     "a stored result of a function of groups, whose layout changes",

@@ -2,9 +2,10 @@
  * For each group of a map task: the value with the least or the greatest key, as a record has it.
  * Of a slice of rows, `choose` finds those that win, and only these are encoded for `keep`.
  * A text that is a key is the end of its value, which is that text, or a pair that has it last.
+ * The encoded key of a list follows its value.
  */
 
-import { type Column, longsOf, type TextColumn } from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, type Column, longsOf, type TextColumn } from "../../../../api/batch.ts";
 import { ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
 import { ByteCopier } from "../../../../base/bytes/copy-bytes.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
@@ -35,6 +36,7 @@ export class BestValues {
   #words: Int32Array = new Int32Array(0);
   #doubles: Float64Array = new Float64Array(0);
   #groups = 0;
+  #hasEncodedKeys = false;
 
   constructor(sign: number, takesLast: boolean) {
     this.#takesLast = takesLast;
@@ -57,10 +59,12 @@ export class BestValues {
   choose(
     groups: Int32Array,
     count: number,
-    keys: Column | undefined,
+    given: Column | EncodedValues | undefined,
     rows: Int32Array,
     chosen: Int32Array,
   ): number {
+    const keys = given && "starts" in given ? asTexts(given, rows) : given;
+    this.#hasEncodedKeys = keys !== given;
     this.#groups = count;
     if (GROUP_WORDS * count > this.#words.length) {
       this.#words = grown(this.#words, GROUP_WORDS * count);
@@ -160,10 +164,24 @@ export class BestValues {
   write(group: number, to: ByteWriter): boolean {
     const at = GROUP_WORDS * group;
     if (group >= this.#groups || this.#words[at + END] === 0) return false;
+    const keyBytes = this.#hasEncodedKeys ? this.#words[at + KEY]! : 0;
     to.writeByte(1);
-    to.writeBytes(this.#data.bytes, this.#words[at + START]!, this.#words[at + END]!);
+    to.writeBytes(this.#data.bytes, this.#words[at + START]!, this.#words[at + END]! - keyBytes);
     return true;
   }
+}
+
+let keyPlaces: Int32Array | undefined;
+
+/** The keys of these rows. Only their bytes are read. */
+function asTexts({ bytes, starts, ends }: EncodedValues, rows: Int32Array): TextColumn {
+  keyPlaces ??= new Int32Array(2 * BATCH_ROWS_MAX);
+  const places = keyPlaces;
+  for (let i = 0; i < rows.length; i++) {
+    places[2 * rows[i]!] = starts[i]!;
+    places[2 * rows[i]! + 1] = ends[i]! - starts[i]!;
+  }
+  return { kind: "text", bytes, places, at: () => undefined };
 }
 
 const touched = new Int32Array(SLICE_ROWS);

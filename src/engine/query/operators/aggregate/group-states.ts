@@ -40,6 +40,7 @@ import {
 } from "./state-layout.ts";
 import { type SentMeasure, StateSender } from "./state-sender.ts";
 
+type Keys = Column | RowPlan;
 type Functions = Record<Kernel | "encoded", (...numbers: number[]) => number>;
 
 const { COUNT, CHOSEN, CHOSEN_DATE, SUM } = STEP;
@@ -218,9 +219,10 @@ export class GroupStates {
   }
 
   /** The same for any values. Without keys, the order of the rows decides. */
-  keepBest(measure: number, first: number, count: number, values: RowPlan, keys?: Column): void {
+  keepBest(measure: number, first: number, count: number, values: RowPlan, by?: Keys): void {
     const [best, groups] = [this.#accumulators[measure]!.best!, this.#groupsOf(count)];
     const [rows, chosen] = [this.#listAt(first, count), this.#listAt(LIST.chosen, count)];
+    const keys = by && "write" in by ? this.#encoded(by, first, count) : by;
     const found = best.choose(groups, this.#folded, keys, rows, chosen);
     if (found > 0) best.keep(groups, this.#encoded(values, LIST.chosen, found));
     this.#fed.add(measure);

@@ -15,8 +15,10 @@ import { copyDate, FineDate } from "../../../../base/fine-date.ts";
 import { lacksLong, nearestLong, wordsOf } from "../../../../base/longs.ts";
 import { Decimal, EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
+import { isUnchanged } from "../batches/cast-column.ts";
 import {
   columnOf,
+  fieldsOf,
   innerOf,
   listOf,
   nearestOf,
@@ -39,7 +41,8 @@ export function accumulatorTakes({ kind, key }: MeasureNode, column: Column): bo
   return isPlain(by) && withNested(value).every((it) => isPlain(it) || innerOf(it));
 }
 
-export function isPlain(column: Column): boolean {
+export function isPlain(given: Column): boolean {
+  const column = withoutNull(given);
   return column.kind !== "values" || column.isPrimitive === true || column.longs !== undefined;
 }
 
@@ -67,7 +70,7 @@ interface Rivals {
   readonly input: Column;
   /** Undefined if the order of the rows decides. */
   readonly keys?: Column;
-  /** Keys of one type compare as they are. */
+  /** Keys of one type compare as they are, and those of "list" by their bytes in a sort. */
   readonly type: string;
 }
 
@@ -81,6 +84,9 @@ export function rivalsOf(measure: Measure, column: Column, rows: Int32Array): Ri
   const input = value ? columnOf(listOf([value, keys])) : keys;
   if (value && keys.kind === "values" && keys.decimals)
     return { input, keys: nearestOf(keys.decimals, rows), type: "decimal" };
+  const parts =
+    value && !measure.end && isUnchanged(keys, measure.order) ? fieldsOf(keys) : undefined;
+  if (parts?.isList && parts.columns.every(isPlain)) return { input, keys, type: "list" };
   const isTaken =
     keys.kind === "text" ? !measure.order : longsOf(keys) || (value && scalarKindOf(keys));
   return isTaken ? { input, keys, type: `${scalarKindOf(keys)} ${!longsOf(keys)}` } : undefined;

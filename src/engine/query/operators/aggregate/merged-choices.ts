@@ -12,7 +12,7 @@ import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import { ColumnDecoder } from "../batches/column-decoder.ts";
 import { type RecordDecoder, readNumber } from "../encoding/record-decoder.ts";
-import { isNumberTag, TAG } from "../encoding/record-format.ts";
+import { isNumberTag, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
 import type { Measure } from "./accumulators.ts";
 
 /** The tag and the length of a pair. */
@@ -42,7 +42,8 @@ export class MergedChoices {
 
   /**
    * Group `i` has the records [starts[i], starts[i + 1]), whose cursors move past their states.
-   * Undefined unless the keys of each group are numbers, dates or short texts; the cursors stay.
+   * Undefined unless the keys of each group are numbers, dates, short texts or lists of these; the
+   * cursors then stay.
    */
   merge(
     bytes: Buffer,
@@ -78,10 +79,11 @@ export class MergedChoices {
       if (bytes[at] !== 0) {
         if (this.#hasKey) decoder.skip(reader);
         const key = reader.position;
-        const tag = isNumberTag(bytes[key]!) ? TAG.double : bytes[key]!;
+        const tag = tagAt(bytes, key);
         if (!this.#hasKey && this.#compares && tag !== TAG.shortText) return -1;
         if (chosen >= 0 && this.#compares && tag !== bestTag) return -1;
-        const order = chosen < 0 ? sign : this.#compares ? this.#compare(tag, key, best) : 1;
+        const order =
+          chosen < 0 ? sign : this.#compares ? this.#compare(tag, key, best, decoder) : 1;
         if (Number.isNaN(order)) return -1;
         if (sign * order > 0 || (order === 0 && this.#takesLast)) {
           chosen = value;
@@ -97,13 +99,14 @@ export class MergedChoices {
   }
 
   /** Of the keys at these places, which have this tag. NaN if it cannot tell. */
-  #compare(tag: number, one: number, other: number): number {
+  #compare(tag: number, one: number, other: number, decoder: RecordDecoder): number {
     const reader = this.#reader;
     const { bytes } = reader;
     if (tag === TAG.shortText && this.#ordersTexts) {
       const [a, b] = [one + 2, other + 2];
       return compareBytes(bytes, a, a + bytes[one + 1]!, bytes, b, b + bytes[other + 1]!);
     }
+    if (tag === TAG.array) return this.#compareLists(one, other, decoder);
     if (tag !== TAG.double && tag !== TAG.date) return Number.NaN;
     reader.position = one + Number(tag === TAG.date);
     const a = readNumber(reader);
@@ -111,4 +114,30 @@ export class MergedChoices {
     const b = readNumber(reader);
     return a === b ? 0 : a - b;
   }
+
+  #compareLists(one: number, other: number, decoder: RecordDecoder): number {
+    const reader = this.#reader;
+    const { bytes } = reader;
+    const length = bytes[one + 1]! - SMALL_NUMBERS;
+    if (length < 0 || bytes[one + 1] !== bytes[other + 1]) return Number.NaN;
+    for (let i = 0, a = one + 2, b = other + 2; i < length; i++) {
+      const tag = tagAt(bytes, a);
+      const order = tag === tagAt(bytes, b) ? this.#compare(tag, a, b, decoder) : Number.NaN;
+      if (order !== 0) return order;
+      a = this.#endOf(a, decoder);
+      b = this.#endOf(b, decoder);
+    }
+    return 0;
+  }
+
+  #endOf(value: number, decoder: RecordDecoder): number {
+    this.#reader.position = value;
+    decoder.skip(this.#reader);
+    return this.#reader.position;
+  }
+}
+
+/** All numbers have one. */
+function tagAt(bytes: Buffer, at: number): number {
+  return isNumberTag(bytes[at]!) ? TAG.double : bytes[at]!;
 }

@@ -21,7 +21,7 @@ import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { columnOf, listOf, nearestOf, pickedColumns } from "../batches/columns.ts";
 import { ROW_BYTES_MAX, RowBytes } from "../batches/row-bytes.ts";
-import { valueParts } from "../batches/row-parts.ts";
+import { keyParts, valueParts } from "../batches/row-parts.ts";
 import { RecordCopier } from "../encoding/record-decoder.ts";
 import type { FlowTask, Push, Sink } from "../flow-task.ts";
 import { checkGroupKey, keyColumns } from "../groups/groups.ts";
@@ -270,13 +270,16 @@ class BatchedAggregate implements Sink {
         forms[index] = "encoded";
         adders.push((first, count) => states.choose(index, first, count, choice));
       } else if (rivals || states.takesEncoded(index)) {
-        const encoded = rows.plan(valueParts(rivals?.input ?? column, batch.rows, writer.encoder));
-        if (encoded === undefined) return false;
+        const listKey = rivals?.type === "list" ? keyParts(rivals.keys!, batch.rows) : [];
+        const value = valueParts(rivals?.input ?? column, batch.rows, writer.encoder);
+        const encoded = rows.plan([...value, ...listKey]);
+        const keys = listKey.length > 0 ? rows.plan(listKey) : rivals?.keys;
+        if (encoded === undefined || (listKey.length > 0 && !keys)) return false;
         if (rivals) forms[index] = `by ${rivals.type}`;
         rowsMax = Math.min(rowsMax, encoded.rowsMax);
         adders.push((first, count) =>
           rivals
-            ? states.keepBest(index, first, count, encoded, rivals.keys)
+            ? states.keepBest(index, first, count, encoded, keys)
             : states.addEncoded(index, first, count, encoded),
         );
       } else if (numbers !== undefined && this.#kernelTakes(index, numbers)) {

@@ -1,6 +1,12 @@
 /** The batch form of the casts in `physical/schema/casts.ts`. */
 
-import { BATCH_ROWS_MAX, type Column, type ValueColumn, valueAt } from "../../../../api/batch.ts";
+import {
+  BATCH_ROWS_MAX,
+  type Column,
+  type ValueColumn,
+  valueAt,
+  withoutNull,
+} from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import type { Cast } from "../../physical/operators.ts";
@@ -43,7 +49,8 @@ function zerosFor(values: Float64Array, rows: Int32Array, scale: number): number
   return Math.max(0, Math.min(scale, Math.floor(Math.log10(most)) + 1 + scale - EXACT_DIGITS));
 }
 
-function isUnchanged(column: Column, cast: Cast | null | undefined): boolean {
+export function isUnchanged(given: Column, cast: Cast | null | undefined): boolean {
+  const column = cast?.to === "order" ? withoutNull(given) : given;
   if (!cast || (column.kind === "values" && column.decimals !== undefined)) return true;
   if (cast.to === "unscaled") return false;
   if (cast.to === "order")

@@ -3,6 +3,7 @@
  * Only a moving `fold` starts again for each frame, and a `quantile` shifts its sorted values.
  */
 
+import { withoutNull } from "../../../../api/batch.ts";
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import type { Vector } from "../vectors/vector.ts";
@@ -121,7 +122,7 @@ function moving(
   const axis = (at: number): Position => {
     if (frame === "rows") return at;
     const { columns, start } = rows.blockAt(at);
-    const column = columns[key]!;
+    const column = withoutNull(columns[key]!);
     // The sink has checked their type.
     if (column.kind === "number" || column.kind === "date")
       return column.values[rows.start + at - start]!;

@@ -4,7 +4,7 @@
  */
 
 import type { Column } from "../../../../api/batch.ts";
-import { type Batch, rowRange } from "../../../../api/batch.ts";
+import { type Batch, rowRange, withoutNull } from "../../../../api/batch.ts";
 import { MIB } from "../../../../base/limits.ts";
 import { show } from "../../../../base/wording/show.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
@@ -64,10 +64,11 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
   };
   const areValid = (values: readonly Column[]): boolean =>
     ranges.every(
-      ({ frame }) => scalarKindOf(values[firstOrder]!) === (frame === "range" ? "number" : "date"),
+      ({ frame }) =>
+        scalarKindOf(withoutNull(values[firstOrder]!)) === (frame === "range" ? "number" : "date"),
     ) &&
     measures.every(({ kind }, at) => {
-      const column = values[first + at]!;
+      const column = withoutNull(values[first + at]!);
       if (AGGREGATES[kind].callsUser) return false;
       if (column.kind === "values" && column.decimals) return true;
       if (AGGREGATES[kind].takes === "numbers")

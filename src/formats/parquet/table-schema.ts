@@ -160,7 +160,7 @@ async function fileSchema(
           : NULL;
       return { name, type };
     }
-    // What Arrow states about a column no longer holds once it is adjusted.
+    // Arrow's metadata describes the stored type, so an adjusted column gets none.
     const type = types.get(field.column) ?? dataTypeOf(field.column.node);
     return { name, type: readType(widened(type, logged), kind) };
   });

@@ -59,9 +59,9 @@ export async function unitedSchema(
     if (!distinct.has(key)) distinct.set(key, schema);
     return distinct.get(key)!;
   };
-  const stored = new Map<string, Set<number>>();
+  const seenScales = new Map<string, Set<number>>();
   let last: { stored: object; log: unknown; key: string; schema: Promise<DataType> } | undefined;
-  let own: ReturnType<typeof scalesOf> = [];
+  let lastScales: ReturnType<typeof scalesOf> = [];
   const found = await inParallel(files, FOOTERS_AT_ONCE, async (file) => {
     if (file.sizeBytes === 0) return [];
     try {
@@ -75,10 +75,10 @@ export async function unitedSchema(
       if (last?.stored !== parquet.schema || last.log !== log || last.key !== key) {
         const schema = fileSchema(parquet.schema, fields, selection, log).then(shared);
         last = { stored: parquet.schema, log, key, schema };
-        own = scalesOf(fields);
+        lastScales = scalesOf(fields);
       }
-      for (const [path, scale] of parquet.rows === 0 ? [] : own)
-        stored.set(path, (stored.get(path) ?? new Set()).add(scale));
+      for (const [path, scale] of parquet.rows === 0 ? [] : lastScales)
+        seenScales.set(path, (seenScales.get(path) ?? new Set()).add(scale));
       return [{ schema: await last.schema, rows: parquet.rows }];
     } catch (error) {
       // The task that reads the file reports it, or skips it.
@@ -86,7 +86,7 @@ export async function unitedSchema(
       throw error;
     }
   });
-  const scales = selection.scales ? undefined : commonScales(stored);
+  const scales = selection.scales ? undefined : commonScales(seenScales);
   if (scales !== undefined) {
     const schema = await unitedSchema(files, { ...selection, scales }, logs, open);
     return schema.kind === "struct" ? { ...schema, scales } : schema;

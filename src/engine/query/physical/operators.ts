@@ -297,11 +297,9 @@ export function pickedUses(
   const results = operator.kind === "window" ? fieldOf(wanted, "1") : wanted;
   const { picked, measures } = operator;
   const uses = picked.fields.map((_, at): FieldUse => {
-    const {
-      kind = "",
-      name = "",
-      fold,
-    } = measures[at - picked.fields.length + measures.length] ?? {};
+    const measure = measures[at - picked.fields.length + measures.length];
+    if (measure === undefined) return "kept";
+    const { kind, name, fold } = measure;
     const chooses = /^(first|last|minBy|maxBy)$/.test(kind);
     const use = fold ? groupUses.get(fold)?.("kept") : chooses ? fieldOf(results, name) : undefined;
     return typeof use === "object" && use.size > 0 ? use : "kept";

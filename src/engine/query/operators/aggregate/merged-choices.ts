@@ -137,7 +137,7 @@ export class MergedChoices {
   }
 }
 
-/** All numbers have one. */
+/** Numbers of all sizes count as doubles, since they compare with each other. */
 function tagAt(bytes: Buffer, at: number): number {
   return isNumberTag(bytes[at]!) ? TAG.double : bytes[at]!;
 }

@@ -53,11 +53,11 @@ export function layoutOf(
   };
   const find = (value: unknown, old: Layout | undefined): Layout | undefined => {
     const wasNull = typeof old === "object" && old.kind === "nullable";
-    const own = withoutNull(value, wasNull ? old.parts[0] : old);
+    const own = findNonNull(value, wasNull ? old.parts[0] : old);
     const isNullable = typeof own === "string" && (wasNull || value === null);
     return isNullable ? { kind: "nullable", names: [], parts: [own, "flag"] } : own;
   };
-  const withoutNull = (value: unknown, old: Layout | undefined): Layout | undefined => {
+  const findNonNull = (value: unknown, old: Layout | undefined): Layout | undefined => {
     if (value === undefined || value === null) return old ?? "nothing";
     if (typeof value === "number") return "number";
     if (typeof value === "string") return "text";

@@ -71,10 +71,12 @@ describe.each([
     expect(await rows.distinct().toArray()).toEqual([{ v: new Date("2025-07-01T12:00Z") }]);
   });
 
-  test.each<[TypeName, TypeName, string, object]>([
+  test.each<[TypeName, TypeName, unknown, object]>([
     ["time(ms)", "time(us)", "00:00:02", everywhere(2e6, 2_000_000n)],
     ["decimal(20,2)", "decimal(22,4)", "123456789012345.67", everywhere("123456789012345.6700")],
     ["decimal(20,0)", "decimal(22,2)", "12345678901234567", everywhere("12345678901234567.00")],
+    ["int32", "int64", 3000, everywhere(3000, 3000n)],
+    ["uint32", "uint64", 4e9, everywhere(4e9, 4_000_000_000n)],
     ["decimal(9,1)", "decimal(9,3)", "2.5", everywhere(2.5)],
   ])("files with %s and %s give equal values", async (coarse, fine, text, row) => {
     using folder = new RunFolder({});
@@ -82,6 +84,13 @@ describe.each([
     expect(await rows.toArray()).toEqual([row, row]);
     expect(await rows.filter(({ v }) => Number(v) > 2001 || v === 2.5).toArray()).toHaveLength(2);
     await expectRows(folder, rows, [row, row]);
+  });
+
+  test("nested 64-bit integers are numbers if another file has doubles there", async () => {
+    using folder = new RunFolder({});
+    const rows = from(format(), await tableIn(folder, fileOf("int64", 3n), fileOf("float64", 3)));
+    expect(await rows.toArray()).toEqual([everywhere(3), everywhere(3)]);
+    await expectRows(folder, rows, [everywhere(3), everywhere(3)]);
   });
 });
 

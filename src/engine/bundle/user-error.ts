@@ -47,7 +47,9 @@ const MISSING_MODULE_WORDS =
 const BIGINT_MISUSE = /BigInt|\(a bigint\)/;
 const BIGINT_WORDS =
   "ndjson() gives integers beyond 2^53 - 1 as bigint, because a number would round them. To " +
-  'change this, use ndjson({ bigIntegers: "string" }) or ndjson({ bigIntegers: "number" }).';
+  'change this, use ndjson({ bigIntegers: "string" }) or ndjson({ bigIntegers: "number" }). ' +
+  "parquet() and arrow() also give each 64-bit integer in a list, a map or a struct as bigint. " +
+  "Convert it with Number().";
 const CAUSES_SHOWN_MAX = 5;
 const ERRORS_SHOWN_MAX = 3;
 const MODULE_ADDRESSES = new RegExp(`${MODULE_ADDRESS}[A-Za-z0-9+/=]*`, "g");

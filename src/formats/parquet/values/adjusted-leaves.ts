@@ -1,7 +1,7 @@
 /**
  * Reads leaves as another type than the stored one, at any depth: timestamps without a zone as
- * instants, and times of day and decimals with the finest scale that a file of their table has.
- * Equal values of two files are then equal in JavaScript.
+ * instants, and times of day, decimals and nested numbers with the finest scale that a file of
+ * their table has. Equal values of two files are then equal in JavaScript.
  */
 
 import type { CommonScales, DataType } from "../../../types/data-type.ts";
@@ -18,6 +18,8 @@ import type { Convert } from "./unfit-value.ts";
 import { after, conversionTo, valueTypeOf } from "./value-types.ts";
 
 const UNITS = ["ms", "us", "ns"] as const;
+/** What stands for the scale of a nested number. Only a 64-bit integer is a bigint there. */
+const WIDTHS = { narrow: 0, long: 1, float: 2 };
 
 export function adjusted(field: ParquetField, { timeZone, scales }: Selection): ParquetField {
   if (field.column === undefined || (timeZone === undefined && scales === undefined)) return field;
@@ -28,6 +30,7 @@ export function adjusted(field: ParquetField, { timeZone, scales }: Selection): 
     return { ...field, convert: placingTexts(field.convert, zone) };
   const node = mapLeaves(column.node, JSON.stringify(name), (leaf, path) => {
     const stored = typeOfLeaf(leaf.element);
+    if (column.isNested && widthOf(stored) !== undefined) return widened(leaf, scales?.[path]);
     if (stored.kind !== "timestamp") return rescaled(leaf, kind, scales?.[path]);
     // Spark writes INT96 in UTC.
     if (zone === undefined || stored.isUtc || stored.isInt96) return leaf;
@@ -49,7 +52,8 @@ export function scalesOf(fields: readonly ParquetField[]): [path: string, scale:
   for (const { name, kind, column } of fields) {
     if (column === undefined) continue;
     mapLeaves(column.node, JSON.stringify(name), (leaf, path) => {
-      const scale = scaleOf(typeOfLeaf(leaf.element), kind);
+      const stored = typeOfLeaf(leaf.element);
+      const scale = scaleOf(stored, kind) ?? (column.isNested ? widthOf(stored) : undefined);
       if (scale !== undefined) scales.push([path, scale]);
       return leaf;
     });
@@ -87,6 +91,19 @@ function rescaled(leaf: SchemaNode, kind: TypeName | undefined, scale = 0): Sche
   return { ...leaf, type, readAs };
 }
 
+function widthOf(stored: DataType): number | undefined {
+  if (stored.kind === "int") return stored.bits === 64 ? WIDTHS.long : WIDTHS.narrow;
+  return stored.kind === "float" ? WIDTHS.float : undefined;
+}
+
+/** Beside 64-bit integers, narrow ones are bigints. Beside floats, 64-bit ones are numbers. */
+function widened(leaf: SchemaNode, width: number | undefined): SchemaNode {
+  const [stored, type] = [typeOfLeaf(leaf.element), leaf.type!];
+  if (width !== widthOf(stored)! + 1) return leaf;
+  const nested = width === WIDTHS.long ? type.kinds.bigint! : type.usual;
+  return { ...leaf, type: { ...type, nested }, readAs: stored };
+}
+
 function placing(convert: Convert, zone: TimeZone): Convert {
   return (stored) => {
     const date = convert(stored);
@@ -110,7 +127,10 @@ function mapLeaves(
   change: (leaf: SchemaNode, path: string) => SchemaNode,
   wrapped?: SchemaNode,
 ): SchemaNode {
-  if (node.type !== undefined) return change(node, `${path} ${typeOfLeaf(node.element).kind}`);
+  if (node.type !== undefined) {
+    const stored = typeOfLeaf(node.element);
+    return change(node, `${path} ${widthOf(stored) === undefined ? stored.kind : "number"}`);
+  }
   const group = groupOf(node);
   if (group.kind === "variant") return node;
   const children = node.children.map((child) => {

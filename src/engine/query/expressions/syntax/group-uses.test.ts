@@ -107,6 +107,7 @@ test.each([
       ],
       "yield { ...it, get z() { return this.a; } }",
       "yield { ...it, [Symbol.iterator]: key }",
+      "const [first] = { ...it, ...seen }",
       "yield { ...it, __proto__: key }",
       "let all = []; all = seen; all.push(it)",
       "const all = []; seen = all; all.push(it)",

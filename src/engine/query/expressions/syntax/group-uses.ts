@@ -59,18 +59,23 @@ export function groupUsesOf(
   given: GroupArgument,
   helperAt: HelperAt,
 ): GroupUses {
-  const uses: Found = { touched: [], kept: [], callsArrayFrom: false };
+  const uses: Found = { touched: [], kept: [], spread: [], callsArrayFrom: false };
   let calls = 0;
   const flows = new Flows(f, uses, (...at) =>
     ++calls > HELPER_CALLS_MAX ? undefined : helperAt(...at),
   );
   flows.call(f.root, [undefined, given === "all" ? "records" : RECORD]);
-  return { ...uses, givesRecords: flows.givesRecords };
+  // Another spread may have given the copy an iterator, which can read any field.
+  const { spread, ...found } = uses;
+  const touched = new Set(found.touched.map((path) => JSON.stringify(path)));
+  found.kept.push(...spread.filter((path) => touched.has(JSON.stringify([...path, AS_LIST]))));
+  return { ...found, givesRecords: flows.givesRecords };
 }
 
 interface Found {
   readonly touched: Path[];
   readonly kept: Path[];
+  readonly spread: Path[];
   callsArrayFrom: boolean;
 }
 
@@ -149,8 +154,10 @@ class Flows {
     if (this.#passToHelper(node, parent, flow)) return;
     if (flow === "records") return this.#followRecords(node, parent);
     const around = this.#variables.parents.get(parent)!;
-    if (parent.type === "SpreadElement" && isPlainLiteral(around))
+    if (parent.type === "SpreadElement" && isPlainLiteral(around)) {
+      this.uses.spread.push(flow);
       return this.#follow(around, flow, origin);
+    }
     if (flow.length === 0 && parent.type === "ArrayExpression")
       return this.#follow(parent, "records");
     const list = flow.length === 0 && this.#listOfPush(parent);

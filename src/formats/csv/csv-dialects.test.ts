@@ -28,6 +28,15 @@ test.each([
   expect(await namesIn(text)).toEqual(names);
 });
 
+test.each([
+  ['name,region\n"Smith, John",NA\n"a ""b""",NA\n" c",NA\n', "NA"],
+  ['"name","region"\n"Smith, John",NA\n', undefined],
+  ['name,region\n"Smith",NA\n', undefined],
+])("NA is missing only in a file that quotes texts without need: %j", async (text, region) => {
+  const { rows } = await readCsv(text, { columns: { region: "string?" } });
+  expect(rows[0]).toEqual({ region });
+});
+
 test("backslashes that may be escapes are kept and counted, until the job says what they are", async () => {
   const text = `${"1\tplain\t1\n".repeat(9000)}2\ta\\nb\t1\n`;
   expect((await readCsv(text, { columns })).counts).toEqual({ CSV_BACKSLASH_ROWS: 1 });

@@ -51,8 +51,9 @@ import { rowSchema } from "./rows/schema-rows.ts";
  *
  * With a question mark, as in `"int?"`, a cell may be empty and is then `undefined`. In other
  * columns an empty cell is a bad record. `NULL`, `NA`, `n/a`, `NaN` and the like are empty cells
- * too; in a string column, only unquoted `NULL` and `\N` are. Amounts with a currency are numbers
- * if the whole column has the same currency.
+ * too; in a string column, only unquoted `NULL` and `\N` are, and `NA` in a file that quotes all
+ * texts, as R does. Amounts with a currency are numbers if the whole column has the same
+ * currency.
  *
  * A column is found by its name, ignoring case, spaces and underscores: `orderDate` is `Order
  * Date`. `{ column: "Total (EUR)", type: "number" }` reads a column with another name in the file,

@@ -258,7 +258,7 @@ async function layoutBy(part: CsvHead, about: About): Promise<CsvLayout> {
       grammar.separator === TAB && grammar.escaping === -1 && given.escaping === undefined,
     swallowsRows: given.quote === undefined ? swallowedRowsTest(grammar, below) : undefined,
     isPadded: grammar.isAligned === true || isPadded(header ? [header].concat(below) : below),
-    spelling: detectSpelling(file, below, columns, settings.spelling, grammar),
+    spelling: detectSpelling(file, below, columns, settings.spelling, grammar, header),
     firstRow: below[0],
   };
 }

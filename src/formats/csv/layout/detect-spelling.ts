@@ -37,6 +37,7 @@ export function detectSpelling(
   columns: readonly FoundColumn[],
   options: Spelling,
   grammar: CsvGrammar,
+  header?: SpeltRow,
 ): Spelling {
   // Whole numbers and dates of ISO 8601 show nothing.
   const isAll = ({ field }: FoundColumn, pattern: string): boolean => {
@@ -68,8 +69,19 @@ export function detectSpelling(
     decimal: options.decimal ?? (likely.length === 1 ? likely[0] : undefined),
     dates: options.dates ?? (orders.shown.length === 1 ? orders.shown[0] : undefined),
     // Only numbers, dates, booleans and empty cells have no quotes.
-    quotesTexts: rows.some(({ quoted }) => quoted.includes(true)) && !hasBareText(rows, options),
+    quotesTexts:
+      rows.some(({ quoted }) => quoted.includes(true)) &&
+      !hasBareText(rows, options) &&
+      [header, ...rows].some((it) => it && hasNeedlessQuotes(it, grammar)),
   };
+}
+
+/** Quotes that every writer would set do not show that this one quotes all texts. */
+function hasNeedlessQuotes({ cells, quoted }: SpeltRow, { separator }: CsvGrammar): boolean {
+  const needsQuotes = (cell: string) =>
+    /["\r\n]|^\s|\s$|^$/.test(cell) ||
+    cell.includes(separator < 0 ? "," : String.fromCharCode(separator));
+  return cells.some((cell, at) => quoted[at] && !needsQuotes(cell));
 }
 
 interface Cell {

@@ -4,6 +4,7 @@
  */
 
 import { SheafError } from "../../../base/error.ts";
+import { FineDate } from "../../../base/fine-date.ts";
 import { show } from "../../../base/wording/show.ts";
 import { Decimal } from "../../../types/decimal.ts";
 import type { Cell } from "../../rows/table.ts";
@@ -76,9 +77,11 @@ function numberText(digits: string, { decimalComma, spreadsheet }: CellStyle): s
 
 /**
  * ISO 8601 in UTC. Spreadsheets recognise a date only without the letters: `2024-03-01 12:30:00`.
+ * They keep no microseconds.
  */
 function dateText(date: Date, { spreadsheet }: CellStyle): string {
-  const text = date.toISOString();
+  const isFine = date instanceof FineDate && spreadsheet !== true;
+  const text = isFine ? date.toJSON() : date.toISOString();
   if (spreadsheet === false) return text;
   return text.replace(/T00:00:00\.000Z$|\.000Z$|Z$/, "").replace("T", " ");
 }

@@ -10,7 +10,9 @@ import { structured } from "../../../api/codec/structured.ts";
 import { tuple } from "../../../api/codec/tuple.ts";
 import type { OutputFormat } from "../../../api/output.ts";
 import { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
+import { FineDate } from "../../../base/fine-date.ts";
 import type { Cell } from "../../rows/table.ts";
+import { cellSpeller } from "./csv-cell.ts";
 import { csvOutput } from "./csv-output.ts";
 
 type AnyFormat = OutputFormat<never, never>;
@@ -212,4 +214,13 @@ describe("csvOutput for spreadsheets", () => {
     );
     expect(written(big, string(), float(), [["-5", 0]])).toContain("-5;0;1970-01-01\r\n");
   });
+});
+
+test.each([
+  [false, "1970-01-01T00:00:00.123456Z"],
+  ["formulas", "1970-01-01 00:00:00.123456"],
+  [true, "1970-01-01 00:00:00.123"],
+] as const)("with spreadsheet: %s, a time with microseconds is %s", (spreadsheet, text) => {
+  const spell = cellSpeller({ separator: ",", decimalComma: false, spreadsheet });
+  expect(spell(new FineDate(123, 456_000), false)).toBe(text);
 });

@@ -249,6 +249,8 @@ export interface InputFormat<K, V> {
    * and then does not decode them. The same holds for the inner fields that `inner` lacks. @internal
    */
   readonly only?: (fields: readonly string[], inner?: LookedAt) => InputFormat<K, V>;
+  /** Set if that `inner` may have `EACH_ITEM`. @internal */
+  readonly prunesItems?: boolean;
   /**
    * For a format without columns: returns one that gives the same records, and whose batches have
    * these fields as columns, and perhaps all. @internal

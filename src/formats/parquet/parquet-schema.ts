@@ -4,7 +4,7 @@
  */
 
 import { type FileMetaData, parquetSchema, type SchemaElement, type SchemaTree } from "hyparquet";
-import type { LookedAt } from "../../api/batch.ts";
+import { EACH_ITEM, type LookedAt } from "../../api/batch.ts";
 import { type DataType, required, structOf } from "../../types/data-type.ts";
 import { typeOfLeaf } from "./parquet-types.ts";
 import { geometryType, nestedType, type ValueType, valueTypeOf } from "./values/value-types.ts";
@@ -65,13 +65,21 @@ export function leavesOf(node: SchemaNode): SchemaNode[] {
 }
 
 /**
- * A struct with only these fields, or a map that knows them as its `keys`. A struct keeps at least
- * one, which tells where it is missing.
+ * A struct with only these fields, a list of such structs, or a map that knows them as its `keys`.
+ * A struct keeps at least one, which tells where it is missing.
  */
 export function projectedNode(node: SchemaNode, fields: LookedAt | string | undefined): SchemaNode {
-  if (node.children.length === 0 || node.repetition > 0 || typeof fields !== "object") return node;
-  const { kind } = groupOf(node);
-  if (kind !== "struct") return kind === "map" ? { ...node, keys: [...fields.keys()] } : node;
+  const isRepeated = node.element.repetition_type === "REPEATED";
+  if (node.children.length === 0 || isRepeated || typeof fields !== "object") return node;
+  const group = groupOf(node);
+  if (group.kind === "list" && group.item) {
+    const isCounted = fields.size === 1 && fields.has("length");
+    const item = projectedNode(group.item, isCounted ? new Map() : fields.get(EACH_ITEM));
+    return { ...node, children: [{ ...node.children[0]!, children: [item] }] };
+  }
+  if (fields.has(EACH_ITEM)) return node;
+  if (group.kind !== "struct")
+    return group.kind === "map" ? { ...node, keys: [...fields.keys()] } : node;
   const kept = node.children.filter(({ element }) => fields.has(element.name));
   const children = kept.map((it) => projectedNode(it, fields.get(it.element.name)));
   return { ...node, children: kept.length > 0 ? children : node.children.slice(0, 1) };

@@ -125,6 +125,7 @@ function parquetFormat(selection: Selection): InputFormat<Position, unknown> {
     schemaOf: async (files, logs, needsArrow = true) =>
       (await import("./table-schema.ts")).tableSchema(files, { ...selection, needsArrow }, logs),
     only: (only, inner) => parquetFormat({ ...selection, only, inner }),
+    prunesItems: true,
     withScales: (scales) => parquetFormat({ ...selection, scales }),
     pruning: (filter) => parquetFormat({ ...selection, filter }),
     withFineTimes: (fine = wanted.map(({ name }) => name)) => parquetFormat({ ...selection, fine }),

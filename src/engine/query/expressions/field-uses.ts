@@ -14,13 +14,16 @@ import {
   stepsOf,
   UNDEFINED,
 } from "./expression.ts";
+import { usedPartsOf } from "./item-uses.ts";
 import {
   AS_LIST,
   bothUses,
   type FieldUse,
   type FieldUses,
+  itemUse,
   NO_USES,
   type Returned,
+  usesEachItem,
 } from "./uses.ts";
 import { has, isMissing, pathOf, transform } from "./walk.ts";
 
@@ -40,7 +43,12 @@ export function fieldUsesOf(e: Expression): FieldUses | undefined {
 
 /** The use of the record, if the value of `e` has the use `wanted`. */
 export function inputUse(e: Expression, wanted: Wanted): Wanted {
-  return useIn(e, wanted, false);
+  return useIn(e, wanted, "any");
+}
+
+/** The same for a record of plain data. It also tells what is used of the items of its lists. */
+export function dataUse(e: Expression, wanted: Wanted): Wanted {
+  return useIn(e, wanted, "data");
 }
 
 /** The same for each record of the map that the scope has under this name. */
@@ -63,11 +71,13 @@ export function sideUse(e: Expression, wanted: Wanted, name: string): FieldUse {
 
 /** The same for a record of the function's own, which has `undefined` for a lacking field. */
 function ownUse(e: Expression, wanted: Wanted): Wanted {
-  return useIn(e, wanted, true);
+  return useIn(e, wanted, "own");
 }
 
-function useIn(e: Expression, wanted: Wanted, isOwn: boolean): Wanted {
-  const of = (it: Expression, use: Wanted) => useIn(it, use, isOwn);
+function useIn(e: Expression, wanted: Wanted, record: "any" | "own" | "data"): Wanted {
+  const of = (it: Expression, use: Wanted) => useIn(it, use, record);
+  const parts = record === "data" && usedPartsOf(e, wanted);
+  if (parts) return together(parts.map((it) => of(...it)));
   switch (e.kind) {
     case "input":
       return wanted;
@@ -85,11 +95,15 @@ function useIn(e: Expression, wanted: Wanted, isOwn: boolean): Wanted {
           // Such an `undefined` would replace a default.
           const mayReplace =
             name === undefined && at > 0 && typeof use === "object" && use.size > 0;
-          return of(value, isOwn && mayReplace ? "kept" : use);
+          return of(value, record === "own" && mayReplace ? "kept" : use);
         }),
       );
     case "array":
-      return together(e.args.map((it, at) => of(it, fieldOf(wanted, String(at)))));
+      return together(
+        e.args.map((it, at) =>
+          of(it, usesEachItem(wanted) ? itemUse(wanted) : fieldOf(wanted, String(at))),
+        ),
+      );
     case "sequence":
     case "orTrue":
       return together(
@@ -111,13 +125,14 @@ function together(uses: readonly Wanted[]): Wanted {
 }
 
 export function fieldOf(use: Wanted, name: string): Wanted {
+  if (usesEachItem(use)) return "kept";
   return typeof use === "object" ? use.get(name) : use && "kept";
 }
 
 function useOfPart({ parts }: ExpressionOf<"object">, at: number, wanted: Wanted): Wanted {
   const { name, except } = parts[at]!;
   if (name !== undefined) return fieldOf(wanted, name);
-  if (typeof wanted !== "object") return wanted && "kept";
+  if (typeof wanted !== "object" || usesEachItem(wanted)) return wanted && "kept";
   const hidden = [...(except ?? []), ...parts.slice(at + 1).map((it) => it.name)];
   return new Map([...wanted].filter(([each]) => !hidden.includes(each)));
 }

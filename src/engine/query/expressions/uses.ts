@@ -3,7 +3,7 @@
  * and what it may do outside itself. All of it follows from the function's expression.
  */
 
-import type { LookedAt } from "../../../api/batch.ts";
+import { EACH_ITEM, type LookedAt } from "../../../api/batch.ts";
 
 /**
  * What a function does with a value: it takes it only as a number, as `<` and `-` do; it only
@@ -58,14 +58,34 @@ export function useAt(path: Path, use: FieldUse): FieldUse {
   return path.reduceRight((inner, name) => new Map([[name, inner]]), use);
 }
 
-/** What a reader must give as columns. */
-export function lookedAtOf(all: FieldUses): LookedAt {
+/** The use of a list whose items have this use. */
+export function listUse(item: FieldUse = NO_USES): FieldUse {
+  return typeof item === "object" ? new Map([[AS_LIST, NO_USES]]).set(EACH_ITEM, item) : "kept";
+}
+
+/** The uses of all items of a list that has this use. */
+export function itemUse(list: FieldUse | undefined): FieldUse | undefined {
+  if (typeof list !== "object") return list && "kept";
+  const items = [...list].filter(([name]) => name === EACH_ITEM || /^\d+$/.test(name));
+  return items.map(([, use]) => use).reduce(bothUses, undefined);
+}
+
+export function usesEachItem(use: FieldUse | undefined): boolean {
+  return typeof use === "object" && use.has(EACH_ITEM);
+}
+
+/** What a reader must give as columns. See `InputFormat` for `prunesItems`. */
+export function lookedAtOf(all: FieldUses, prunesItems = false): LookedAt {
   // A record that lacks such a field gives that of its prototype.
   const isOwn = (name: string) => name !== AS_LIST && !(name in Object.prototype);
-  const inner = (use: FieldUse): LookedAt | string =>
-    typeof use === "object" && use.size > 0 && [...use.keys()].every(isOwn)
+  const inner = (use: FieldUse): LookedAt | string => {
+    if (typeof use !== "object" || use.size === 0) return "whole";
+    if (prunesItems && use.has(AS_LIST))
+      return new Map([[EACH_ITEM, inner(itemUse(use) ?? NO_USES)]]);
+    return [...use.keys()].every(isOwn)
       ? new Map([...use].map(([name, each]) => [name, inner(each)]))
       : "whole";
+  };
   const names = all.has(AS_LIST) ? [] : [...all.keys()].filter(isOwn);
   return new Map(names.map((name) => [name, inner(all.get(name)!)]));
 }

@@ -7,19 +7,24 @@ import type { LookedAt } from "../../../api/batch.ts";
 import type { Destination } from "../../../formats/records/destination.ts";
 import { isTwin, twinOf } from "../../../formats/rows/twins.ts";
 import { fieldNames } from "../../../types/data-type.ts";
-import { fieldOf, inputUse, sideUse } from "../expressions/field-uses.ts";
+import { yieldedBy } from "../expressions/expression.ts";
+import { dataUse, fieldOf, inputUse, sideUse } from "../expressions/field-uses.ts";
+import { isOfData } from "../expressions/item-uses.ts";
 import {
   AS_LIST,
   bothUses,
   type FieldUse,
   type FieldUses,
+  listUse,
   lookedAtOf,
   NO_USES,
   useAt,
+  usesEachItem,
 } from "../expressions/uses.ts";
 import { GraphBuilder, PASSES, READS_ALL } from "./graph-builder.ts";
 import { withLoopedLists } from "./looped-lists.ts";
 import {
+  functionsAt,
   type Graph,
   isFilter,
   type Operator,
@@ -92,7 +97,11 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
       const looking = looked ? format.lookingAt!(withLoopedLists(looked, operator, whole)) : format;
       return [{ ...source, operator, fields, format: looking }];
     }
-    const inner = withLoopedLists(lookedAtOf(use as FieldUses), operator, whole);
+    const inner = withLoopedLists(
+      lookedAtOf(use as FieldUses, format.prunesItems),
+      operator,
+      whole,
+    );
     return [{ ...source, operator, fields, format: format.only!(fields, inner) }];
   });
   return { ...whole, sources, writers, used };
@@ -108,13 +117,7 @@ export function usedFields(
   needed: ReadonlyMap<Operator, readonly string[]>,
 ): FieldUse[] {
   const { expressions } = graph;
-  // What is read keeps a lacking field absent, so it may be less than a function's `uses`.
-  const readBy = (by: object | string | undefined, wanted: FieldUse = "kept"): FieldUse => {
-    if (by === undefined) return NO_USES;
-    if (typeof by === "string") return useAt([by], wanted);
-    const use = inputUse(expressions.get(by)!, wanted) ?? NO_USES;
-    return typeof use === "object" ? use : "kept";
-  };
+  const plain = withPlainData(operators, graph);
   const used: FieldUse[] = operators.map(() => NO_USES);
   /** The `pickedUses` of an operator, by the map that makes its rows. */
   const ofRows = new Map<number, FieldUse[]>();
@@ -127,6 +130,14 @@ export function usedFields(
       used[it.id] = typeof use === "object" ? bothUses(used[it.id], use)! : "kept";
     }
     const wanted = used[operator.id]!;
+    const useBy = operator.parents.every(({ id }) => plain.has(id)) ? dataUse : inputUse;
+    // What is read keeps a lacking field absent, so it may be less than a function's `uses`.
+    const readBy = (by: object | string | undefined, result: FieldUse = "kept"): FieldUse => {
+      if (by === undefined) return NO_USES;
+      if (typeof by === "string") return useAt([by], result);
+      const use = useBy(expressions.get(by)!, result) ?? NO_USES;
+      return typeof use === "object" ? use : "kept";
+    };
     const ofValues = pickedUses(graph, operator, wanted) ?? ofRows.get(operator.id);
     const picked = "measures" in operator ? operator.picked : undefined;
     const hasRows = picked?.recordIndex !== undefined;
@@ -136,12 +147,13 @@ export function usedFields(
     const makesPairs =
       operator.kind === "join" ? !isFilter(operator.how) : operator.kind === "window";
     const mapped = operator.kind === "map" ? expressions.get(operator.f) : undefined;
+    const ofResult = operator.kind === "flatMap" ? listUse(wanted) : "kept";
     for (const [port, { id }] of operator.parents.entries()) {
       const { fields, others, functions = [] } = operator.reads[port]!;
       const passed = makesPairs ? fieldOf(wanted, String(port)) : wanted;
       const own = narrowed ?? [
         ...fields.map((name) => readBy(name)),
-        ...(mapped ? [inputUse(mapped, wanted)] : functions.map((f) => readBy(f))),
+        ...(mapped ? [useBy(mapped, wanted)] : functions.map((f) => readBy(f, ofResult))),
       ];
       used[id] = [
         ...own,
@@ -151,9 +163,33 @@ export function usedFields(
             ? passed
             : wholeUseOf(graph, operator, wanted),
       ].reduce<FieldUse | undefined>(bothUses, used[id])!;
+      if (usesEachItem(used[id])) used[id] = "kept";
     }
   }
   return used;
+}
+
+/** The ids of the operators whose records have no object that the user's code has made unseen. */
+function withPlainData(
+  operators: readonly Operator[],
+  { expressions, sources }: Graph,
+): Set<number> {
+  const plain = new Set<number>();
+  const givesData = (it: Operator): boolean => {
+    if (it.kind === "source") {
+      const { only, lookingAt } = sources[it.source]!.format;
+      return (only ?? lookingAt) !== undefined;
+    }
+    if ("measures" in it && it.measures.some(({ fold }) => fold)) return false;
+    if (it.kind === "groups") return typeof it.each === "number";
+    // Their records have been bytes.
+    if (it.kind === "aggregate" || it.kind === "sort") return true;
+    const isSeen = (f: object) => isOfData(yieldedBy(expressions.get(f)!) ?? expressions.get(f)!);
+    const isKnown = /^(map|flatMap|filter|join|concat|distinct|window)$/.test(it.kind);
+    return isKnown && it.parents.every(({ id }) => plain.has(id)) && functionsAt(it).every(isSeen);
+  };
+  for (const it of operators) if (givesData(it)) plain.add(it.id);
+  return plain;
 }
 
 /** What later operators use of the value of this one's function. */

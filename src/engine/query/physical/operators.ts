@@ -19,11 +19,12 @@ import {
 import type { InputFormat } from "../../../api/input.ts";
 import type { DataType, ScalarType } from "../../../types/data-type.ts";
 import type { SumTyping } from "../aggregates/aggregate.ts";
+import { AGGREGATES } from "../aggregates/registry.ts";
 import type { Expression } from "../expressions/expression.ts";
 import { fieldOf } from "../expressions/field-uses.ts";
 import type { LiftByFields } from "../expressions/lift.ts";
 import type { Effects, FieldUses, Returned } from "../expressions/uses.ts";
-import { bothUses, type FieldUse, type GroupUse, useAt } from "../expressions/uses.ts";
+import { bothUses, type FieldUse, type GroupUse, itemUse, useAt } from "../expressions/uses.ts";
 
 /** A call of a dataset's method. */
 export interface Call {
@@ -286,7 +287,7 @@ export function wholeUseOf({ groupUses }: Graph, operator: Operator, wanted: Fie
 
 /**
  * What an aggregate or a window needs of each picked value, if its results have this use. A measure
- * may only choose among its values, or fold some of their fields. Undefined if it needs all whole.
+ * may only list its values, choose among them, or fold some fields. Undefined if it needs all whole.
  */
 export function pickedUses(
   { groupUses }: Graph,
@@ -300,11 +301,17 @@ export function pickedUses(
     const measure = measures[at - picked.fields.length + measures.length];
     if (measure === undefined) return "kept";
     const { kind, name, fold } = measure;
-    const chooses = /^(first|last|minBy|maxBy)$/.test(kind);
-    const use = fold ? groupUses.get(fold)?.("kept") : chooses ? fieldOf(results, name) : undefined;
+    const use = fold ? groupUses.get(fold)?.("kept") : useOfValues(kind, fieldOf(results, name));
     return typeof use === "object" && use.size > 0 ? use : "kept";
   });
   return uses.some((it) => it !== "kept") ? uses : undefined;
+}
+
+function useOfValues(
+  kind: MeasureNode["kind"],
+  result: FieldUse | undefined,
+): FieldUse | undefined {
+  return kind === "list" ? itemUse(result) : AGGREGATES[kind].chooses && result;
 }
 
 /** Whether a join gives left records, and no pairs. */

@@ -3,17 +3,30 @@
  * or kept in a join's table.
  */
 
+import { EACH_ITEM } from "../../../api/batch.ts";
 import { hashBytes } from "../../../base/bytes/hash.ts";
 import { fieldOf } from "../expressions/field-uses.ts";
-import { AS_LIST, bothUses, type FieldUse, NO_USES, useAt } from "../expressions/uses.ts";
+import {
+  AS_LIST,
+  bothUses,
+  type FieldUse,
+  itemUse,
+  NO_USES,
+  useAt,
+  usesEachItem,
+} from "../expressions/uses.ts";
 import type { WholeGraph } from "./add-writers.ts";
 import { isFilter, type Operator, type OperatorOf, pickedUses, wholeUseOf } from "./operators.ts";
 
-/** The whole value, or these fields of it, sorted by name. It is plain data, for a cache's keys. */
+/**
+ * The whole value, or these fields of it, sorted by name, or only `EACH_ITEM`. It is plain data, for
+ * a cache's keys.
+ */
 export type Projection = "all" | readonly (readonly [name: string, inner: Projection])[];
 
 export function projectionOf(use: FieldUse): Projection {
   if (typeof use !== "object") return "all";
+  if (usesEachItem(use)) return [[EACH_ITEM, projectionOf(itemUse(use)!)]];
   const names = [...use.keys()].filter((name) => name !== AS_LIST).sort();
   // An inherited method may read any field.
   if (names.some((name) => name in Object.prototype)) return "all";

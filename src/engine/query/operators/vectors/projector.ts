@@ -1,17 +1,21 @@
 /**
  * Applies a projection to records and to columns, with the same result. An object loses its other
- * fields; a tuple keeps its length, and has `undefined` in their place. Other values stay whole.
- * What is left is only read by name, so its fields are put in one order.
+ * fields; a tuple keeps its length, and has `undefined` in their place. A list may have each item
+ * projected. Other values stay whole. What is left is only read by name, so its fields are put in
+ * one order.
  */
 
 import {
   type Column,
+  EACH_ITEM,
   type InnerColumns,
+  type Items,
   NO_COLUMN,
   type Shape,
   type ValueColumn,
 } from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { columnOfLists } from "../../../../formats/rows/list-items.ts";
 import { asKeys } from "../../../../formats/rows/record-shapes.ts";
 import type { Projection } from "../../physical/projections.ts";
 import { columnNamed, columnOf, columnOfShapes, sharesObjects } from "../batches/columns.ts";
@@ -22,10 +26,16 @@ export class Projector {
   readonly #names: Shape = [];
   /** Set if all fields are indices. */
   readonly #items: (Projector | undefined)[] | undefined;
+  /** Set, in place of all these, for the items of a list. */
+  readonly #each: Projector | undefined;
   readonly #kept = new WeakMap<Shape, Shape>();
 
   constructor(projection: Projection) {
     if (projection === "all") return;
+    if (projection[0]?.[0] === EACH_ITEM) {
+      this.#each = new Projector(projection[0][1]);
+      return;
+    }
     this.#fields = new Map(projection.map(([name, inner]) => [name, new Projector(inner)]));
     this.#names = asKeys([...this.#fields.keys()]);
     if (!projection.every(([name]) => /^(0|[1-9]\d?)$/.test(name))) return;
@@ -35,6 +45,7 @@ export class Projector {
 
   value(value: unknown): unknown {
     const fields = this.#fields;
+    if (this.#each && Array.isArray(value)) return value.map(this.#each.value, this.#each);
     if (fields === undefined) return value;
     const items = this.#items;
     if (items !== undefined && Array.isArray(value)) {
@@ -52,18 +63,29 @@ export class Projector {
   }
 
   column(column: Column): Column {
-    const [fields, items] = [this.#fields, this.#items];
-    if (fields === undefined || column.kind !== "values" || column.isPrimitive) return column;
+    const [fields, items, each] = [this.#fields, this.#items, this.#each];
+    if ((fields ?? each) === undefined || column.kind !== "values" || column.isPrimitive)
+      return column;
     if (column.decimals || column.longs) return column;
+    if (column.items && each) return each.#ofItems(column, column.items);
     if (column.items && items === undefined) return column;
     if (column.inner === undefined) {
       const at = (row: number) => this.value(column.at(row));
-      return this.#ofShapes(column) ?? { kind: "values", at, isData: !sharesObjects(column) };
+      return (
+        (fields && this.#ofShapes(column)) ?? { kind: "values", at, isData: !sharesObjects(column) }
+      );
     }
     const { names, columns, isList, present } = column.inner;
-    if (!isList) return columnOf(this.#fieldsOf(column.inner));
-    const kept = items && columns.map((each, at) => items[at]?.column(each) ?? NO_COLUMN);
+    if (!isList) return each ? column : columnOf(this.#fieldsOf(column.inner));
+    const kept =
+      (each ?? items) && columns.map((it, at) => (each ?? items![at])?.column(it) ?? NO_COLUMN);
     return kept ? columnOf({ names, columns: kept, isList, present }) : column;
+  }
+
+  #ofItems(lists: ValueColumn, items: Items): Column {
+    const kept = columnOfLists({ ...items, column: this.column(items.column) });
+    // Only the given column knows whether a missing list is null.
+    return { ...kept, at: (row) => kept.at(row) ?? lists.at(row), isData: !sharesObjects(lists) };
   }
 
   #ofShapes({ at }: ValueColumn): Column | undefined {

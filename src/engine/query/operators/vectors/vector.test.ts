@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { onFastPath } from "../../../../../test/support/fast-paths.ts";
-import { type Column, rowRange, valueAt } from "../../../../api/batch.ts";
+import { type Column, EACH_ITEM, rowRange, valueAt } from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { FineDate } from "../../../../base/fine-date.ts";
 import { Decimal } from "../../../../types/decimal.ts";
@@ -59,6 +59,7 @@ const projections = fc.constantFrom<Projection>(
   "all",
   "all",
   [],
+  [[EACH_ITEM, [["i", [[EACH_ITEM, [["n", "all"]]]]]]]],
   [
     [
       "1",

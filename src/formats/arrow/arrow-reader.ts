@@ -12,7 +12,7 @@ import { counted } from "../../base/wording/numbers.ts";
 import { type DataType, isScalar } from "../../types/data-type.ts";
 import { DAY_MS } from "../../types/times.ts";
 import { isFault } from "../parquet/column-piece.ts";
-import { mapOf } from "../parquet/nested-column.ts";
+import { mapOf } from "../parquet/nested/nested-column.ts";
 import { fieldsOf } from "../parquet/parquet-fields.ts";
 import type { ParquetField } from "../parquet/parquet-file.ts";
 import type { SchemaNode } from "../parquet/parquet-schema.ts";

@@ -1,10 +1,10 @@
 /** Makes a column for each key that a program reads of the maps in a column, as in `labels.team`. */
 
-import { type Column, rowRange, type SomeFields, valueAt } from "../../api/batch.ts";
-import { compareBytes } from "../../base/bytes/bytes.ts";
-import { noteFastPath } from "../../base/fast-paths.ts";
-import { ValuePiece } from "./column-piece.ts";
-import { TextPiece } from "./text-piece.ts";
+import { type Column, rowRange, type SomeFields, valueAt } from "../../../api/batch.ts";
+import { compareBytes } from "../../../base/bytes/bytes.ts";
+import { noteFastPath } from "../../../base/fast-paths.ts";
+import { ValuePiece } from "../column-piece.ts";
+import { TextPiece } from "../text-piece.ts";
 
 /** `places` are those of `Items`, for the entries whose `keys` and `values` these are. */
 export function mapFields(

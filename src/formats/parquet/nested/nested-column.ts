@@ -4,14 +4,14 @@
  * https://github.com/apache/parquet-format/blob/master/LogicalTypes.md
  */
 
-import { BATCH_ROWS_USUAL } from "../../api/batch.ts";
-import { rowMaker } from "../rows/make-row.ts";
-import { type GroupColumn, type Piece, ValuePiece } from "./column-piece.ts";
+import { BATCH_ROWS_USUAL } from "../../../api/batch.ts";
+import { rowMaker } from "../../rows/make-row.ts";
+import { type GroupColumn, type Piece, ValuePiece } from "../column-piece.ts";
+import { groupOf, leavesOf, type SchemaNode } from "../parquet-schema.ts";
+import { textOf } from "../values/texts.ts";
+import { type StoredVariant, variantOf } from "../values/variant.ts";
 import { type LeafCursor, levelsDisagree } from "./leaf-cursor.ts";
-import { PlainLists } from "./list-column.ts";
-import { groupOf, leavesOf, type SchemaNode } from "./parquet-schema.ts";
-import { textOf } from "./values/texts.ts";
-import { type StoredVariant, variantOf } from "./values/variant.ts";
+import { hasNestedBatches, NestedBatches } from "./nested-batches.ts";
 
 /** A piece ends after this many entries of all leaves, so that long lists take bounded memory. */
 const PIECE_ENTRIES = 32 * 1024;
@@ -26,8 +26,8 @@ export class NestedColumn implements GroupColumn {
   /** An object would reorder keys that are integers, and a decoded variant loses its types. */
   readonly #isVerbatim: boolean;
   readonly #makeMap: (pairs: readonly Pair[]) => unknown;
-  readonly #lists: PlainLists | undefined;
-  /** The values of the rows [#start, #end), unless `#lists` has them. */
+  readonly #batches: NestedBatches | undefined;
+  /** The values of the rows [#start, #end), unless `#batches` has them. */
   #values: unknown[] | undefined;
   #start = 0;
   #end = 0;
@@ -39,7 +39,8 @@ export class NestedColumn implements GroupColumn {
     this.#cursors = cursors;
     this.#byLeaf = new Map(leavesOf(node).map((leaf, at) => [leaf, cursors[at]!]));
     this.#read = this.#field(node);
-    this.#lists = PlainLists.of(node, this.#cursors, this.#makeMap);
+    if (hasNestedBatches(node))
+      this.#batches = new NestedBatches(node, this.#byLeaf, this.#makeMap);
   }
 
   load(row: number, rowsEnd: number): number | Promise<number> {
@@ -50,7 +51,7 @@ export class NestedColumn implements GroupColumn {
     const [first, stop] = [row - this.#start, end - this.#start];
     return this.#values
       ? new ValuePiece(this.#values.slice(first, stop))
-      : this.#lists!.take(first, stop);
+      : this.#batches!.take(first, stop);
   }
 
   async #assemble(row: number, rowsEnd: number): Promise<number> {
@@ -58,12 +59,12 @@ export class NestedColumn implements GroupColumn {
     const end = ends.reduce((a, b) => Math.min(a, b), Math.min(rowsEnd, row + BATCH_ROWS_USUAL));
     const passedMax = this.#passedAtRow() + PIECE_ENTRIES;
     this.#start = row;
-    this.#end = row + (this.#lists?.load(end - row) ?? 0);
+    this.#end = row + (this.#batches?.load(end - row) ?? 0);
     this.#values = undefined;
     if (this.#end > row) return this.#end;
     const values: unknown[] = [];
     do values.push(this.#read());
-    while (this.#passedAtRow() < passedMax && row + values.length < end && !this.#lists);
+    while (this.#passedAtRow() < passedMax && row + values.length < end && !this.#batches);
     this.#values = values;
     this.#end = row + values.length;
     return this.#end;

@@ -3,10 +3,17 @@
 import fc from "fast-check";
 import type { SchemaElement } from "hyparquet";
 import { parquetWriteBuffer } from "hyparquet-writer";
-import { expect, test } from "vitest";
-import { onFastPath } from "../../../test/support/fast-paths.ts";
-import { dataPage, int32s, parquetOfPages, valuesOfV } from "../../../test/support/parquet-file.ts";
-import { parquet } from "./parquet.ts";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { onFastPath } from "../../../../test/support/fast-paths.ts";
+import {
+  dataPage,
+  int32s,
+  parquetOfPages,
+  valuesOfV,
+} from "../../../../test/support/parquet-file.ts";
+import { tableOf, typesOf } from "../../../../test/support/typed-tables.ts";
+import { structOf } from "../../../types/data-type.ts";
+import { parquet } from "../parquet.ts";
 
 type Times = NonNullable<SchemaElement["repetition_type"]>;
 
@@ -119,7 +126,7 @@ test("NestedColumn reads nulls and empty lists at every depth", async () => {
   expect(await valuesOfV(parquet(), new Uint8Array(file), 5)).toEqual(data);
 });
 
-test("PlainLists reads structs whose fields have nulls, and pages that end in different rows", async () => {
+test("NestedBatches reads structs whose fields have nulls, and pages that end in different rows", async () => {
   const schema: SchemaElement[] = [
     { name: "root", num_children: 1 },
     ...[group("v", "OPTIONAL", 1, "LIST"), group("list", "REPEATED", 1)],
@@ -145,6 +152,51 @@ test("PlainLists reads structs whose fields have nulls, and pages that end in di
     { numRuns: 40 },
   );
   expect(taken).toBeGreaterThan(500);
+});
+
+test("NestedBatches reads random types of any depth as the plain path does", async () => {
+  const tables = typesOf(4).chain(([type, values]) =>
+    fc.tuple(fc.constant(type), fc.array(values, { minLength: 9, maxLength: 30 })),
+  );
+  let taken = 0;
+  onFastPath("lazy lists", (rows) => {
+    taken += rows;
+  });
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await fc.assert(
+    fc.asyncProperty(tables, async ([item, values]) => {
+      const type = structOf([
+        { name: "one", type: item },
+        { name: "all", type: { kind: "list", item } },
+      ]);
+      const rows = values.map((one, at) => ({
+        v: at % 7 ? { one, all: values.slice(at, at + (at % 3)) } : null,
+      }));
+      const file = await tableOf({ v: type }, rows);
+      vi.stubEnv("SHEAF_KERNELS", "off");
+      const expected = await valuesOfV(parquet(), file);
+      vi.unstubAllEnvs();
+      expect(await valuesOfV(parquet(), file, 2)).toStrictEqual(expected);
+    }),
+    { numRuns: 80 },
+  );
+  expect(taken).toBeGreaterThan(500);
+});
+
+test("NestedBatches refuses fields that disagree on where their struct is missing", async () => {
+  const fields = [group("v", "OPTIONAL", 2), A, leaf("b", "REPEATED")];
+  const a = dataPage(3, [[1, 0, 1]], int32s(1, 2));
+  const b = dataPage(
+    3,
+    [
+      [0, 0, 0],
+      [0, 2, 2],
+    ],
+    int32s(1, 2),
+  );
+  await expect(valuesOfV(parquet(), parquetOfPages(fields, 3, [[a], [b]]))).rejects.toThrow(
+    "levels",
+  );
 });
 
 test("NestedColumn refuses a column that begins within a row", async () => {

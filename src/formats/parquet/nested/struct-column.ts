@@ -3,14 +3,14 @@
  * makes no object. `nested-column.ts` defines the values.
  */
 
-import { BATCH_ROWS_MAX, type Column, valueAt } from "../../api/batch.ts";
-import { type MakeRow, rowMaker } from "../rows/make-row.ts";
-import { asKeys } from "../rows/record-shapes.ts";
-import { CodedNumbers, type GroupColumn, type Piece } from "./column-piece.ts";
-import type { FlatColumn } from "./flat-column.ts";
+import { BATCH_ROWS_MAX, type Column, valueAt } from "../../../api/batch.ts";
+import { type MakeRow, rowMaker } from "../../rows/make-row.ts";
+import { asKeys } from "../../rows/record-shapes.ts";
+import { CodedNumbers, type GroupColumn, type Piece } from "../column-piece.ts";
+import type { FlatColumn } from "../flat-column.ts";
+import type { Conversion } from "../page-values.ts";
+import { groupOf, type SchemaNode } from "../parquet-schema.ts";
 import { levelsDisagree } from "./leaf-cursor.ts";
-import type { Conversion } from "./page-values.ts";
-import { groupOf, type SchemaNode } from "./parquet-schema.ts";
 
 export function isPlainStruct(node: SchemaNode): boolean {
   return (

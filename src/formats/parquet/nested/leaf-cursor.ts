@@ -3,10 +3,11 @@
  * continue in later pages, so `load` reads ahead until the row is complete; the walk never waits.
  */
 
-import { CodedNumbers, type Piece } from "./column-piece.ts";
-import { type Conversion, PageValues } from "./page-values.ts";
-import { type ChunkPages, columnEndsEarly, type RowsPage } from "./pages/chunk-pages.ts";
-import type { Rooms } from "./pages/rooms.ts";
+import { CodedNumbers, type Piece } from "../column-piece.ts";
+import { type Conversion, PageValues } from "../page-values.ts";
+import { type ChunkPages, columnEndsEarly, type RowsPage } from "../pages/chunk-pages.ts";
+import { countOf } from "../pages/data-page.ts";
+import type { Rooms } from "../pages/rooms.ts";
 
 /** The levels of some entries, as `DataPage` has them. */
 export interface Entries {
@@ -94,11 +95,16 @@ export class LeafCursor {
     if (levels) flagItems(this.ahead(entries)!.definitions!, level, this.#valueLevel, levels);
     const piece = this.#values.piece(this.#value, count, levels?.subarray(0, items));
     if (piece instanceof CodedNumbers) piece.decode();
+    this.#advance(entries, count);
+    return piece;
+  }
+
+  /** Within the current page. */
+  #advance(entries: number, values: number): void {
     this.passed += entries;
     this.#entry += entries;
-    this.#value += count;
+    this.#value += values;
     this.#readLevels();
-    return piece;
   }
 
   async #goTo(row: number): Promise<void> {
@@ -106,7 +112,10 @@ export class LeafCursor {
     if (page === undefined) throw columnEndsEarly();
     await this.#add(page);
     if (row === 0) return;
-    for (let begun = page.firstRow; this.repetition !== 0 || begun++ < row; ) this.skip();
+    const { entries, repetitions, definitions, firstRow } = page;
+    const entry = repetitions ? startOfRow(repetitions, row - firstRow) : row - firstRow;
+    if (entry >= entries) throw columnEndsEarly();
+    this.#advance(entry, countOf(definitions, this.#valueLevel, entry));
   }
 
   async #add(page: RowsPage): Promise<void> {
@@ -149,6 +158,14 @@ function entriesOf(
     repetitions: repetitions?.subarray(start, end),
     definitions: definitions?.subarray(start, end),
   };
+}
+
+/** The entry at which a row begins, after so many others that begin in the page. */
+function startOfRow(repetitions: Int32Array, rows: number): number {
+  let [entry, begun] = [0, 0];
+  for (; entry < repetitions.length && begun <= rows; entry++)
+    begun += (repetitions[entry]! - 1) >>> 31;
+  return begun > rows ? entry - 1 : entry;
 }
 
 /** It writes one flag too many. */

@@ -6,6 +6,7 @@
 import { type Channel, channel } from "node:diagnostics_channel";
 
 export type FastPath =
+  | "arrow columns"
   | "batch"
   | "beaten rows"
   | "best values"

@@ -29,7 +29,7 @@ import {
   readFooter,
   rowsOf,
 } from "./arrow-frames.ts";
-import { dataTypeOf, plainField } from "./arrow-types.ts";
+import { dataTypeOf, ownersOfBuffers, plainField } from "./arrow-types.ts";
 
 const BATCH_BYTES_MAX = 1024 ** 3;
 const METADATA_BYTES_MAX = 64 * 1024 ** 2;
@@ -115,28 +115,32 @@ export class ArrowFile implements FileColumns {
     return blocks.reduce((sum, _, index) => sum + this.#rows[index]!, 0);
   }
 
-  async *batches({ start, end }: Segment): AsyncGenerator<StoredBatch, void> {
+  /** Only the columns with the `used` indices are decompressed. */
+  async *batches(
+    { start, end }: Segment,
+    used: ReadonlySet<number>,
+  ): AsyncGenerator<StoredBatch, void> {
     try {
-      if (this.footer === undefined) return start === 0 ? yield* this.#stream() : undefined;
+      if (this.footer === undefined) return start === 0 ? yield* this.#stream(used) : undefined;
       const { dictionaries, batches } = this.footer;
       const own = batches.filter(({ offset }) => offset >= start && offset < end);
       for (const block of own.length === 0 ? [] : [...dictionaries, ...own]) {
         const { content } = decodeMessage(await this.#read(block, block.bodyLength), 0);
-        yield await this.#batchOf(content, own.includes(block) ? block.offset : start);
+        yield await this.#batchOf(content, own.includes(block) ? block.offset : start, used);
       }
     } catch (error) {
       throw failure(this.#file, error);
     }
   }
 
-  async *#stream(): AsyncGenerator<StoredBatch, void> {
+  async *#stream(used: ReadonlySet<number>): AsyncGenerator<StoredBatch, void> {
     const [file, source] = [this.#file, openWhole(this.#file)];
     try {
       await readMessage(file, source);
       for (;;) {
         const message = await readMessage(file, source);
         if (message === undefined) break;
-        yield await this.#batchOf(message.content, source.position);
+        yield await this.#batchOf(message.content, source.position, used);
       }
       if ((await readUpTo(source, 1)).length > 0)
         throw unreadable(file, "more data follows its end", "Give each stream its own file.");
@@ -151,9 +155,17 @@ export class ArrowFile implements FileColumns {
     return readRange(this.#file, offset, offset + metadataLength + bodyLength);
   }
 
-  async #batchOf(content: Message["content"], position: number): Promise<StoredBatch> {
+  async #batchOf(
+    content: Message["content"],
+    position: number,
+    used: ReadonlySet<number>,
+  ): Promise<StoredBatch> {
     if (content === undefined || "fields" in content) throw new Error("it has a second schema");
-    if (!("isDelta" in content)) return { batch: await unpacked(this.#file, content), position };
+    if (!("isDelta" in content)) {
+      const owners = ownersOfBuffers(this.fields, content);
+      const skipped = owners.map((it) => !used.has(it));
+      return { batch: await unpacked(this.#file, content, skipped), position };
+    }
     const batch = await unpacked(this.#file, { ...content.data, body: content.body! });
     return { dictionary: content, batch, position };
   }
@@ -183,7 +195,11 @@ async function readMessage(file: InputFile, source: ByteSource, given?: Buffer) 
 }
 
 /** Flechette takes only synchronous codecs, and checks no sizes. */
-async function unpacked(file: InputFile, batch: arrow.RecordBatch): Promise<arrow.RecordBatch> {
+async function unpacked(
+  file: InputFile,
+  batch: arrow.RecordBatch,
+  skipped: readonly boolean[] = [],
+): Promise<arrow.RecordBatch> {
   const { compression, regions: stored } = batch;
   const body = Buffer.from(batch.body!.buffer, batch.body!.byteOffset, batch.body!.length);
   if (
@@ -203,7 +219,7 @@ async function unpacked(file: InputFile, batch: arrow.RecordBatch): Promise<arro
   checkSize(file, end);
   const plain = Buffer.allocUnsafeSlow(end);
   for (const [index, { offset, length }] of stored.entries()) {
-    if (sizes[index] === 0) continue;
+    if (sizes[index] === 0 || skipped[index]) continue;
     const packed = new MemorySource(body.subarray(offset + 8, offset + length), 0);
     const source =
       sizes[index]! < 0 ? packed : decompress({ ...file, compression: packing }, packed);

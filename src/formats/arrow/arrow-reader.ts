@@ -1,37 +1,41 @@
-/**
- * Makes records of Arrow's record batches. Flechette gives each value as it is stored, and the
- * conversions of Parquet's types make of it what the job asks for.
- */
+/** Reads the record batches of a segment, and gives their rows as columns or as records. */
 
 import * as arrow from "@uwdata/flechette";
 import { createTable } from "@uwdata/flechette/src/decode/table-from-ipc.js";
-import { toFloat16 } from "@uwdata/flechette/src/util/numbers.js";
+import { BATCH_ROWS_USUAL, type Fields } from "../../api/batch.ts";
 import type { InputFile, Segment } from "../../api/input.ts";
-import { copyDate } from "../../base/fine-date.ts";
+import { noteFastPath } from "../../base/fast-paths.ts";
 import { counted } from "../../base/wording/numbers.ts";
-import { type DataType, isScalar } from "../../types/data-type.ts";
-import { DAY_MS } from "../../types/times.ts";
-import { isFault } from "../parquet/column-piece.ts";
-import { mapOf } from "../parquet/nested/nested-column.ts";
+import type { DataType } from "../../types/data-type.ts";
+import {
+  constantColumn,
+  findFaults,
+  isFault,
+  type Piece,
+  ValuePiece,
+} from "../parquet/column-piece.ts";
+import { FileRooms, type Rooms } from "../parquet/pages/rooms.ts";
 import { fieldsOf } from "../parquet/parquet-fields.ts";
 import type { ParquetField } from "../parquet/parquet-file.ts";
-import type { SchemaNode } from "../parquet/parquet-schema.ts";
 import type { Selection } from "../parquet/selection.ts";
 import { unitedSchema } from "../parquet/table-schema.ts";
 import { refusedValue } from "../parquet/values/unfit-value.ts";
-import { textType } from "../parquet/values/value-types.ts";
 import type { RowBlock } from "../rows/lazy-reader.ts";
-import { type Row, rowMaker } from "../rows/make-row.ts";
-import { ArrowFile, failure, unreadable } from "./arrow-file.ts";
-import { childrenOf, countsSeconds, dataTypeOf, mapField, plainField } from "./arrow-types.ts";
+import { type MakeRow, type Row, rowMaker } from "../rows/make-row.ts";
+import {
+  type ArrowBuffers,
+  booleanPieces,
+  dictionaryPieces,
+  numberPieces,
+  type TakePiece,
+  textPieces,
+} from "./arrow-columns.ts";
+import { ArrowFile, failure } from "./arrow-file.ts";
+import { mapField } from "./arrow-types.ts";
+import { type Dictionaries, fieldReader, isReadAsText } from "./arrow-values.ts";
 
 const { Type } = arrow;
 const EXACTLY = { useBigInt: true, useBigIntTimestamp: true, useDecimalInt: true };
-
-/** Converts what Flechette gives. Null stays null. */
-type Read = (value: never) => unknown;
-/** The values of each dictionary, by its id. */
-type Dictionaries = Map<number, unknown[]>;
 
 export function arrowSchema(files: readonly InputFile[], selection: Selection): Promise<DataType> {
   return unitedSchema(files, selection, undefined, ArrowFile.open);
@@ -53,14 +57,51 @@ export async function* readRows(
   const opened = await ArrowFile.open(file);
   const all = await fieldsOf(file, opened, selection);
   const fields = all.filter(({ name }) => selection.only?.includes(name) ?? true);
-  const make = rowMaker(fields.map(({ name }) => name));
   const dictionaries: Dictionaries = new Map();
-  const indexes = fields.map(({ column }) =>
-    opened.columns.findIndex(({ node }) => node.element === column?.node.element),
-  );
-  const reads = fields.map((it, at) =>
-    fieldReader(file, it, opened.fields[indexes[at]!], dictionaries),
-  );
+  const rooms = FileRooms.borrow(opened);
+  try {
+    const readers = fields.map((field, at): ColumnReader => {
+      const index = opened.columns.findIndex(
+        ({ node }) => node.element === field.column?.node.element,
+      );
+      const read = fieldReader(file, field, opened.fields[index], dictionaries);
+      const take = piecesOf(field, opened.fields[index], dictionaries, rooms.at(at));
+      return { field, index, read, take };
+    });
+    const rows = new ArrowRows(file, readers);
+    const used = new Set(readers.map(({ index }) => index));
+    let before = await opened.rowsBefore(start);
+    for await (const { columns, length, position } of recordBatches(
+      opened,
+      segment,
+      used,
+      dictionaries,
+    )) {
+      for (let first = 0; first < length; first += BATCH_ROWS_USUAL) {
+        const [offset, count] = [before + first, Math.min(BATCH_ROWS_USUAL, length - first)];
+        yield {
+          length: count,
+          bytesRead: position - start,
+          offsetAt: (row) => offset + row,
+          storedAt: (row) => rows.storedAt(columns, first + row),
+          recordAt: (row) => rows.checked(rows.storedAt(columns, first + row), offset + row),
+          columns: () => rows.columnsOf(columns, first, count),
+        };
+      }
+      before += length;
+    }
+  } finally {
+    rooms.giveBack();
+  }
+}
+
+/** Keeps `dictionaries` up to date for each record batch. Only the `used` columns may be read. */
+async function* recordBatches(
+  opened: ArrowFile,
+  segment: Segment,
+  used: ReadonlySet<number>,
+  dictionaries: Dictionaries,
+) {
   // Flechette would decode a dictionary again for each batch, so it is given only the indices.
   const valueFields = new Map<number, arrow.Field>();
   const withIndices = opened.fields.map((field) =>
@@ -77,13 +118,12 @@ export async function* readRows(
         { schema, dictionaries: [], records: [batch] } as never,
         EXACTLY,
       );
-      return children.map(({ data }) => data[0]!);
+      return children.map(({ data }) => data[0] as unknown as StoredColumn);
     } catch (error) {
-      throw failure(file, error);
+      throw failure(segment.file, error);
     }
   };
-  let rows = await opened.rowsBefore(start);
-  for await (const { dictionary, batch, position } of opened.batches(segment)) {
+  for await (const { dictionary, batch, position } of opened.batches(segment, used)) {
     if (dictionary !== undefined) {
       const values = dictionary.isDelta ? (dictionaries.get(dictionary.id) ?? []) : [];
       for (const value of decode([valueFields.get(dictionary.id)!], batch)[0] ?? [])
@@ -91,152 +131,84 @@ export async function* readRows(
       dictionaries.set(dictionary.id, values);
       continue;
     }
-    const [columns, first] = [decode(withIndices, batch), rows];
-    const sources = indexes.map((index) => columns[index]);
-    const rowAt = (row: number): Row => {
-      try {
-        return make(reads.map((read, index) => read(sources[index]?.at(row) as never)));
-      } catch (error) {
-        throw failure(file, error);
-      }
-    };
-    yield {
-      length: batch.length!,
-      bytesRead: position - start,
-      offsetAt: (row) => first + row,
-      storedAt: rowAt,
-      recordAt(row) {
-        const record = rowAt(row);
-        for (const field of fields) {
-          const isBad = field.column && isFault(record[field.name], field.isOptional);
-          if (isBad) throw refusedValue(field, record, file, first + row);
-        }
-        return record;
-      },
-    };
-    rows += batch.length!;
+    yield { columns: decode(withIndices, batch), length: batch.length!, position };
   }
 }
 
-function fieldReader(
-  file: InputFile,
+type StoredColumn = ArrowBuffers & Iterable<unknown> & { at(row: number): never };
+
+interface ColumnReader {
+  readonly field: ParquetField;
+  /** Among the columns of the file; -1 if it has none for the field. */
+  readonly index: number;
+  readonly read: (stored: never) => unknown;
+  readonly take: TakePiece | undefined;
+}
+
+function piecesOf(
   field: ParquetField,
   stored: arrow.Field | undefined,
   dictionaries: Dictionaries,
-): Read {
+  rooms: Rooms,
+): TakePiece | undefined {
   if (field.column === undefined) {
-    const { value } = field;
-    return () => (value instanceof Date ? copyDate(value) : value);
+    const constant = constantColumn(field.value);
+    return (_buffers, _first, rows) => constant.take(0, rows);
   }
-  mapField(stored!, (inner) => {
-    if (inner.type.typeId !== Type.Union) return inner;
-    const advice = "Convert it, or name the other columns: arrow({ columns }).";
-    throw unreadable(file, `its column "${field.column.name}" holds a union`, advice);
-  });
-  const { column, convert, kind = "string" } = field;
-  const isText = column.type === textType && kind === "string";
-  const read = valueReader(
-    stored!,
-    column.node,
-    dictionaries,
-    column.isNested ? undefined : isText ? same : convert,
-  );
-  return (value) => read(value) ?? undefined;
+  const { type } = stored!;
+  if (type.typeId === Type.Bool && field.convert === Boolean) return booleanPieces(rooms);
+  if (!isReadAsText(field)) return numberPieces(type, field.column.node, field, rooms);
+  if (type.typeId !== Type.Dictionary) return textPieces(rooms);
+  return dictionaryPieces(() => dictionaries.get(type.id) ?? [], rooms);
 }
 
-function same(value: unknown): unknown {
-  return value;
-}
+class ArrowRows {
+  readonly #file: InputFile;
+  readonly #readers: readonly ColumnReader[];
+  readonly #names: readonly string[];
+  readonly #make: MakeRow;
 
-/** `convert` is that of a flat column. Within a list, a map or a struct, each type has its own. */
-function valueReader(
-  field: arrow.Field,
-  node: SchemaNode,
-  dictionaries: Dictionaries,
-  convert?: Read,
-): Read {
-  const read = presentReader(field, node, dictionaries, convert);
-  // As in Parquet, a missing list, map or struct is undefined.
-  const missing = isScalar(dataTypeOf(plainField(field))) ? null : undefined;
-  return (value) => (value === null || value === undefined ? missing : read(value));
-}
-
-function presentReader(
-  field: arrow.Field,
-  node: SchemaNode,
-  dictionaries: Dictionaries,
-  convert?: Read,
-): Read {
-  const { type } = field;
-  const inner = (of: arrow.DataType, { children }: SchemaNode) =>
-    childrenOf(of).map((it, at) => valueReader(it, children[at]!, dictionaries));
-  switch (type.typeId) {
-    case Type.Dictionary: {
-      const read = valueReader({ ...field, type: type.dictionary }, node, dictionaries, convert);
-      return (index: number | bigint) => {
-        const value = dictionaries.get(type.id)?.[Number(index)];
-        if (value === undefined) throw new Error("an index lies outside its dictionary");
-        return read(value as never);
-      };
-    }
-    case Type.RunEndEncoded:
-      return valueReader({ ...field, type: type.children[1].type }, node, dictionaries, convert);
-    case Type.List:
-    case Type.LargeList:
-    case Type.ListView:
-    case Type.LargeListView:
-    case Type.FixedSizeList: {
-      const [item] = inner(type, node.children[0]!);
-      return (items: Iterable<never>) => Array.from(items, item!);
-    }
-    case Type.Map: {
-      const [key, item] = inner(type.children[0]!.type, node.children[0]!);
-      return (pairs: [never, never][]) => mapOf(pairs.map(([k, v]) => [key!(k), item!(v) ?? null]));
-    }
-    case Type.Struct: {
-      const [names, reads] = [type.children.map(({ name }) => name), inner(type, node)];
-      const make = rowMaker(names);
-      return (row: Row) => make(reads.map((read, index) => read(row[names[index]!] as never)));
-    }
-    case Type.Interval:
-      return (value) => intervalOf(value, type.unit);
-    default:
-      return leafReader(field, node, convert);
+  constructor(file: InputFile, readers: readonly ColumnReader[]) {
+    this.#file = file;
+    this.#readers = readers;
+    this.#names = readers.map(({ field }) => field.name);
+    this.#make = rowMaker(this.#names);
   }
-}
 
-function intervalOf(value: number & number[], unit: number) {
-  if (unit === arrow.IntervalUnit.YEAR_MONTH) return { months: value, days: 0, nanoseconds: 0n };
-  const [first = 0, second = 0, third = 0] = value;
-  return unit === arrow.IntervalUnit.DAY_TIME
-    ? { months: 0, days: first, nanoseconds: BigInt(second) * 1_000_000n }
-    : { months: first, days: second, nanoseconds: BigInt(third) };
-}
+  storedAt(stored: readonly StoredColumn[], row: number): Row {
+    try {
+      return this.#make(
+        this.#readers.map(({ read, index }) => read(stored[index]?.at(row) as never)),
+      );
+    } catch (error) {
+      throw failure(this.#file, error);
+    }
+  }
 
-/** Brings a value into the form in which Parquet stores it, and converts that. */
-function leafReader(field: arrow.Field, node: SchemaNode, given: Read | undefined): Read {
-  const [{ type }, logical] = [field, dataTypeOf(field)];
-  if (!isScalar(logical) || given === same) return same;
-  if (logical.kind === "string" && given === undefined) return same;
-  const { usual, nested = usual } = node.type!;
-  const convert = (given ?? nested) as (stored: unknown) => unknown;
-  if (countsSeconds(type))
-    return (it: number | bigint) => convert(typeof it === "number" ? it * 1000 : it * 1000n);
-  switch (logical.kind) {
-    case "boolean":
-      return (value: boolean) => convert(Number(value));
-    case "day":
-      return (ms: number) => convert(Math.floor(ms / DAY_MS));
-    case "string":
-    case "json":
-      return (text: string) => convert(Buffer.from(text));
-    case "bytes":
-    case "uuid":
-      return (it: Uint8Array) => convert(Buffer.from(it.buffer, it.byteOffset, it.length));
-    case "float":
-      if (logical.bits > 16) return convert;
-      return (value: number) => convert(new Uint8Array(Uint16Array.of(toFloat16(value)).buffer));
-    default:
-      return convert;
+  checked(record: Row, offset: number): Row {
+    for (const { field } of this.#readers) {
+      const isBad = field.column && isFault(record[field.name], field.isOptional);
+      if (isBad) throw refusedValue(field, record, this.#file, offset);
+    }
+    return record;
+  }
+
+  /** Undefined if a row is bad or damaged. Its record then says why. */
+  columnsOf(stored: readonly StoredColumn[], first: number, length: number): Fields | undefined {
+    const faults = new Set<number>();
+    try {
+      const columns = this.#readers.map(({ field, index, read, take }): Piece => {
+        const whole = take?.(stored[index]!, first, length);
+        if (whole) noteFastPath("arrow columns", length);
+        const piece =
+          whole ??
+          new ValuePiece(Array.from({ length }, (_, row) => read(stored[index]!.at(first + row))));
+        if (field.column) findFaults(piece, field.isOptional, length, faults);
+        return piece;
+      });
+      return faults.size === 0 ? { names: this.#names, columns } : undefined;
+    } catch {
+      return undefined;
+    }
   }
 }

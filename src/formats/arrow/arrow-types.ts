@@ -111,3 +111,35 @@ export function countsSeconds(type: arrow.DataType): boolean {
   const isClocked = type.typeId === Type.Time || type.typeId === Type.Timestamp;
   return isClocked && type.unit === arrow.TimeUnit.SECOND;
 }
+
+/** The buffers of a type, without those of its children. All other types have two. */
+const BUFFERS = new Map<number, number>([
+  [Type.Null, 0],
+  [Type.RunEndEncoded, 0],
+  [Type.Struct, 1],
+  [Type.FixedSizeList, 1],
+  [Type.Utf8, 3],
+  [Type.LargeUtf8, 3],
+  [Type.Binary, 3],
+  [Type.LargeBinary, 3],
+  [Type.ListView, 3],
+  [Type.LargeListView, 3],
+  // It depends on the mode and the version.
+  [Type.Union, Number.NaN],
+]);
+
+/** For each buffer of a record batch, the index of its column. Empty if that is not certain. */
+export function ownersOfBuffers(
+  fields: readonly arrow.Field[],
+  { regions, variadic }: arrow.RecordBatch,
+): number[] {
+  let views = 0;
+  const countOf = ({ type }: arrow.Field): number => {
+    const isView = type.typeId === Type.Utf8View || type.typeId === Type.BinaryView;
+    const own = (BUFFERS.get(type.typeId) ?? 2) + (isView ? Math.max(0, variadic![views++]!) : 0);
+    return childrenOf(type).reduce((sum, child) => sum + countOf(child), own);
+  };
+  const counts = fields.map(countOf);
+  if (counts.reduce((sum, count) => sum + count, 0) !== regions.length) return [];
+  return counts.flatMap((length, index) => Array.from({ length }, () => index));
+}

@@ -58,7 +58,10 @@ function arrowFormat(selection: Selection): InputFormat<Position, unknown> {
     splittable: true,
     takesStored: true,
     offsetUnit: "row",
-    open: (split) => new LazyReader(split, async (it) => (await load()).readRows(it, selection)),
+    open: (split) =>
+      new LazyReader(split, async (it) => (await load()).readRows(it, selection), {
+        hasColumns: true,
+      }),
     inspect: async (file) => await (await load()).describeArrow(file, selection),
   };
 }

@@ -24,7 +24,7 @@ export class FlatColumn implements GroupColumn {
   constructor(pages: ChunkPages, conversion: Conversion, rooms: Rooms) {
     this.#pages = pages;
     this.#rooms = rooms;
-    this.#values = new PageValues(pages, conversion, rooms);
+    this.#values = new PageValues(pages.leaf, conversion, rooms);
   }
 
   load(row: number): number | Promise<number> {
@@ -71,7 +71,7 @@ export class FlatColumn implements GroupColumn {
         : definitions;
     this.#nextValue = 0;
     this.#nextRow = page.firstRow;
-    await this.#values.open(page);
+    await this.#values.open(this.#pages, page);
     return page.endRow;
   }
 }

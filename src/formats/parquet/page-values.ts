@@ -16,6 +16,7 @@ import { type ChunkPages, hasIndices, type RowsPage } from "./pages/chunk-pages.
 import { ByteArrays, FixedValues, type StoredValues } from "./pages/decode-values.ts";
 import type { Rooms } from "./pages/rooms.ts";
 import { spread, spreadCodes, spreadPairs } from "./pages/spread-values.ts";
+import type { SchemaNode } from "./parquet-schema.ts";
 import { TextPiece, type Texts, textsOf, uuidTextsOf } from "./text-piece.ts";
 import { type NumberRule, numberRuleOf } from "./values/number-rules.ts";
 import { textOf, uuidOf } from "./values/texts.ts";
@@ -39,7 +40,6 @@ interface ColumnDictionary {
 }
 
 export class PageValues {
-  readonly #pages: ChunkPages;
   readonly #convert: (stored: unknown) => unknown;
   readonly #rooms: Rooms;
   readonly #rule: NumberRule | undefined;
@@ -52,24 +52,23 @@ export class PageValues {
   #indices: Int32Array | undefined;
   #stored: StoredValues = [];
 
-  constructor(pages: ChunkPages, { convert, kind, isFine, readAs }: Conversion, rooms: Rooms) {
-    this.#pages = pages;
+  constructor(leaf: SchemaNode, { convert, kind, isFine, readAs }: Conversion, rooms: Rooms) {
     this.#convert = convert as (stored: unknown) => unknown;
     this.#rooms = rooms;
     // No kernel changes a zone or a unit. A decimal is the same number at any scale.
     const isMoved = readAs !== undefined && readAs.kind !== "decimal";
-    this.#rule = isMoved ? undefined : numberRuleOf(pages.leaf, isFine ? undefined : kind);
+    this.#rule = isMoved ? undefined : numberRuleOf(leaf, isFine ? undefined : kind);
     this.#isText = convert === textOf || convert === textType.usual;
-    this.#longs = isMoved ? undefined : longRuleOf(pages.leaf, isFine ? undefined : kind);
+    this.#longs = isMoved ? undefined : longRuleOf(leaf, isFine ? undefined : kind);
   }
 
-  async open(page: RowsPage): Promise<void> {
+  async open(pages: ChunkPages, page: RowsPage): Promise<void> {
     if (hasIndices(page)) {
-      this.#dictionary ??= this.#dictionaryOf(this.#pages.valuesOf(await this.#pages.dictionary()));
-      this.#indices = this.#pages.indicesOf(page, this.#dictionary.stored.length);
+      this.#dictionary ??= this.#dictionaryOf(pages.valuesOf(await pages.dictionary()));
+      this.#indices = pages.indicesOf(page, this.#dictionary.stored.length);
     } else {
       this.#indices = undefined;
-      this.#stored = this.#pages.valuesOf(page, this.#rooms.indices);
+      this.#stored = pages.valuesOf(page, this.#rooms.indices);
     }
   }
 
@@ -84,7 +83,7 @@ export class PageValues {
    * each value, and 0 for each null.
    */
   piece(from: number, count: number, levels: Int32Array | undefined): Piece {
-    if (this.#indices === undefined) return this.#plainPiece(from, count, levels);
+    if (this.#indices === undefined) return this.plainPiece(this.#stored, from, count, levels);
     const { stored, pieceOf } = this.#dictionary!;
     const indices = this.#indices.subarray(from, from + count);
     if (levels === undefined) return pieceOf(indices, false);
@@ -100,16 +99,20 @@ export class PageValues {
     return codes && pieceOf!(codes, false);
   }
 
-  #textsOf(from: number, to: number, places: Int32Array): Texts | undefined {
-    const stored = this.#stored;
+  #textsOf(stored: StoredValues, from: number, to: number, places: Int32Array): Texts | undefined {
     if (stored instanceof ByteArrays)
       return this.#isText ? textsOf(stored, from, to, places) : undefined;
     const areUuids = stored instanceof FixedValues && this.#convert === uuidOf;
     return areUuids ? uuidTextsOf(stored.bytes.subarray(16 * from, 16 * to), places) : undefined;
   }
 
-  #plainPiece(from: number, count: number, levels: Int32Array | undefined): Piece {
-    const stored = this.#stored;
+  /** As `piece`, of these values. */
+  plainPiece(
+    stored: StoredValues,
+    from: number,
+    count: number,
+    levels: Int32Array | undefined,
+  ): Piece {
     const room = this.#rooms.values;
     const rows = levels?.length ?? count;
     const mayLack = levels !== undefined;
@@ -128,7 +131,7 @@ export class PageValues {
       spreadCodes(flags, levels, FLAGS.indexOf(undefined), flags.subarray(rows));
       return new FlagPiece(flags.subarray(rows), true);
     } else if (this.#isText || this.#convert === uuidOf) {
-      const texts = this.#textsOf(from, from + count, room.int32s(2 * rows));
+      const texts = this.#textsOf(stored, from, from + count, room.int32s(2 * rows));
       if (texts !== undefined) {
         if (mayLack) spreadPairs(texts.places, count, levels, -1);
         return new TextPiece(texts, undefined, mayLack);

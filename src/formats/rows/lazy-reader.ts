@@ -3,6 +3,7 @@
  * segment in blocks.
  */
 
+import { type Batch, type BatchReader, type Fields, rowRange } from "../../api/batch.ts";
 import type { Position, RecordReader, Segment, Split } from "../../api/input.ts";
 import { jsonText } from "../../api/json/json-text.ts";
 import { MovingPosition } from "../../api/moving-position.ts";
@@ -18,12 +19,15 @@ export interface RowBlock {
   recordAt(index: number): unknown;
   /** What messages and `_bad/` show of a row. It never throws. */
   storedAt(index: number): unknown;
+  /** The same records, which fit in a batch; undefined if one may be bad. */
+  columns?(): Fields | undefined;
 }
 
 type Blocks = AsyncGenerator<RowBlock, void>;
 type ReadSegment = (segment: Segment, warn: (message: string) => void) => Promise<Blocks>;
 
-export class LazyReader implements RecordReader<Position, unknown> {
+export class LazyReader implements RecordReader<Position, unknown>, BatchReader {
+  readonly batches: BatchReader | undefined;
   readonly key = new MovingPosition();
   readonly position = this.key;
   readonly warnings: string[] = [];
@@ -31,18 +35,43 @@ export class LazyReader implements RecordReader<Position, unknown> {
   bytesRead = 0;
   readonly #blocks: Blocks;
   #block: RowBlock | undefined;
+  /** Those of the block, once they were asked for. */
+  #columns: Fields | "none" | undefined;
   #next = 0;
+  /** The row of the current record; -1 if there is none. */
+  #current = -1;
 
-  constructor({ segments }: Split, read: ReadSegment) {
+  constructor({ segments }: Split, read: ReadSegment, { hasColumns = false } = {}) {
+    this.batches = hasColumns ? this : undefined;
     this.#blocks = this.#blocksOf(segments, read);
   }
 
   next(): boolean {
     const block = this.#block;
     if (block === undefined || this.#next === block.length) return false;
-    this.key.at = block.offsetAt(this.#next);
-    this.value = block.recordAt(this.#next++);
+    this.showRow(this.#next++);
     return true;
+  }
+
+  nextBatch(rowsMax: number): Batch | undefined {
+    const [block, first] = [this.#block, this.#next];
+    const end = Math.min(block?.length ?? 0, first + rowsMax);
+    if (first >= end) return undefined;
+    this.#columns ??= block!.columns!() ?? "none";
+    if (this.#columns === "none") return undefined;
+    this.#next = end;
+    this.moveTo(end - 1);
+    return { ...this.#columns, rows: rowRange(first, end) };
+  }
+
+  moveTo(row: number): void {
+    this.#current = row;
+    this.key.at = this.#block!.offsetAt(row);
+  }
+
+  showRow(row: number): void {
+    this.moveTo(row);
+    this.value = this.#block!.recordAt(row);
   }
 
   async fill(): Promise<boolean> {
@@ -50,7 +79,9 @@ export class LazyReader implements RecordReader<Position, unknown> {
     // The rows of the last block can be collected while the next one is read.
     this.#block = undefined;
     this.#block = (await this.#blocks.next()).value ?? undefined;
+    this.#columns = undefined;
     this.#next = 0;
+    this.#current = -1;
     return this.#block !== undefined;
   }
 
@@ -69,7 +100,7 @@ export class LazyReader implements RecordReader<Position, unknown> {
   }
 
   #stored(): string {
-    return this.#block && this.#next > 0 ? jsonText(this.#block.storedAt(this.#next - 1)) : "";
+    return this.#block && this.#current >= 0 ? jsonText(this.#block.storedAt(this.#current)) : "";
   }
 
   async *#blocksOf(segments: readonly Segment[], read: ReadSegment): Blocks {

@@ -42,7 +42,7 @@ export class LeafCursor {
   constructor(pages: ChunkPages, conversion: Conversion, rooms: Rooms) {
     this.#pages = pages;
     this.#rooms = rooms;
-    this.#values = new PageValues(pages, conversion, rooms);
+    this.#values = new PageValues(pages.leaf, conversion, rooms);
     this.#valueLevel = pages.leaf.definition;
   }
 
@@ -120,7 +120,7 @@ export class LeafCursor {
 
   async #add(page: RowsPage): Promise<void> {
     const { entries: length, repetitions, definitions, valueCount, endRow } = page;
-    await this.#values.open(page);
+    await this.#values.open(this.#pages, page);
     this.#loaded.push({ length, repetitions, definitions, valueCount });
     this.#completeEnd = Math.max(0, endRow - (this.#pages.leaf.repetition === 0 ? 0 : 1));
     this.#readLevels();

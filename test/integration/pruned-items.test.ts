@@ -104,3 +104,21 @@ test("an object that only looks like a list may read all that its callback retur
       .map(({ r, box }) => box.map(() => r).length);
   expect(await sendsAll(query, lines.sortBy("id"))).toBe(true);
 });
+
+test.each(
+  named([
+    (all) =>
+      all
+        .using({ byId: all.asMap("id") })
+        .map(({ id }, { byId }) => ({ id, name: "id" as const, found: byId.get(id)! }))
+        .sortBy("id")
+        .map(({ found, name }) => found[name] !== undefined),
+    (all) =>
+      all
+        .map(({ id }) => ({ id, match: /\d/.exec(`xx${id}`)! }))
+        .sortBy("id")
+        .map(({ match }) => [match.index, match.filter((it) => it).length]),
+  ]),
+)("what is indexed like a list keeps its named fields in %s", async (_, query) => {
+  expect(await sendsAll(query, tableAt("a.parquet"))).toBe(false);
+});

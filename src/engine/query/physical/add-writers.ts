@@ -127,7 +127,8 @@ export function usedFields(
       operator.kind === "repeat" ? [...operator.needs, operator.after] : operator.needs;
     for (const it of stored) {
       const use = useOfStored(operator, resultUse(used, operator), it, graph);
-      used[it.id] = typeof use === "object" ? bothUses(used[it.id], use)! : "kept";
+      used[it.id] =
+        typeof use === "object" && !usesEachItem(use) ? bothUses(used[it.id], use)! : "kept";
     }
     const wanted = used[operator.id]!;
     const useBy = operator.parents.every(({ id }) => plain.has(id)) ? dataUse : inputUse;

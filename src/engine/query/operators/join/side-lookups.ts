@@ -12,7 +12,7 @@ import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { type Expression, INPUT, operator, UNDEFINED } from "../../expressions/expression.ts";
 import { fieldUsesOf, inputUse } from "../../expressions/field-uses.ts";
 import { isOpen, mayNotEnd } from "../../expressions/loops.ts";
-import { type FieldUse, type FieldUses, NO_USES } from "../../expressions/uses.ts";
+import { type FieldUse, type FieldUses, NO_USES, usesEachItem } from "../../expressions/uses.ts";
 import { field, has, isSame, nodesOf, pathOf, transform } from "../../expressions/walk.ts";
 import { resultUse } from "../../physical/add-writers.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
@@ -133,7 +133,8 @@ function rewrite(
   if (whole === undefined || typeof read !== "object" || lookups.length === 0) return undefined;
   const found = lookups.map((_, at) => String(at + 1));
   const uses = new Map([...whole, ...found.map((at) => [at, read.get(at) ?? NO_USES] as const)]);
-  if (found.some((at) => typeof uses.get(at) !== "object")) return undefined;
+  if (found.some((at) => typeof uses.get(at) !== "object" || usesEachItem(uses.get(at))))
+    return undefined;
   // A spread tells a field that a record lacks from one that is undefined, and columns do not.
   const spread = nodesOf(e)
     .flatMap((it) => (it.kind === "object" ? it.parts : []))

@@ -19,6 +19,7 @@ import { columnOfLists } from "../../../../formats/rows/list-items.ts";
 import { asKeys } from "../../../../formats/rows/record-shapes.ts";
 import type { Projection } from "../../physical/projections.ts";
 import { columnNamed, columnOf, columnOfShapes, sharesObjects } from "../batches/columns.ts";
+import { fieldsOfArray } from "../encoding/record-format.ts";
 import { isRecord } from "./struct-store.ts";
 
 export class Projector {
@@ -45,7 +46,8 @@ export class Projector {
 
   value(value: unknown): unknown {
     const fields = this.#fields;
-    if (this.#each && Array.isArray(value)) return value.map(this.#each.value, this.#each);
+    if (this.#each && Array.isArray(value) && !fieldsOfArray(value))
+      return value.map(this.#each.value, this.#each);
     if (fields === undefined) return value;
     const items = this.#items;
     if (items !== undefined && Array.isArray(value)) {

@@ -18,11 +18,14 @@ export function rowMaker(names: readonly string[]): MakeRow {
   const make = compiled<MakeRow>(["values"], `return ${literal(names, values)};`);
   if (make === undefined)
     return (given) => Object.fromEntries(names.map((name, index) => [name, given[index]]));
-  if (!samples.has(make))
+  if (!samples.has(make)) {
     samples.set(
       make,
       [null, 0].map((it) => make(names.map(() => it))),
     );
+    // V8 then caches the names of such rows, with which `Object.entries` is four times as fast.
+    Object.keys(samples.get(make)![0]!);
+  }
   return make;
 }
 

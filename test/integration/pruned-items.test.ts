@@ -43,7 +43,7 @@ let outputs = 0;
 
 /** Compares the result with the model's, and tells whether the long fields were shuffled. */
 async function sendsAll(query: Query, input: Dataset<Row>): Promise<boolean> {
-  const { output } = await testDataset(query(from(rows)) as Dataset<unknown>, {});
+  const { output } = await testDataset(query(from(structuredClone(rows))) as Dataset<unknown>, {});
   const name = `${outputs++}.ndjson`;
   const { steps } = await run(query(input) as Dataset<unknown>, {
     output: folder.at(name),
@@ -67,6 +67,16 @@ test.each(
     (all) => all.map((r) => r.items.reduce((sum, it) => sum + it.b, r.items.at(-1)!.a)),
     (all) => all.map((r) => r.items.slice(1).map((it, at) => it.b - r.items[at]!.a)),
     (all) => all.map((r) => [...r.items].sort((x, y) => y.a - x.a)[0]!.b),
+    (all) => all.map((r) => r.items.sort((x, y) => y.a - x.a || x.b - y.b).map((it) => it.b)),
+    (all) => all.filter((r) => r.items.reverse()[0]!.a > 0).map((r) => r.items[0]!.b),
+    (all) =>
+      all
+        .map((r) => {
+          const sums = new Map<number, number>();
+          for (const { a, b } of r.items) sums.set(a, (sums.get(a) ?? 0) + b);
+          return { ...r, sums: [...sums] };
+        })
+        .select("id", "sums"),
     (all) => all.map((r) => [{ b: 1 }, ...r.items].map((it) => it.b)),
     (all) => all.map((r) => r.items.some((x) => r.items.every((y) => x.b > y.a))),
     (all) =>
@@ -89,6 +99,8 @@ test.each(
     (all) => all.map((r) => [r.items.map((it) => it.a), r.items[0]!.long]),
     (all) => all.map((r) => JSON.stringify(r.items.filter((it) => it.a > 1)).length),
     (all) => all.map((r) => r.items.flatMap((it) => (it.a ? it : [])).map((it) => it.long)),
+    (all) => all.filter((r) => r.items.reverse()[0]!.a >= 0).map((r) => r.items[0]!.long),
+    (all) => all.flatMap((r) => r.items.sort((x, y) => y.a - x.a)).select("long"),
     (all) => all.map((r) => "".concat(r.items.map((it) => it.long) as never).length),
   ]),
 )("items keep their long field for %s", async (_, query) => {

@@ -9,10 +9,10 @@ import { type Expression, INPUT, SCOPE, UNDEFINED, yieldedBy } from "./expressio
 import { Closures } from "./front-end/closures.ts";
 import { evaluateFunction } from "./front-end/evaluator.ts";
 import type { FieldsAt, Program } from "./front-end/machine.ts";
-import type { GroupArgument, ParsedFunction } from "./front-end/parsed.ts";
+import type { ParsedFunction, RecordArgument } from "./front-end/parsed.ts";
 import { type LoadedModule, loadedModules } from "./loaded-modules.ts";
 import type { FunctionParser } from "./syntax/parse-functions.ts";
-import { bothUses, type FieldUse, type GroupUse, NO_USES, useAt } from "./uses.ts";
+import { bothUses, type FieldUse, itemUse, NO_USES, type TracedUse, useAt } from "./uses.ts";
 import { has, nodesOf } from "./walk.ts";
 
 /** May give what `compute` has given for the same text before, which spares a thread the parser. */
@@ -201,16 +201,16 @@ async function parse(
   for (const [at, text] of texts.entries()) known.parsed.set(text, all[at]!);
 }
 
-export async function groupUseOf(
+export async function tracedUseOf(
   f: object,
   context: LiftContext,
-  given: GroupArgument = "all",
-): Promise<GroupUse> {
+  given: RecordArgument = "all",
+): Promise<TracedUse> {
   const [known, text] = [await knownOf(context), Function.prototype.toString.call(f)];
   if (!known.parsed.has(text)) await parse([text], known, context);
   const parsed = known.parsed.get(text);
   if (!parsed) return () => "kept";
-  const { touched, kept, callsArrayFrom, givesRecords } = parsed.groupUses[given];
+  const { touched, kept, callsArrayFrom, results } = parsed.tracedUses[given];
   const closures = new Closures(known.read);
   try {
     const frame = { f, parsed, locals: new Map(), outer: undefined, isExact: true };
@@ -220,8 +220,11 @@ export async function groupUseOf(
   }
   const uses = [...touched.map((it) => useAt(it, NO_USES)), ...kept.map((it) => useAt(it, "kept"))];
   const own = uses.reduce<FieldUse | undefined>(bothUses, NO_USES)!;
-  if (!givesRecords) return () => own;
-  return (wanted) => (typeof wanted === "object" ? bothUses(own, wanted)! : "kept");
+  return (wanted) =>
+    results.reduce((all, { path, isList }) => {
+      const use = (isList ? itemUse(wanted) : wanted) ?? NO_USES;
+      return bothUses(all, useAt(path, typeof use === "object" ? use : "kept"))!;
+    }, own);
 }
 
 /** For a constant, or for the whole expression of a function. */

@@ -13,8 +13,8 @@ import { EACH_ITEM, type LookedAt } from "../../../api/batch.ts";
 export type FieldUse = "number" | "asked" | "looked at" | FieldUses | "kept";
 export type FieldUses = ReadonlyMap<string, FieldUse>;
 
-/** What the function of a group uses of each record, if its results have the use `wanted`. */
-export type GroupUse = (wanted: FieldUse) => FieldUse;
+/** What an opaque function uses of each record, if what it returns has the use `wanted`. */
+export type TracedUse = (wanted: FieldUse) => FieldUse;
 
 /** Is among the uses of a value that is read as a list. */
 export const AS_LIST = "[]";
@@ -55,7 +55,10 @@ export function bothUses(
 
 /** The use of a record of which the value at this path has this use. */
 export function useAt(path: Path, use: FieldUse): FieldUse {
-  return path.reduceRight((inner, name) => new Map([[name, inner]]), use);
+  return path.reduceRight(
+    (inner, name) => (name === EACH_ITEM ? listUse(inner) : new Map([[name, inner]])),
+    use,
+  );
 }
 
 /** The use of a list whose items have this use. */
@@ -72,6 +75,14 @@ export function itemUse(list: FieldUse | undefined): FieldUse | undefined {
 
 export function usesEachItem(use: FieldUse | undefined): boolean {
   return typeof use === "object" && use.has(EACH_ITEM);
+}
+
+/** Of two uses that both hold: the first, with what only the second knows about items. */
+export function withItemsOf(use: FieldUses, other: FieldUse | undefined): FieldUses {
+  if (typeof other !== "object" || usesEachItem(other) || usesEachItem(use)) return use;
+  const narrowed = (own: FieldUse, its: FieldUse | undefined) =>
+    typeof own === "object" ? withItemsOf(own, its) : usesEachItem(its) ? its! : own;
+  return new Map([...use].map(([name, own]) => [name, narrowed(own, other.get(name))]));
 }
 
 /** What a reader must give as columns. See `InputFormat` for `prunesItems`. */

@@ -7,7 +7,7 @@ import type { LookedAt } from "../../../api/batch.ts";
 import type { Destination } from "../../../formats/records/destination.ts";
 import { isTwin, twinOf } from "../../../formats/rows/twins.ts";
 import { fieldNames } from "../../../types/data-type.ts";
-import { yieldedBy } from "../expressions/expression.ts";
+import { type Expression, yieldedBy } from "../expressions/expression.ts";
 import { dataUse, fieldOf, inputUse, sideUse } from "../expressions/field-uses.ts";
 import { isOfData } from "../expressions/item-uses.ts";
 import {
@@ -20,6 +20,7 @@ import {
   NO_USES,
   useAt,
   usesEachItem,
+  withItemsOf,
 } from "../expressions/uses.ts";
 import { GraphBuilder, PASSES, READS_ALL } from "./graph-builder.ts";
 import { withLoopedLists } from "./looped-lists.ts";
@@ -116,7 +117,7 @@ export function usedFields(
   graph: Graph,
   needed: ReadonlyMap<Operator, readonly string[]>,
 ): FieldUse[] {
-  const { expressions } = graph;
+  const { expressions, tracedUses } = graph;
   const plain = withPlainData(operators, graph);
   const used: FieldUse[] = operators.map(() => NO_USES);
   /** The `pickedUses` of an operator, by the map that makes its rows. */
@@ -131,7 +132,11 @@ export function usedFields(
         typeof use === "object" && !usesEachItem(use) ? bothUses(used[it.id], use)! : "kept";
     }
     const wanted = used[operator.id]!;
-    const useBy = operator.parents.every(({ id }) => plain.has(id)) ? dataUse : inputUse;
+    const getsData = operator.parents.every(({ id }) => plain.has(id));
+    const useBy = (e: Expression, result: FieldUse) => {
+      const use = getsData ? dataUse(e, result) : inputUse(e, result);
+      return typeof use === "object" ? withItemsOf(use, tracedUses.get(e)?.(result)) : use;
+    };
     // What is read keeps a lacking field absent, so it may be less than a function's `uses`.
     const readBy = (by: object | string | undefined, result: FieldUse = "kept"): FieldUse => {
       if (by === undefined) return NO_USES;

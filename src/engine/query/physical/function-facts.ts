@@ -7,14 +7,14 @@ import { foldVarying } from "../expressions/fold-varying.ts";
 import type { FieldsAt } from "../expressions/front-end/machine.ts";
 import {
   type BundleText,
-  groupUseOf,
   type LiftByFields,
   liftAll,
   liftByFieldsOf,
   type Remember,
   speculationOf,
+  tracedUseOf,
 } from "../expressions/lift.ts";
-import type { Effects, FieldUses, GroupUse, Returned } from "../expressions/uses.ts";
+import type { Effects, FieldUses, Returned, TracedUse } from "../expressions/uses.ts";
 import { has, nodesOf } from "../expressions/walk.ts";
 import { functionsAt, type Graph, type Operator } from "./operators.ts";
 
@@ -28,7 +28,7 @@ export interface Facts {
   readonly uses: Map<object, FieldUses>;
   readonly returns: Map<object, Returned>;
   readonly effects: Map<object, Effects>;
-  readonly groupUses: Map<object, GroupUse>;
+  readonly tracedUses: Map<object, TracedUse>;
 }
 
 export async function factsOf(
@@ -43,14 +43,15 @@ export async function factsOf(
     uses: new Map(),
     returns: new Map(),
     effects: new Map(),
-    groupUses: new Map(),
+    tracedUses: new Map(),
   };
   const resources = new Map<object, string[]>();
   for (const operator of operators) {
     if (operator.kind === "groups" && typeof operator.each === "function")
-      facts.groupUses.set(operator.each, await groupUseOf(operator.each, { remember, bundle }));
+      facts.tracedUses.set(operator.each, await tracedUseOf(operator.each, { remember, bundle }));
     for (const { fold } of "measures" in operator ? operator.measures : [])
-      if (fold) facts.groupUses.set(fold, await groupUseOf(fold.add, { remember, bundle }, "each"));
+      if (fold)
+        facts.tracedUses.set(fold, await tracedUseOf(fold.add, { remember, bundle }, "each"));
     const sides = "sides" in operator ? operator.sides : [];
     const names = sides.filter(({ node }) => node.kind === "resource").map(({ name }) => name);
     const keys = sides.flatMap(({ node }) =>
@@ -62,6 +63,8 @@ export async function factsOf(
   for (const [f, lifted] of await liftAll([...resources.keys()], { remember, bundle })) {
     const e = foldVarying(lifted);
     addFacts(facts, f, e, effectsOf(e, resources.get(f)));
+    if (has(e, "opaque"))
+      facts.tracedUses.set(e, await tracedUseOf(f, { remember, bundle }, "first"));
     const exact = (it: Expression) =>
       has(yieldedBy(it) ?? it, "opaque") || effectsOf(it, resources.get(f)).reads ? undefined : it;
     const [speculative, lift] = [speculationOf(lifted), liftByFieldsOf(lifted)];

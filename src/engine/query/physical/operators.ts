@@ -24,7 +24,14 @@ import type { Expression } from "../expressions/expression.ts";
 import { fieldOf } from "../expressions/field-uses.ts";
 import type { LiftByFields } from "../expressions/lift.ts";
 import type { Effects, FieldUses, Returned } from "../expressions/uses.ts";
-import { bothUses, type FieldUse, type GroupUse, itemUse, useAt } from "../expressions/uses.ts";
+import {
+  bothUses,
+  type FieldUse,
+  itemUse,
+  listUse,
+  type TracedUse,
+  useAt,
+} from "../expressions/uses.ts";
 
 /** A call of a dataset's method. */
 export interface Call {
@@ -249,8 +256,8 @@ export interface Graph {
   readonly returns: ReadonlyMap<object, Returned>;
   /** What they may do outside themselves. */
   readonly effects: ReadonlyMap<object, Effects>;
-  /** For the functions of groups, and for folds: what they use of each record. */
-  readonly groupUses: ReadonlyMap<object, GroupUse>;
+  /** By a function of groups, a fold or an opaque expression: what it uses of each record. */
+  readonly tracedUses: ReadonlyMap<object, TracedUse>;
 }
 
 /** A map task keeps up to so many records of each group. With more, sending all costs less. */
@@ -276,12 +283,12 @@ export function functionsAt(operator: Operator): readonly object[] {
 }
 
 /** What an operator that gets whole records really uses. A group takes its key from the first. */
-export function wholeUseOf({ groupUses }: Graph, operator: Operator, wanted: FieldUse): FieldUse {
+export function wholeUseOf({ tracedUses }: Graph, operator: Operator, wanted: FieldUse): FieldUse {
   if (operator.kind !== "groups" || typeof operator.each !== "function") return "kept";
   const keys = (operator.grouping.names ?? []).map((name) => useAt([name], "kept"));
   return keys.reduce<FieldUse | undefined>(
     bothUses,
-    groupUses.get(operator.each)?.(wanted) ?? "kept",
+    tracedUses.get(operator.each)?.(listUse(wanted)) ?? "kept",
   )!;
 }
 
@@ -290,7 +297,7 @@ export function wholeUseOf({ groupUses }: Graph, operator: Operator, wanted: Fie
  * may only list its values, choose among them, or fold some fields. Undefined if it needs all whole.
  */
 export function pickedUses(
-  { groupUses }: Graph,
+  { tracedUses }: Graph,
   operator: Operator,
   wanted: FieldUse,
 ): FieldUse[] | undefined {
@@ -301,7 +308,7 @@ export function pickedUses(
     const measure = measures[at - picked.fields.length + measures.length];
     if (measure === undefined) return "kept";
     const { kind, name, fold } = measure;
-    const use = fold ? groupUses.get(fold)?.("kept") : useOfValues(kind, fieldOf(results, name));
+    const use = fold ? tracedUses.get(fold)?.("kept") : useOfValues(kind, fieldOf(results, name));
     return typeof use === "object" && use.size > 0 ? use : "kept";
   });
   return uses.some((it) => it !== "kept") ? uses : undefined;

@@ -18,18 +18,29 @@ export interface ParsedFunction {
   /** Its free names that no inner scope of the module declares, if they were asked for. */
   readonly outermost: readonly string[];
   /** For the function of a group. */
-  readonly groupUses: Readonly<Record<GroupArgument, GroupUses>>;
+  readonly tracedUses: Readonly<Record<RecordArgument, TracedUses>>;
 }
 
-/** `flatMap` gets all records of a group, and the `add` of a fold each. */
-export type GroupArgument = "all" | "each";
+/**
+ * A function of groups gets "all" records as its second argument, and the `add` of a fold "each".
+ * Any other gets its record "first".
+ */
+export type RecordArgument = "all" | "each" | "first";
 
-/** The values of a group's records that a function reaches, and those that it needs whole. */
-export interface GroupUses {
+/**
+ * What a node may evaluate to: the value at a path of a record, or an iterable with such values
+ * among its items. An object into which such a value is spread counts as that value.
+ */
+export interface Flow {
+  readonly path: Path;
+  readonly isList?: boolean;
+}
+
+/** The values of its records that a function reaches, and those that it needs whole. */
+export interface TracedUses {
   readonly touched: readonly Path[];
   readonly kept: readonly Path[];
-  /** Whether records, or objects into which they are spread, are among its results. */
-  readonly givesRecords: boolean;
+  readonly results: readonly Flow[];
   /** If so, all this holds only if `Array` is the global. */
   readonly callsArrayFrom: boolean;
 }

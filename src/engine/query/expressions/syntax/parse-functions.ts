@@ -3,12 +3,12 @@
 import type { Identifier, Node } from "@babel/types";
 import type {
   Finishing,
-  GroupArgument,
-  GroupUses,
   Inline,
   Listed,
   Name,
   ParsedFunction,
+  RecordArgument,
+  TracedUses,
 } from "../front-end/parsed.ts";
 import { STANDARD_GLOBALS } from "../standard.ts";
 import type { Path } from "../uses.ts";
@@ -16,15 +16,15 @@ import { constructorOf } from "./constructors.ts";
 import { isDraft } from "./drafts.ts";
 import { Escapes } from "./escapes.ts";
 import { functionTree, isCall, memberName, ownCodeOf } from "./function-code.ts";
-import { groupUsesOf, type HelperAt } from "./group-uses.ts";
 import { endOfDraft, frameOf } from "./pushed-lists.ts";
 import { lentMentionsOf } from "./set-dates.ts";
+import { type HelperAt, tracedUsesOf } from "./traced-uses.ts";
 import { type Variable, Variables } from "./variables.ts";
 import { mayVary } from "./varying.ts";
 
 const LAYOUT = new Set(["start", "end", "loc", "extra", "errors", "comments"]);
 
-const WHOLE: GroupUses = { touched: [], kept: [[]], callsArrayFrom: false, givesRecords: false };
+const WHOLE: TracedUses = { touched: [], kept: [[]], callsArrayFrom: false, results: [] };
 
 export class FunctionParser {
   readonly #code: string;
@@ -90,11 +90,11 @@ export class FunctionParser {
         fixed.set(id.name, this.#module.changeable(text, id.start! - tree.root.start!));
       }
     }
-    const usesOf = (given: GroupArgument) =>
-      root === tree.root ? groupUsesOf({ text, root, variables }, given, this.#helperAt) : WHOLE;
+    const usesOf = (given: RecordArgument) =>
+      root === tree.root ? tracedUsesOf({ text, root, variables }, given, this.#helperAt) : WHOLE;
     const parsed = {
       root,
-      groupUses: { all: usesOf("all"), each: usesOf("each") },
+      tracedUses: { all: usesOf("all"), each: usesOf("each"), first: usesOf("first") },
       fixed: Object.fromEntries(fixed),
       varying: [...fixed.keys()].filter((name) => fixed.get(name) && this.#module!.mayVary(name)),
       outermost: this.#isByName ? [...fixed.keys()] : [],

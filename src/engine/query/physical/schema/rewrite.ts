@@ -48,7 +48,7 @@ export function rewrite(graph: Graph, { casts, twins, scales }: Rewrites): Graph
     uses: new Map(graph.uses),
     returns: new Map(graph.returns),
     effects: new Map(graph.effects),
-    groupUses: new Map(graph.groupUses),
+    tracedUses: new Map(graph.tracedUses),
   };
   const sources = graph.sources.map((it, at) =>
     scales?.[at] ? { ...it, format: it.format.withScales!(scales[at]) } : it,

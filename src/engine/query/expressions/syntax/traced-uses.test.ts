@@ -2,8 +2,8 @@
 
 import { expect, test } from "vitest";
 import { lifted } from "../../../../../test/support/lifted.ts";
-import { groupUseOf } from "../lift.ts";
-import type { FieldUse } from "../uses.ts";
+import { tracedUseOf } from "../lift.ts";
+import { type FieldUse, listUse } from "../uses.ts";
 
 function shown(use: FieldUse): string {
   if (typeof use !== "object") return "*";
@@ -20,7 +20,7 @@ const MODULE = `var seen, helper = (it) => { seen = it; }, same = (it) => it, ot
 
 async function useOf(source: string, module = MODULE, wanted: FieldUse = "kept") {
   const { functions, context } = await lifted(module, source);
-  return shown((await groupUseOf(functions[0]!, context))(wanted));
+  return shown((await tracedUseOf(functions[0]!, context))(listUse(wanted)));
 }
 
 test.each([
@@ -34,8 +34,11 @@ test.each([
   ["f(Array.from(rows).map((it, n, all) => it.a - all[n - 1].b))", "{a* b*}"],
   ["f(Array.from(rows, (it) => it.a), [...rows].reduce((sum, it) => sum + it.b, 0))", "{a* b*}"],
   ["for (const it of rows) { it.a.b = 1; f(it.c[n]); }", "{a* c*}"],
+  ["for (const it of rows) for (const { b } of it.a) f(b)", "{a{[*]{b*} []{}}}"],
+  ["for (const it of rows) f(it.a.sort((x, y) => x.b - y.b).pop().c)", "{a{[*]{b* c*} []{}}}"],
+  ["for (const it of rows) f(it.a.sort(), it.b.slice(1), ...it.c)", "{a* b* c*}"],
   ["for (let it of rows) while (it) it = it.a", "{a{a{a{a*}}}}"],
-])("groupUseOf finds the fields of: %s", async (body, expected) => {
+])("tracedUseOf finds the fields of: %s", async (body, expected) => {
   expect(await useOf(`(key, rows) => { ${body} }`)).toBe(expected);
 });
 
@@ -78,11 +81,11 @@ test.each([
     .map((statement) => `for (const it of rows) { ${statement} }`),
   "const all = [...rows]; all.map = helper",
   "const Array = { from: helper }; Array.from(rows)",
-])("groupUseOf keeps whole records for: %s", async (body) => {
+])("tracedUseOf keeps whole records for: %s", async (body) => {
   expect(await useOf(`function* (key, rows) { ${body} }`)).toBe("*");
 });
 
-test("groupUseOf does not trust an Array of the program's own", async () => {
+test("tracedUseOf does not trust an Array of the program's own", async () => {
   expect(await useOf("(key, rows) => [Array.from(rows).length]", "var Array = {};")).toBe("*");
 });
 

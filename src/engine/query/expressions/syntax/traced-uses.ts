@@ -1,12 +1,13 @@
 /**
- * Finds what the function of `groupBy().flatMap()`, or the `add` of a fold, reads of a group's
- * records, so that their other fields need not be decoded or shuffled. It follows the records
- * forward through the function's own variables, loops, lists and callbacks, into its helpers, and
- * to its results. A value that goes anywhere else is needed whole.
+ * Finds what a function that has no exact expression reads of its records and of the items of their
+ * lists, so that other fields need not be decoded or shuffled. It follows the records forward
+ * through the function's own variables, loops, lists and callbacks, into its helpers, and to its
+ * results. A value that goes anywhere else is needed whole.
  */
 
 import type { Node } from "@babel/types";
-import type { GroupArgument, GroupUses } from "../front-end/parsed.ts";
+import { EACH_ITEM } from "../../../../api/batch.ts";
+import type { Flow, RecordArgument, TracedUses } from "../front-end/parsed.ts";
 import { AS_LIST, type Path } from "../uses.ts";
 import {
   functionTree,
@@ -18,28 +19,25 @@ import {
 } from "./function-code.ts";
 import { Variables } from "./variables.ts";
 
-/**
- * What a node may evaluate to: an iterable with records among its items, or the value at this path
- * of a record. An object into which such a value is spread counts as that value.
- */
-type Flow = "records" | Path;
-
-const RECORD: Path = [];
+const RECORD: Flow = { path: [] };
+const ARGUMENTS = { all: [undefined, listOf(RECORD)], each: [undefined, RECORD], first: [RECORD] };
 /** It ends a loop such as `node = node.next`. */
 const PATH_LENGTH_MAX = 3;
 const FLOWS_MAX = 1000;
 /** It also ends a recursion. */
 const HELPER_CALLS_MAX = 32;
 
-const VISITED = [RECORD, undefined, "records"] as const;
+type Part = "item" | "list" | undefined;
+
+const VISITED = ["item", undefined, "list"] as const;
 /** For methods of lists: what the parameters of their callback get, if any, and their result. */
-const METHODS: readonly (readonly [RegExp, readonly (Flow | undefined)[], Flow?])[] = [
-  [/^(slice|reverse|toReversed|toArray)$/, [], "records"],
-  [/^(at|pop|shift)$/, [], RECORD],
+const METHODS: readonly (readonly [RegExp, readonly Part[], Part?])[] = [
+  [/^(slice|reverse|toReversed|toArray)$/, [], "list"],
+  [/^(at|pop|shift)$/, [], "item"],
   [/^(push|unshift)$/, []],
-  [/^(sort|toSorted)$/, [RECORD, RECORD], "records"],
-  [/^filter$/, VISITED, "records"],
-  [/^find(Last)?$/, VISITED, RECORD],
+  [/^(sort|toSorted)$/, ["item", "item"], "list"],
+  [/^filter$/, VISITED, "list"],
+  [/^find(Last)?$/, VISITED, "item"],
   [/^(map|flatMap|forEach|some|every|find(Last)?Index)$/, VISITED],
   [/^reduce$/, [undefined, ...VISITED]],
 ];
@@ -53,23 +51,22 @@ export interface FunctionSyntax {
 /** The source of the function that the free name at this offset of a source always means. */
 export type HelperAt = (source: string, offset: number) => string | undefined;
 
-/** The function's second parameter gets all records, or each in turn. */
-export function groupUsesOf(
+export function tracedUsesOf(
   f: FunctionSyntax,
-  given: GroupArgument,
+  given: RecordArgument,
   helperAt: HelperAt,
-): GroupUses {
+): TracedUses {
   const uses: Found = { touched: [], kept: [], spread: [], callsArrayFrom: false };
   let calls = 0;
   const flows = new Flows(f, uses, (...at) =>
     ++calls > HELPER_CALLS_MAX ? undefined : helperAt(...at),
   );
-  flows.call(f.root, [undefined, given === "all" ? "records" : RECORD]);
+  flows.call(f.root, ARGUMENTS[given]);
   // Another spread may have given the copy an iterator, which can read any field.
   const { spread, ...found } = uses;
   const touched = new Set(found.touched.map((path) => JSON.stringify(path)));
   found.kept.push(...spread.filter((path) => touched.has(JSON.stringify([...path, AS_LIST]))));
-  return { ...found, givesRecords: flows.givesRecords };
+  return { ...found, results: flows.results };
 }
 
 interface Found {
@@ -82,8 +79,7 @@ interface Found {
 /** Within one call of a function. */
 class Flows {
   readonly uses: Found;
-  /** Whether what it returns is such an iterable. */
-  givesRecords = false;
+  readonly results: Flow[] = [];
   readonly #own: FunctionSyntax;
   readonly #variables: Variables;
   readonly #helperAt: HelperAt;
@@ -99,33 +95,33 @@ class Flows {
   }
 
   #keep(flow: Flow): void {
-    this.uses.kept.push(flow === "records" ? RECORD : flow);
+    this.uses.kept.push(flow.path);
   }
 
   call(f: Node | undefined, args: readonly (Flow | undefined)[]): void {
     if (!f || !("params" in f) || f.params.some(({ type }) => type === "RestElement"))
-      return this.#keep(RECORD);
+      return this.#keep(args.find(Boolean)!);
     for (const [at, param] of f.params.entries()) if (args[at]) this.#bind(param, args[at]);
   }
 
   #bind(target: Node, flow: Flow): void {
-    if (flow !== "records") this.uses.touched.push(flow);
+    this.uses.touched.push(flow.path);
     if (target.type === "VariableDeclaration") return this.#bind(target.declarations[0]!.id, flow);
     if (target.type === "AssignmentPattern") return this.#bind(target.left, flow);
-    if (target.type === "ArrayPattern" && flow === "records") {
+    if (target.type === "ArrayPattern" && flow.isList) {
       for (const it of target.elements) {
         if (it?.type === "RestElement") this.#bind(it.argument, flow);
-        else if (it) this.#bind(it, RECORD);
+        else if (it) this.#bind(it, itemOf(flow));
       }
       return;
     }
     const [parts, variable] = [partsOfPattern(target), this.#variables.named.get(target)];
-    if (parts && flow !== "records") {
-      if (target.type === "ArrayPattern") this.uses.touched.push([...flow, AS_LIST]);
+    if (parts && !flow.isList) {
+      if (target.type === "ArrayPattern") this.uses.touched.push([...flow.path, AS_LIST]);
       for (const [name, part] of parts) this.#bind(part, this.#into(flow, name));
       return;
     }
-    const isDeep = flow !== "records" && flow.length > PATH_LENGTH_MAX;
+    const isDeep = flow.path.length > PATH_LENGTH_MAX;
     if (!variable || isDeep || this.#followed.size > FLOWS_MAX) return this.#keep(flow);
     const key = JSON.stringify([variable.id.start, flow]);
     if (this.#followed.has(key)) return;
@@ -133,15 +129,15 @@ class Flows {
     for (const mention of variable.mentions) this.#follow(mention, flow);
   }
 
-  #into(path: Path, name: string): Path {
+  #into({ path }: Flow, name: string): Flow {
     if (/^\d+$/.test(name)) this.uses.touched.push([...path, AS_LIST]);
-    return [...path, name];
+    return { path: [...path, name] };
   }
 
   /** `origin` is the value that was spread, if the node is such a copy. */
   #follow(node: Node, flow: Flow, origin = node): void {
     const parent = this.#variables.parents.get(node)!;
-    if (flow !== "records") this.uses.touched.push(flow);
+    this.uses.touched.push(flow.path);
     if (isOnlyTested(node, parent)) return;
     if (parent.type === "LogicalExpression" || parent.type === "ConditionalExpression")
       return this.#follow(parent, flow);
@@ -152,33 +148,38 @@ class Flows {
     }
     if (isResult(node, parent)) return this.#give(parent, flow, origin);
     if (this.#passToHelper(node, parent, flow)) return;
-    if (flow === "records") return this.#followRecords(node, parent);
+    if (flow.isList) return this.#followList(node, parent, flow);
     const around = this.#variables.parents.get(parent)!;
     if (parent.type === "SpreadElement" && isPlainLiteral(around)) {
-      this.uses.spread.push(flow);
+      this.uses.spread.push(flow.path);
       return this.#follow(around, flow, origin);
     }
-    if (flow.length === 0 && parent.type === "ArrayExpression")
-      return this.#follow(parent, "records");
-    const list = flow.length === 0 && this.#listOfPush(parent);
-    if (list) return this.#bind(list, "records");
+    if (parent.type === "ArrayExpression") return this.#follow(parent, listOf(flow));
+    const list = this.#listOfPush(parent);
+    if (list) return this.#bind(list, listOf(flow));
     const name = memberName(parent, node);
-    if (name === undefined || !this.#isOnlyRead(parent)) this.#keep(flow);
-    else this.#follow(parent, this.#into(flow, name));
+    if (name !== undefined && this.#isOnlyRead(parent))
+      return this.#follow(parent, this.#into(flow, name));
+    if (flow.path.length === 0) return this.#keep(flow);
+    // A value that is no list stays whole under such a use.
+    const items = listOf(this.#into(flow, EACH_ITEM));
+    this.uses.touched.push(items.path);
+    this.#followList(node, parent, items);
   }
 
   /** `exit` returns or yields the value. */
   #give(exit: Node, flow: Flow, origin: Node): void {
-    const [f, isRecord] = [this.#variables.ownerOf(exit), flow !== "records" && flow.length === 0];
+    const f = this.#variables.ownerOf(exit);
     const isItem = exit.type === "YieldExpression" && !exit.delegate;
     if (!("generator" in f) || f.async || f.generator !== (exit.type === "YieldExpression"))
       return this.#keep(flow);
     // Only a callback's own argument shows that a real list has called it.
     const { id, writes } = this.#variables.named.get(origin) ?? {};
     const isMapped = this.#mappers.has(f) && id === f.params[0] && writes?.length === 0;
-    if (f === this.#own.root && (isItem ? isRecord : flow === "records")) this.givesRecords = true;
-    else if (isMapped && isRecord && !f.generator)
-      this.#follow(this.#variables.parents.get(f)!, "records");
+    if (f === this.#own.root && (!f.generator || isItem === !flow.isList))
+      this.results.push(isItem ? listOf(flow) : flow);
+    else if (isMapped && !flow.isList && !f.generator)
+      this.#follow(this.#variables.parents.get(f)!, listOf(flow));
     else this.#keep(flow);
   }
 
@@ -196,7 +197,7 @@ class Flows {
       tree.root,
       call.arguments.map((it) => (it === node ? flow : undefined)),
     );
-    if (inner.givesRecords) this.#follow(call, "records");
+    for (const result of inner.results) this.#follow(call, result);
     return true;
   }
 
@@ -225,31 +226,34 @@ class Flows {
     );
   }
 
-  #followRecords(node: Node, parent: Node): void {
-    const around = this.#variables.parents.get(parent)!;
+  #followList(node: Node, parent: Node, list: Flow): void {
+    const [around, item] = [this.#variables.parents.get(parent)!, itemOf(list)];
     if (parent.type === "ForOfStatement" && parent.right === node && !parent.await)
-      return this.#bind(parent.left, RECORD);
+      return this.#bind(parent.left, item);
     if (parent.type === "SpreadElement" && around.type === "ArrayExpression")
-      return this.#follow(around, "records");
+      return this.#follow(around, list);
     if (isCall(parent) && parent.arguments[0] === node && this.#isArrayFrom(parent.callee)) {
       this.uses.callsArrayFrom = true;
       const [, f] = parent.arguments;
       this.#mappers.add(f);
-      return f ? this.call(f, [RECORD]) : this.#follow(parent, "records");
+      return f ? this.call(f, [item]) : this.#follow(parent, list);
     }
     if (!("computed" in parent && "object" in parent) || parent.object !== node)
-      return this.#keep(RECORD);
+      return this.#keep(list);
     const name = memberName(parent, node) ?? "";
-    if (this.#isOnlyRead(parent))
-      return name === "length" ? undefined : this.#follow(parent, RECORD);
+    if (this.#isOnlyRead(parent)) return name === "length" ? undefined : this.#follow(parent, item);
     const [, params, result] = METHODS.find(([names]) => names.test(name)) ?? [];
-    if (!params || !isCall(around)) return this.#keep(RECORD);
-    const [f, start] = around.arguments;
-    // Without a start, `reduce` begins with a record.
-    if (name === "reduce" && (!start || start.type === "SpreadElement")) return this.#keep(RECORD);
+    if (!params || !isCall(around)) return this.#keep(list);
+    const [[f, start], parts] = [around.arguments, { item, list }];
+    // Without a start, `reduce` begins with an item.
+    if (name === "reduce" && (!start || start.type === "SpreadElement")) return this.#keep(list);
     if (name === "map") this.#mappers.add(f);
-    if (params.length > 0) this.call(f, params);
-    if (result) this.#follow(around, result);
+    if (params.length > 0)
+      this.call(
+        f,
+        params.map((it) => it && parts[it]),
+      );
+    if (result) this.#follow(around, parts[result]);
   }
 
   #isArrayFrom(callee: Node): boolean {
@@ -261,6 +265,14 @@ class Flows {
       memberName(callee, object) === "from"
     );
   }
+}
+
+function listOf({ path }: Flow): Flow {
+  return { path, isList: true };
+}
+
+function itemOf({ path }: Flow): Flow {
+  return { path };
 }
 
 function isResult(node: Node, parent: Node): boolean {

@@ -246,7 +246,8 @@ export interface InputFormat<K, V> {
   readonly withFineTimes?: (fields: readonly string[] | undefined) => InputFormat<K, V>;
   /**
    * Returns a format that gives the same records, but may leave out all other fields than these,
-   * and then does not decode them. The same holds for the inner fields that `inner` lacks. @internal
+   * and then does not decode them. The same holds for the inner fields that `inner` lacks.
+   * @internal
    */
   readonly only?: (fields: readonly string[], inner?: LookedAt) => InputFormat<K, V>;
   /** Set if that `inner` may have `EACH_ITEM`. @internal */

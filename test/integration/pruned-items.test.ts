@@ -1,4 +1,6 @@
-/** Of the records in a list, only the fields in use are decoded and shuffled. No function can tell. */
+/**
+ * Of the records in a list, only the fields in use are decoded and shuffled. No function can tell.
+ */
 
 import { type Dataset, from, ndjson, parquet, run } from "sheaf";
 import { testDataset } from "sheaf/testing";

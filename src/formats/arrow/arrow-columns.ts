@@ -1,7 +1,7 @@
 /**
- * Gives the buffers of flat Arrow columns to the operators, without an object for any value. Numbers
- * are brought into the form of a Parquet page, whose kernels convert them. `arrow-values.ts` defines
- * the values, and reads all other columns.
+ * Gives the buffers of flat Arrow columns to the operators, without an object for any value.
+ * Numbers are brought into the form of a Parquet page, whose kernels convert them.
+ * `arrow-values.ts` defines the values, and reads all other columns.
  */
 
 import { isAscii } from "node:buffer";

@@ -1,6 +1,6 @@
 /**
- * Maps Arrow's types to Sheaf's, as pyarrow maps them to Parquet's. What that loses, such as the name
- * of a time zone, travels in the `arrow` trait of a column (`parquet/arrow-schema.ts`).
+ * Maps Arrow's types to Sheaf's, as pyarrow maps them to Parquet's. What that loses, such as the
+ * name of a time zone, travels in the `arrow` trait of a column (`parquet/arrow-schema.ts`).
  */
 
 import * as arrow from "@uwdata/flechette";

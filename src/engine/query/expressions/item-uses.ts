@@ -1,6 +1,6 @@
 /**
- * Follows the use of a list's items back through loops and the methods of lists, so that their other
- * fields need not be decoded or shuffled.
+ * Follows the use of a list's items back through loops and the methods of lists, so that their
+ * other fields need not be decoded or shuffled.
  *
  * What always holds: it is asked only about plain data, whose methods are the standard ones.
  */

@@ -225,7 +225,9 @@ function useOfStored(
   return uses.reduce(bothUses, NO_USES)!;
 }
 
-/** The fields that are `used`. Of records that are needed whole, those that are read before that. */
+/**
+ * The fields that are `used`. Of records that are needed whole, those that are read before that.
+ */
 function fieldsLookedAt(first: Operator, used: FieldUse, { operators, uses }: Graph): LookedAt {
   if (typeof used === "object") return lookedAtOf(used);
   let all = NO_USES;

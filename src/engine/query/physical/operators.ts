@@ -294,7 +294,8 @@ export function wholeUseOf({ tracedUses }: Graph, operator: Operator, wanted: Fi
 
 /**
  * What an aggregate or a window needs of each picked value, if its results have this use. A measure
- * may only list its values, choose among them, or fold some fields. Undefined if it needs all whole.
+ * may only list its values, choose among them, or fold some fields. Undefined if it needs all
+ * whole.
  */
 export function pickedUses(
   { tracedUses }: Graph,

@@ -19,8 +19,8 @@ import type { WholeGraph } from "./add-writers.ts";
 import { isFilter, type Operator, type OperatorOf, pickedUses, wholeUseOf } from "./operators.ts";
 
 /**
- * The whole value, or these fields of it, sorted by name, or only `EACH_ITEM`. It is plain data, for
- * a cache's keys.
+ * The whole value, or these fields of it, sorted by name, or only `EACH_ITEM`. It is plain data,
+ * for a cache's keys.
  */
 export type Projection = "all" | readonly (readonly [name: string, inner: Projection])[];
 

@@ -24,7 +24,9 @@ export interface CellStyle {
 /** Spreadsheets keep this many digits of a number; the others become 0. */
 const SPREADSHEET_DIGITS = 15;
 
-/** Returns the function that gives a cell as it is written; `alone` marks the only cell of a row. */
+/**
+ * Returns the function that gives a cell as it is written; `alone` marks the only cell of a row.
+ */
 export function cellSpeller(style: CellStyle): (cell: Cell, alone: boolean) => string {
   const special = quotedPattern(style.separator);
   return (cell, alone) => {

@@ -8,7 +8,9 @@ import { bytesOf } from "../../../base/bytes/copy-bytes.ts";
 import type { SchemaNode } from "../parquet-schema.ts";
 import type { Entries } from "./leaf-cursor.ts";
 
-/** The levels of a repeated field, or those of the root. Each occurrence is a row of its columns. */
+/**
+ * The levels of a repeated field, or those of the root. Each occurrence is a row of its columns.
+ */
 export type Depth = Pick<SchemaNode, "repetition" | "definition">;
 
 export interface Levels {

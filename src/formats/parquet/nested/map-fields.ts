@@ -1,4 +1,6 @@
-/** Makes a column for each key that a program reads of the maps in a column, as in `labels.team`. */
+/**
+ * Makes a column for each key that a program reads of the maps in a column, as in `labels.team`.
+ */
 
 import { type Column, rowRange, type SomeFields, valueAt } from "../../../api/batch.ts";
 import { compareBytes } from "../../../base/bytes/bytes.ts";

@@ -1,7 +1,7 @@
 /**
- * Reads lists, maps and structs of any depth as columns of their items and fields, and makes a value
- * only when a function asks for it. `nested-column.ts` defines the values, and reads the last row of
- * each page.
+ * Reads lists, maps and structs of any depth as columns of their items and fields, and makes a
+ * value only when a function asks for it. `nested-column.ts` defines the values, and reads the last
+ * row of each page.
  */
 
 import { BATCH_ROWS_USUAL, type Column, type ValueColumn, valueAt } from "../../../api/batch.ts";

@@ -280,7 +280,9 @@ function isResult(node: Node, parent: Node): boolean {
   return parent.type === "ReturnStatement" || parent.type === "YieldExpression";
 }
 
-/** Whether it is an object without a getter or an iterator, which could read any field of `this`. */
+/**
+ * Whether it is an object without a getter or an iterator, which could read any field of `this`.
+ */
 function isPlainLiteral(node: Node): boolean {
   const isData = (it: Node) =>
     it.type === "SpreadElement" ||

@@ -47,6 +47,8 @@ export class UnpackedSource implements ByteSource {
   close(): void {
     this.#isClosed = true;
     this.#stored.close();
+    // The memory of a decoder in WebAssembly is not garbage collected.
+    this.#pieces.return().catch(() => undefined);
   }
 
   #copy(target: Buffer, start: number, end: number): number {

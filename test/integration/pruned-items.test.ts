@@ -6,6 +6,7 @@ import { type Dataset, from, ndjson, parquet, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { afterAll, expect, test } from "vitest";
 import { STRING, structOf } from "../../src/types/data-type.ts";
+import { onFastPath } from "../support/fast-paths.ts";
 import { tableOf } from "../support/typed-tables.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
@@ -103,6 +104,15 @@ test.each(
     (all) => all.map((r) => r.items.flatMap((it) => (it.a ? it : [])).map((it) => it.long)),
     (all) => all.filter((r) => r.items.reverse()[0]!.a >= 0).map((r) => r.items[0]!.long),
     (all) => all.flatMap((r) => r.items.sort((x, y) => y.a - x.a)).select("long"),
+    (all) =>
+      all
+        .map(({ items }) => ({ x: items[0]!, y: items.at(-1)! }))
+        .sortBy(({ x }) => x.b)
+        .map(({ x, y }) => {
+          const both = [x, y];
+          return { one: both, same: both };
+        })
+        .map(({ one, same }) => [one.reverse().length, same[0]!.long]),
     (all) => all.map((r) => "".concat(r.items.map((it) => it.long) as never).length),
   ]),
 )("items keep their long field for %s", async (_, query) => {
@@ -135,4 +145,17 @@ test.each(
   ]),
 )("what is indexed like a list keeps its named fields in %s", async (_, query) => {
   expect(await sendsAll(query, tableAt("a.parquet"))).toBe(false);
+});
+
+test("lists within lists leave a sort as columns", async () => {
+  let decoded = 0;
+  onFastPath("decoded lists", (count) => {
+    decoded += count;
+  });
+  const nested = ({ id, items }: Row) => ({
+    id,
+    all: items.map(({ a, b }) => ({ some: [a, b].slice(a) })),
+  });
+  await sendsAll((all) => all.map(nested).sortBy("id"), lines);
+  expect(decoded).toBeGreaterThan(2 * rows.length);
 });

@@ -22,6 +22,7 @@ import {
   type FieldUses,
   itemUse,
   NO_USES,
+  REORDERED,
   type Returned,
   usesEachItem,
 } from "./uses.ts";
@@ -99,6 +100,7 @@ function useIn(e: Expression, wanted: Wanted, record: "any" | "own" | "data"): W
         }),
       );
     case "array":
+      if (typeof wanted === "object" && wanted.has(REORDERED)) return of(e, "kept");
       return together(
         e.args.map((it, at) =>
           of(it, usesEachItem(wanted) ? itemUse(wanted) : fieldOf(wanted, String(at))),

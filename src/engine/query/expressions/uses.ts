@@ -18,6 +18,8 @@ export type TracedUse = (wanted: FieldUse) => FieldUse;
 
 /** Is among the uses of a value that is read as a list. */
 export const AS_LIST = "[]";
+/** Is among those of a list whose items may get other indices, also where it has another name. */
+export const REORDERED = "[~]";
 export const NO_USES: FieldUses = new Map();
 
 /** The names that lead from a record to a value in it. */

@@ -35,7 +35,10 @@ test.each([
   ["f(Array.from(rows, (it) => it.a), [...rows].reduce((sum, it) => sum + it.b, 0))", "{a* b*}"],
   ["for (const it of rows) { it.a.b = 1; f(it.c[n]); }", "{a* c*}"],
   ["for (const it of rows) for (const { b } of it.a) f(b)", "{a{[*]{b*} []{}}}"],
-  ["for (const it of rows) f(it.a.sort((x, y) => x.b - y.b).pop().c)", "{a{[*]{b* c*} []{}}}"],
+  [
+    "for (const it of rows) f(it.a.sort((x, y) => x.b - y.b).pop().c)",
+    "{a{[*]{b* c*} []{} [~]{}}}",
+  ],
   ["for (const it of rows) f(it.a.sort(), it.b.slice(1), ...it.c)", "{a* b* c*}"],
   ["for (let it of rows) while (it) it = it.a", "{a{a{a{a*}}}}"],
 ])("tracedUseOf finds the fields of: %s", async (body, expected) => {

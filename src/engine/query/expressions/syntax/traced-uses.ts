@@ -8,7 +8,7 @@
 import type { Node } from "@babel/types";
 import { EACH_ITEM } from "../../../../api/batch.ts";
 import type { Flow, RecordArgument, TracedUses } from "../front-end/parsed.ts";
-import { AS_LIST, type Path } from "../uses.ts";
+import { AS_LIST, type Path, REORDERED } from "../uses.ts";
 import {
   functionTree,
   isCall,
@@ -247,6 +247,8 @@ class Flows {
     const [[f, start], parts] = [around.arguments, { item, list }];
     // Without a start, `reduce` begins with an item.
     if (name === "reduce" && (!start || start.type === "SpreadElement")) return this.#keep(list);
+    if (/^(sort|reverse|shift|unshift)$/.test(name) && list.path.at(-1) === EACH_ITEM)
+      this.uses.touched.push(list.path.with(-1, REORDERED));
     if (name === "map") this.#mappers.add(f);
     if (params.length > 0)
       this.call(

@@ -36,6 +36,8 @@ import {
 
 /** Further values are decoded one by one. */
 const COLUMNS_MAX = 256;
+/** Each level of lists passes over the bytes of the deeper ones once more. */
+const DEPTH_MAX = 2;
 /** Such lists are pairs and rows of `Picked`. Longer ones, and those in a field, are data. */
 const LIST_LENGTH_MAX = 16;
 
@@ -55,13 +57,13 @@ export class ColumnDecoder {
   /** For the items of lists, by the index of their room. */
   readonly #inner: ColumnDecoder[] = [];
   #taken = 0;
-  readonly #isInner: boolean;
+  readonly #depth: number;
   readonly #reader = new ByteReader();
   #rows: Int32Array = new Int32Array(0);
 
-  /** That of items makes no columns of the lists within them. */
-  constructor(rowsMax: number = BATCH_ROWS_MAX, isInner = false) {
-    this.#isInner = isInner;
+  /** `depth` is the number of lists around its values. */
+  constructor(rowsMax: number = BATCH_ROWS_MAX, depth = 0) {
+    this.#depth = depth;
     this.cursors = new Int32Array(rowsMax);
     this.#moved = new Int32Array(rowsMax);
   }
@@ -157,8 +159,8 @@ export class ColumnDecoder {
 
   /** Undefined if a value is no list, or the items exceed a batch. */
   #lists(decoders: Decoders): Column | undefined {
-    if (this.#isInner) return undefined;
-    this.#inner[this.#taken] ??= new ColumnDecoder(BATCH_ROWS_MAX, true);
+    if (this.#depth === DEPTH_MAX) return undefined;
+    this.#inner[this.#taken] ??= new ColumnDecoder(BATCH_ROWS_MAX, this.#depth + 1);
     const [inner, rows, { places }] = [this.#inner[this.#taken]!, this.#rows, this.#room];
     const found = findItems(
       decoders,

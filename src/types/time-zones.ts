@@ -38,9 +38,12 @@ export class TimeZone {
    * earlier one, and a skipped time has the offset from before the change.
    */
   instantOf(clockMs: number): number {
-    const [before, after] = [this.offsetMs(clockMs - DAY_MS), this.offsetMs(clockMs + DAY_MS)];
+    const before = this.offsetMs(clockMs - DAY_MS);
+    const after = this.offsetMs(clockMs + DAY_MS);
     const isAfter =
-      this.offsetMs(clockMs - before) !== before && this.offsetMs(clockMs - after) === after;
+      before !== after &&
+      this.offsetMs(clockMs - before) !== before &&
+      this.offsetMs(clockMs - after) === after;
     return clockMs - (isAfter ? after : before);
   }
 

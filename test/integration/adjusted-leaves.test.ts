@@ -5,6 +5,7 @@ import { arrow, type Dataset, from, parquet, run } from "sheaf";
 import { describe, expect, test } from "vitest";
 import { type DataType, STRING, structOf } from "../../src/types/data-type.ts";
 import { type TypeName, typeNamed } from "../../src/types/type-names.ts";
+import { onFastPath } from "../support/fast-paths.ts";
 import { tableOf } from "../support/typed-tables.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
@@ -61,6 +62,22 @@ describe.each([
     });
     expect(await parts.toArray()).toEqual([[noon, noon, noon, noon]]);
     await expectRows(folder, rows, [everywhere(noon)]);
+  });
+
+  test("timeZone places the times around a change of the clocks, in a compiled loop", async () => {
+    using folder = new RunFolder({});
+    const hours = [1, 2, 3, undefined, 1, 1, 1, 1];
+    const rows = hours.map((it) => ({ v: it && `2025-10-26T0${it}:00:00` }));
+    const table = await tableIn(folder, tableOf({ v: "timestamp(us)" }, rows));
+    let compiled = 0;
+    onFastPath("compiled loop", (count) => {
+      compiled += count;
+    });
+    const placed = from(format({ timeZone: "Europe/Berlin" }), table).map(
+      ({ v }) => (v as Date | undefined)?.getUTCHours() ?? -1,
+    );
+    await run(placed, { output: folder.at("out.ndjson"), inline: true });
+    expect([folder.read("out.ndjson"), compiled]).toEqual(["23\n0\n2\n-1\n23\n23\n23\n23\n", 8]);
   });
 
   test("timeZone applies to strings that name no zone", async () => {

@@ -8,6 +8,7 @@ import { FLAGS, type NumberColumn } from "../../api/batch.ts";
 import { clearLong, NO_HIGH } from "../../base/longs.ts";
 import { kernelOf } from "../../kernels/page-memory.ts";
 import type { DataType } from "../../types/data-type.ts";
+import type { TimeZone } from "../../types/time-zones.ts";
 import type { TypeName } from "../../types/type-names.ts";
 import { exactColumn } from "../rows/exact-columns.ts";
 import { CodedNumbers, decimalPiece, FlagPiece, type Piece, ValuePiece } from "./column-piece.ts";
@@ -29,8 +30,9 @@ export interface Conversion {
   readonly kind: TypeName | undefined;
   /** Whether a "date" keeps its digits after the millisecond. */
   readonly isFine?: boolean;
-  /** See `SchemaNode.readAs`. */
+  /** See `SchemaNode` for these two. */
   readonly readAs?: DataType | undefined;
+  readonly zone?: TimeZone | undefined;
 }
 
 /** A dictionary has one more entry than the file stores, which stands for null. */
@@ -43,6 +45,7 @@ export class PageValues {
   readonly #convert: (stored: unknown) => unknown;
   readonly #rooms: Rooms;
   readonly #rule: NumberRule | undefined;
+  readonly #zone: TimeZone | undefined;
   readonly #isText: boolean;
   readonly #longs: LongRule | undefined;
   #dictionary: ColumnDictionary | undefined;
@@ -52,12 +55,13 @@ export class PageValues {
   #indices: Int32Array | undefined;
   #stored: StoredValues = [];
 
-  constructor(leaf: SchemaNode, { convert, kind, isFine, readAs }: Conversion, rooms: Rooms) {
+  constructor(leaf: SchemaNode, { convert, kind, isFine, readAs, zone }: Conversion, rooms: Rooms) {
     this.#convert = convert as (stored: unknown) => unknown;
     this.#rooms = rooms;
-    // No kernel changes a zone or a unit. A decimal is the same number at any scale.
+    this.#zone = zone;
+    // No kernel changes a unit. A decimal is the same number at any scale.
     const isMoved = readAs !== undefined && readAs.kind !== "decimal";
-    this.#rule = isMoved ? undefined : numberRuleOf(leaf, isFine ? undefined : kind);
+    this.#rule = isMoved && !zone ? undefined : numberRuleOf(leaf, isFine ? undefined : kind);
     this.#isText = convert === textOf || convert === textType.usual;
     this.#longs = isMoved ? undefined : longRuleOf(leaf, isFine ? undefined : kind);
   }
@@ -166,7 +170,9 @@ export class PageValues {
     const { kind, fill, exact } = this.#rule!;
     if (kernel === undefined || fill(kernel, at, to.byteOffset, count) === 0) return false;
     const numbers = { kind, values: to.subarray(0, count), mayLack: false };
-    return exact === undefined || exactColumn(numbers, exact) !== undefined;
+    if (exact !== undefined && exactColumn(numbers, exact) === undefined) return false;
+    if (this.#zone) placeAll(numbers.values, this.#zone);
+    return true;
   }
 
   #dictionaryOf(stored: StoredValues): ColumnDictionary {
@@ -222,4 +228,8 @@ export class PageValues {
     if (typeof value !== "object") this.#shared[code] = value;
     return value;
   }
+}
+
+function placeAll(times: Float64Array, zone: TimeZone): void {
+  for (let at = 0; at < times.length; at++) times[at] = zone.instantOf(times[at]!);
 }

@@ -6,6 +6,7 @@
 import { type FileMetaData, parquetSchema, type SchemaElement, type SchemaTree } from "hyparquet";
 import { EACH_ITEM, type LookedAt } from "../../api/batch.ts";
 import { type DataType, required, structOf } from "../../types/data-type.ts";
+import type { TimeZone } from "../../types/time-zones.ts";
 import { typeOfLeaf } from "./parquet-types.ts";
 import { geometryType, nestedType, type ValueType, valueTypeOf } from "./values/value-types.ts";
 
@@ -23,6 +24,8 @@ export interface SchemaNode {
   readonly type: ValueType | undefined;
   /** Set if `type` converts the values to another type than the stored one. */
   readonly readAs?: DataType;
+  /** Set if that is because its timestamps are in this zone. */
+  readonly zone?: TimeZone;
   /** For a map of which only these keys are read. */
   readonly keys?: readonly string[];
 }

@@ -30,12 +30,17 @@ export function hasPlainNames({ children }: SchemaNode): boolean {
 
 /** A nested 64-bit integer is a bigint, also where a number would be exact. */
 export function nestedConversion(
-  { element, type, readAs }: SchemaNode,
+  { element, type, readAs, zone }: SchemaNode,
   isVerbatim = false,
 ): Conversion {
   const isLong = element.type === "INT64" && /signed$/.test(type!.meaning?.name ?? "");
   const { usual, nested = usual, verbatim = nested } = type!;
-  return { convert: isVerbatim ? verbatim : nested, kind: isLong ? "bigint" : undefined, readAs };
+  return {
+    convert: isVerbatim ? verbatim : nested,
+    kind: isLong ? "bigint" : undefined,
+    readAs,
+    zone,
+  };
 }
 
 export class StructColumn implements GroupColumn {

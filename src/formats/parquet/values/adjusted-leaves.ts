@@ -36,14 +36,14 @@ export function adjusted(field: ParquetField, { timeZone, scales }: Selection): 
     if (zone === undefined || stored.isUtc || stored.isInt96) return leaf;
     const { usual, nested = usual } = leaf.type!;
     const type = { ...leaf.type!, nested: placing(nested, zone) };
-    return { ...leaf, type, readAs: { ...stored, isUtc: true } };
+    return { ...leaf, type, zone, readAs: { ...stored, isUtc: true } };
   });
   if (node === column.node) return field;
   if (column.isNested) return { ...field, column: { ...column, node } };
   const read = kind ? conversionTo(kind, node.type!)! : node.type!.usual;
   const isPlaced = node.readAs!.kind === "timestamp";
   const convert = isPlaced ? placing(field.convert, zone!) : read;
-  return { ...field, column: { ...column, node }, convert, readAs: node.readAs };
+  return { ...field, column: { ...column, node }, convert, readAs: node.readAs, zone: node.zone };
 }
 
 /** The leaves whose values depend on their scale, by their paths. */

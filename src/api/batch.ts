@@ -92,6 +92,8 @@ export interface ValueColumn {
   readonly inner?: InnerColumns | undefined;
   /** Set if the values are lists whose items are the rows of another column. */
   readonly items?: Items | undefined;
+  /** For Maps: the lists of their entries, as `items` with `inner`; undefined if a key repeats. */
+  readonly pairs?: (() => Column | undefined) | undefined;
   /** Set if the values are booleans: the index of each in `FLAGS`. */
   readonly flags?: Int32Array | undefined;
   /** Set if some values are null: the same values with `undefined` for these. */

@@ -49,7 +49,7 @@ function unpackBits(bits: Uint8Array, first: number, to: Int32Array): Int32Array
   return to;
 }
 
-function wordsIn({ buffer, byteOffset, byteLength }: ArrayBufferView): Int32Array {
+export function wordsIn({ buffer, byteOffset, byteLength }: ArrayBufferView): Int32Array {
   return new Int32Array(buffer, byteOffset, byteLength >> 2);
 }
 
@@ -86,7 +86,8 @@ export function numberPieces(
   };
 }
 
-function bitsOf(type: arrow.DataType): number | undefined {
+/** Undefined unless its values are numbers in the unit that Parquet has for them. */
+export function bitsOf(type: arrow.DataType): number | undefined {
   switch (type.typeId) {
     case Type.Int:
     case Type.Decimal:

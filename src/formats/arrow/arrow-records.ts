@@ -6,16 +6,19 @@
 
 import * as arrow from "@uwdata/flechette";
 import type { ByteWriter } from "../../base/bytes/bytes.ts";
-import { MIB } from "../../base/limits.ts";
 import { readPart } from "../../files/commit/one-file/join-parts.ts";
 import type { StoredPart } from "../../files/commit/one-file/output-file.ts";
 import { DAY_MS } from "../../types/times.ts";
 import { arrowFields } from "../parquet/arrow-schema.ts";
+import { CellGroups, storerOf } from "../parquet/write/cell-groups.ts";
+import type { ColumnCells } from "../parquet/write/cells.ts";
+import { ColumnFeed } from "../parquet/write/column-feed.ts";
 import { storeOf } from "../parquet/write/column-stores.ts";
 import type { WrittenColumn } from "../records/column-types.ts";
 import type { RecordEncoder } from "../records/record-encoder.ts";
 import { rowOf, unwritable } from "../records/record-values.ts";
 import { rowMaker, rowValues } from "../rows/make-row.ts";
+import { arrowCells, type CellKind, cellKindOf, columnOfCells } from "./arrow-cells.ts";
 import {
   type Block,
   END_MARK,
@@ -27,8 +30,6 @@ import {
 import { childrenOf, countsSeconds, mapField } from "./arrow-types.ts";
 
 const { Type } = arrow;
-const BATCH_ROWS_MAX = 64 * 1024;
-const BATCH_BYTES_MAX = 16 * MIB;
 
 type Adapt = (stored: never) => unknown;
 
@@ -43,46 +44,91 @@ export function arrowEncoder(
   const start = encodeSchema({ fields: arrowFields(columns).map(buildable) });
   // The types have travelled as JSON, and decoding gives them their typed arrays again.
   const { schema } = arrow.tableFromIPC(start);
-  const size = { bytes: 0 };
+  const kinds = columns.map(({ type }, index) => cellKindOf(schema.fields[index]!.type, type));
+  // Cells of numbers and texts know their own size.
+  const size = { bytes: 0, heldBytes: 0 };
   const stores = columns.map((column, index) => {
-    const store = storeOf({ ...column, format: "arrow" }, size);
+    const store = storeOf(
+      { ...column, format: "arrow" },
+      kinds[index] === "values" ? size : { bytes: 0 },
+    );
     const adapt = adapter(schema.fields[index]!.type, column.name);
-    return (value: unknown) => adapt(store(value) as never);
+    return kinds[index] === "numbers" ? store : (value: unknown) => adapt(store(value) as never);
   });
-  const valuesOf = rowValues(columns.map(({ name }) => name));
+  const [storeAll, valuesOf] = [storerOf(stores), rowValues(columns.map(({ name }) => name))];
   return {
     encode(record) {
       size.bytes = 0;
-      return valuesOf(rowOf(record)).map((value, index) => stores[index]!(value));
+      return storeAll(valuesOf(rowOf(record)));
     },
     open() {
-      const blocks: Block[] = [];
-      let [rows, bytes, offset] = [[] as unknown[][], 0, 0];
-      const write = (part: ByteWriter, piece: Uint8Array) => {
-        part.writeBytes(piece, 0, piece.length);
-        offset += piece.length;
-      };
-      const flush = (part: ByteWriter) => {
-        if (offset === 0) write(part, isStream ? start : Buffer.concat([MAGIC, start]));
-        if (rows.length === 0) return;
-        const message = encodeBatch(schema, rows).subarray(start.length, -END_MARK.length);
-        const metadataLength = 8 + Buffer.from(message.subarray(4, 8)).readInt32LE();
-        blocks.push({ offset, metadataLength, bodyLength: message.length - metadataLength });
-        write(part, message);
-        [rows, bytes] = [[], 0];
-      };
+      const groups = new RecordBatches(schema, kinds, start, isStream);
+      const feeds = columns.map(({ name, type }, i) => {
+        const feed = new ColumnFeed(groups.memory, type, groups.cells[i]!, stores[i]!, size);
+        return { name, prepare: feed.prepare.bind(feed) };
+      });
       return {
-        append(part, values) {
-          bytes += size.bytes;
-          if (rows.push(values) === BATCH_ROWS_MAX || bytes >= BATCH_BYTES_MAX) flush(part);
+        append: (part, values) => groups.addRow(part, values, size.bytes),
+        appendBatch(part, batch) {
+          size.heldBytes = 0;
+          return groups.addBatch(part, batch, feeds);
         },
-        finish(part) {
-          flush(part);
-          write(part, isStream ? END_MARK : encodeFooter(schema, blocks));
-        },
+        finish: (part) => groups.finish(part),
       };
     },
   };
+}
+
+class RecordBatches extends CellGroups<ColumnCells> {
+  readonly #schema: arrow.Schema;
+  /** The message with that schema. */
+  readonly #start: Uint8Array;
+  readonly #isStream: boolean;
+  readonly #blocks: Block[] = [];
+  #offset = 0;
+
+  constructor(
+    schema: arrow.Schema,
+    kinds: readonly CellKind[],
+    start: Uint8Array,
+    isStream: boolean,
+  ) {
+    super(
+      schema.fields.map(
+        ({ type }, at) =>
+          (memory, rowsMax) =>
+            arrowCells(kinds[at]!, type, memory, rowsMax),
+      ),
+    );
+    this.#schema = schema;
+    this.#start = start;
+    this.#isStream = isStream;
+  }
+
+  protected writeGroup(part: ByteWriter): void {
+    const schema = this.#schema;
+    const columns = schema.fields.map(({ type }, at) => columnOfCells(this.cells[at]!, type));
+    const stream = arrow.tableToIPC(new arrow.Table(schema, columns), { format: "stream" })!;
+    const message = stream.subarray(this.#start.length, -END_MARK.length);
+    const metadataLength = 8 + Buffer.from(message.subarray(4, 8)).readInt32LE();
+    const offset = this.#write(part, message);
+    this.#blocks.push({ offset, metadataLength, bodyLength: message.length - metadataLength });
+  }
+
+  finish(part: ByteWriter): void {
+    this.close(part);
+    this.#write(part, this.#isStream ? END_MARK : encodeFooter(this.#schema, this.#blocks));
+  }
+
+  /** Returns the offset of these bytes. */
+  #write(part: ByteWriter, bytes: Uint8Array): number {
+    const head = this.#offset > 0 ? [] : this.#isStream ? [this.#start] : [MAGIC, this.#start];
+    for (const piece of [...head, bytes]) {
+      part.writeBytes(piece, 0, piece.length);
+      this.#offset += piece.length;
+    }
+    return this.#offset - bytes.length;
+  }
 }
 
 /** Copies the record batches of the parts. */
@@ -113,17 +159,6 @@ export async function* joinArrow(
     if (first !== undefined) yield* readPart(part, first, first + offset - before);
   }
   yield isStream ? END_MARK : encodeFooter(schema!, blocks);
-}
-
-/** A stream with the schema and one record batch. */
-function encodeBatch(schema: arrow.Schema, rows: readonly (readonly unknown[])[]): Uint8Array {
-  const columns = schema.fields.map(({ type }, index) => {
-    const visit = (add: (value: unknown) => void) => {
-      for (const row of rows) add(row[index]);
-    };
-    return arrow.columnFromValues(visit, type);
-  });
-  return arrow.tableToIPC(new arrow.Table(schema, columns), { format: "stream" })!;
 }
 
 /** Replaces the types that Flechette cannot build by others with the same values. */

@@ -23,6 +23,19 @@ export function mapFields(
   return { names, columns, present, shapes: () => undefined };
 }
 
+/** Whether no map has a key twice, or the key -0, which a Map would change. */
+export function haveDistinctKeys(maps: Int32Array, keys: Column): boolean {
+  const latestMaps = new Map<unknown, number>();
+  for (let at = 0; at < maps.length; at += 2) {
+    for (let entry = maps[at]!; entry < maps[at]! + maps[at + 1]!; entry++) {
+      const key = valueAt(keys, entry);
+      if (latestMaps.get(key) === at || Object.is(key, -0)) return false;
+      latestMaps.set(key, at);
+    }
+  }
+  return true;
+}
+
 /** For each map, its last entry with this key, or -1. */
 function findKey(
   key: Uint8Array,

@@ -28,7 +28,7 @@ import {
   levelsOf,
   placeLists,
 } from "./levels.ts";
-import { mapFields } from "./map-fields.ts";
+import { haveDistinctKeys, mapFields } from "./map-fields.ts";
 import { hasPlainNames, withNulls } from "./struct-column.ts";
 
 /** Makes a map of its pairs. */
@@ -172,7 +172,8 @@ export class NestedBatches {
     const isFlat = pair.children.every((it) => it.type && it.repetition === pair.repetition);
     const mayFind = isFlat && depth === ROOT && names?.every((it) => isWellFormed.call(it));
     return (rows, present) => {
-      const { at: pairsAt, items, isData, mayLack } = takeLists(rows, present);
+      const lists = takeLists(rows, present);
+      const { at: pairsAt, items, isData, mayLack } = lists;
       const at = (row: number) => {
         const pairs = pairsAt(row);
         return pairs === undefined ? undefined : this.#makeMap(pairs as Parameters<MakeMap>[0]);
@@ -182,7 +183,9 @@ export class NestedBatches {
         mayFind && keys instanceof TextPiece
           ? mapFields(names!, items!.places, keys, values!, mayLack)
           : undefined;
-      return { kind: "values", at: Object.assign(at, { some }), isData, mayLack };
+      const distinct = () => (haveDistinctKeys(items!.places, keys!) ? lists : undefined);
+      const pairs = this.#makeMap([]) instanceof Map ? distinct : undefined;
+      return { kind: "values", at: Object.assign(at, { some }), pairs, isData, mayLack };
     };
   }
 

@@ -34,6 +34,13 @@ export function cellsFor(
   return new NumberCells(memory, rowsMax, type !== "DOUBLE" && type !== "FLOAT");
 }
 
+export interface ColumnCells {
+  /** Adds a stored value. Returns its bytes, unless they were counted when it was stored. */
+  add(value: unknown): number;
+  addNulls?(rows: number): void;
+  clear(): void;
+}
+
 abstract class Cells {
   /** For each row, 1 if it has a value. */
   levels: Buffer;

@@ -19,9 +19,8 @@ import type { DataType } from "../../../types/data-type.ts";
 import { EXACT_DIGITS } from "../../../types/decimal.ts";
 import { DAY_MS } from "../../../types/times.ts";
 import { typeName } from "../../../types/type-names.ts";
-import { NumberCells, TextCells } from "./cells.ts";
-import { NestedCells } from "./nested-cells.ts";
-import type { ColumnCells, Feeding } from "./record-groups.ts";
+import type { Feeding } from "./cell-groups.ts";
+import { type ColumnCells, NumberCells, TextCells } from "./cells.ts";
 
 /** For numbers that become whole cells: the factor, and how far from zero they may be. */
 const WHOLES: Readonly<Record<string, readonly [factor: number, most: number]>> = {
@@ -82,9 +81,7 @@ export class ColumnFeed {
   prepare(source: Column | undefined, all: Int32Array): Feeding | undefined {
     const cells = this.#cells;
     if (source === undefined)
-      return cells instanceof NestedCells
-        ? undefined
-        : { add: (rows) => cells.addNulls(rows.length) };
+      return cells.addNulls && { add: (rows) => cells.addNulls!(rows.length) };
     const plain = withoutNull(source);
     if (cells instanceof NumberCells)
       return (

@@ -1,13 +1,18 @@
-/** Lists and structs that come as columns give the bytes of their records. */
+/** Lists, maps and structs that come as columns give the bytes of their records. */
 
 import fc from "fast-check";
 import { parquetMetadata } from "hyparquet";
 import { expect, test } from "vitest";
 import { onFastPath } from "../../../../test/support/fast-paths.ts";
+import { dataPage, int32s, parquetOfPages } from "../../../../test/support/parquet-file.ts";
+import { rewritten } from "../../../../test/support/rewritten-table.ts";
+import { tableOf } from "../../../../test/support/typed-tables.ts";
 import { type Column, columnOfFlags, FLAGS, rowRange } from "../../../api/batch.ts";
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { type DataType, structOf } from "../../../types/data-type.ts";
 import { typeNamed } from "../../../types/type-names.ts";
+import { twinOf } from "../../rows/twins.ts";
+import { parquet } from "../parquet.ts";
 import { parquetEncoder } from "./parquet-records.ts";
 
 const ROOM = { placed: undefined, blocks: { blockBytes: 1, flushIfLarge() {} } };
@@ -127,4 +132,54 @@ test("a row group ends after the same row, also within a batch", () => {
   expect(write({ kind: "list", item }, values.concat(values), 3000)?.equals(plain!)).toBe(true);
   expect(parquetMetadata(new Uint8Array(plain!).buffer).row_groups).toHaveLength(2);
   expect(shredded - before).toBe(18_000);
+});
+
+/** Returns how many of the table's maps were shredded. */
+async function expectSameMaps(item: DataType, table: Uint8Array): Promise<number> {
+  const type: DataType = { kind: "map", key: typeNamed("int32").type, item };
+  const [format, before] = [parquet().verbatim!.withTwins(["v"]), shredded];
+  const encoder = parquetEncoder([{ name: twinOf("v"), type }]);
+  expect(await rewritten(format, table, encoder, "batches")).toEqual(
+    await rewritten(format, table, encoder, "records"),
+  );
+  return shredded - before;
+}
+
+test("maps that are read as columns give the bytes of their records", async () => {
+  const item = structOf([{ name: "a", type: { kind: "list", item: { kind: "string" } } }]);
+  const entries = [
+    [9, null],
+    [2, { a: ["é", null] }],
+    [5, {}],
+    [1, { a: [] }],
+  ] as const;
+  const rows = Array.from({ length: 50 }, (_, n) => ({
+    v: n % 7 ? new Map<number, unknown>(entries.slice(n % 5)) : null,
+  }));
+  const table = await tableOf({ v: { kind: "map", key: typeNamed("int32").type, item } }, rows);
+  expect(await expectSameMaps(item, table)).toBe(49);
+});
+
+test("a map that has a key twice is written with its last value", async () => {
+  const pages = (...values: number[]) => [
+    dataPage(
+      3,
+      [
+        [0, 1, 0],
+        [1, 1, 1],
+      ],
+      int32s(...values),
+    ),
+  ];
+  const table = parquetOfPages(
+    [
+      { name: "v", repetition_type: "REQUIRED", num_children: 1, converted_type: "MAP" },
+      { name: "pair", repetition_type: "REPEATED", num_children: 2 },
+      { name: "key", repetition_type: "REQUIRED", type: "INT32" },
+      { name: "value", repetition_type: "REQUIRED", type: "INT32" },
+    ],
+    2,
+    [pages(7, 7, 7), pages(1, 2, 3)],
+  );
+  expect(await expectSameMaps(typeNamed("int32").type, table)).toBe(0);
 });

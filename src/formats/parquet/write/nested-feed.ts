@@ -1,5 +1,5 @@
 /**
- * Shreds a column of lists or structs whose items and fields are columns too, without making a
+ * Shreds a column of lists, maps or structs whose items and fields are columns too, without making a
  * value. Each leaf is fed like a flat column, and its cells are then spread among the empty ones.
  *
  * What always holds: the cells, their levels and their size are those that `nested-cells.ts` and
@@ -11,18 +11,19 @@ import {
   type Column,
   type InnerColumns,
   NO_COLUMN,
+  type ValueColumn,
   valueAt,
   withoutNull,
 } from "../../../api/batch.ts";
 import { type PageMemory, Room } from "../../../kernels/page-memory.ts";
-import { type DataType, isScalar } from "../../../types/data-type.ts";
+import { type DataType, isScalar, required } from "../../../types/data-type.ts";
 import type { WrittenColumn } from "../../records/column-types.ts";
 import { isAscending, placeItems } from "../../rows/list-items.ts";
 import { allFieldsOf } from "../../rows/record-shapes.ts";
+import type { Feeding } from "./cell-groups.ts";
 import { ColumnFeed, type Sizes } from "./column-feed.ts";
 import { storeOf, VALUE_BYTES } from "./column-stores.ts";
 import type { Levels, NestedCells, NestedLeaf } from "./nested-cells.ts";
-import type { Feeding } from "./record-groups.ts";
 
 /** The cells that each leaf below a node gets. Those with the node's own level have a value there. */
 interface Cells {
@@ -69,7 +70,7 @@ export class NestedFeed {
     };
   }
 
-  /** Undefined if the type has a map. */
+  /** Undefined for a type that is not complete. */
   #node(type: DataType, outer: Levels): Prepare | undefined {
     if (isScalar(type)) return this.#leaf(type, outer);
     const own = { ...outer, definition: outer.definition + Number(!type.isRequired) };
@@ -79,8 +80,19 @@ export class NestedFeed {
       if (!fields.every((it) => it !== undefined)) return undefined;
       return structNode(new Room(this.#memory), names, fields, outer.definition, own.definition);
     }
-    if (type.kind !== "list") return undefined;
     const inner = { definition: own.definition + 1, repetition: own.repetition + 1 };
+    if (type.kind === "map") {
+      const [key, item] = [this.#node(required(type.key), inner), this.#node(type.item, inner)];
+      const lists =
+        key &&
+        item &&
+        listNode(new Room(this.#memory), pairNode(key, item), outer.definition, inner);
+      return (
+        lists &&
+        ((source, ...rest) => lists((source as ValueColumn).pairs?.() ?? NO_COLUMN, ...rest))
+      );
+    }
+    if (type.kind !== "list") return undefined;
     const item = this.#node(type.item, inner);
     return item && listNode(new Room(this.#memory), item, outer.definition, inner);
   }
@@ -158,6 +170,21 @@ function structNode(
         for (let cell = 0, at = first; cell < outer.length; cell++)
           if (outer[cell] === absent && starts[at]! < starts[++at]!) definitions[cell] = own;
         for (const it of all) it.add(starts[first]!, starts[end]!, { definitions, repetitions });
+      },
+    };
+  };
+}
+
+function pairNode(...parts: readonly Prepare[]): Prepare {
+  return (source, rows, cellsMax) => {
+    const { columns } = (source as ValueColumn).inner!;
+    const [keys, items] = parts.map((prepare, at) => prepare(columns[at]!, rows, cellsMax));
+    if (keys === undefined || items === undefined) return undefined;
+    return {
+      bytesOf: (...range) => keys.bytesOf(...range) + items.bytesOf(...range),
+      add(...cells) {
+        keys.add(...cells);
+        items.add(...cells);
       },
     };
   };

@@ -10,9 +10,10 @@ import { show } from "../../../base/wording/show.ts";
 import type { ScalarType } from "../../../types/data-type.ts";
 import { scalarOf } from "../../../types/scalars.ts";
 import { typeNamed } from "../../../types/type-names.ts";
+import { storerOf } from "./cell-groups.ts";
 import type { ParquetOutputKind } from "./column-kinds.ts";
 import { elementsOf, leafStore } from "./column-stores.ts";
-import { RecordGroups, storerOf } from "./record-groups.ts";
+import { RecordGroups } from "./record-groups.ts";
 
 /** The name and the type of a column. */
 export interface ParquetOutputColumn {

@@ -6,7 +6,6 @@
 import type { KeyValue } from "hyparquet";
 import { noteFastPath } from "../../../base/fast-paths.ts";
 import { FineDate } from "../../../base/fine-date.ts";
-import { Room } from "../../../kernels/page-memory.ts";
 import { type DataType, isScalar } from "../../../types/data-type.ts";
 import { scalarOf } from "../../../types/scalars.ts";
 import type { WrittenColumn } from "../../records/column-types.ts";
@@ -15,11 +14,12 @@ import { rowOf } from "../../records/record-values.ts";
 import { rowValues } from "../../rows/make-row.ts";
 import { encodeGeoEntries, GEO } from "../geo-metadata.ts";
 import { ARROW_SCHEMA } from "../parquet-metadata.ts";
+import { type NamedFeed, storerOf } from "./cell-groups.ts";
 import { ColumnFeed } from "./column-feed.ts";
 import { elementsOf, type Store, storeOf } from "./column-stores.ts";
 import { NestedCells } from "./nested-cells.ts";
 import { NestedFeed } from "./nested-feed.ts";
-import { type Feeding, RecordGroups, storerOf } from "./record-groups.ts";
+import { RecordGroups } from "./record-groups.ts";
 
 /** `metadata` goes into the footer. */
 export function parquetEncoder(
@@ -47,35 +47,25 @@ export function parquetEncoder(
     open() {
       const groups = new RecordGroups(elements);
       const { memory, cells } = groups;
-      const feeds = columns.map(
-        ({ type }, i) => new ColumnFeed(memory, type, cells[i]!, stores[i]!, size),
-      );
-      const shredders = cells.map((it, i) =>
-        it instanceof NestedCells ? new NestedFeed(memory, columns[i]!, it, size) : undefined,
-      );
-      const room = new Room(memory);
-      let sources = new Map<string, number>();
-      let sourceNames: readonly string[] = [];
+      const feeds = cells.map((own, i): NamedFeed => {
+        const { name, type } = columns[i]!;
+        const feed = new ColumnFeed(memory, type, own, stores[i]!, size);
+        const shredder =
+          own instanceof NestedCells ? new NestedFeed(memory, columns[i]!, own, size) : undefined;
+        return {
+          name,
+          prepare(source, rows) {
+            const shredded = shredder?.prepare(source, rows);
+            if (shredded) noteFastPath("shredded columns", rows.length);
+            return shredded ?? feed.prepare(source, rows);
+          },
+        };
+      });
       return {
         append: (part, values) => groups.addRow(part, values, size.bytes),
         appendBatch(part, batch) {
-          const { names } = batch;
-          if (names !== sourceNames) sources = new Map(names.map((name, index) => [name, index]));
-          sourceNames = names;
-          const rows = room.int32s(batch.rows.length);
-          rows.set(batch.rows);
-          const feedings: Feeding[] = [];
           size.heldBytes = 0;
-          for (const [index, { name }] of columns.entries()) {
-            const source = batch.columns[sources.get(name) ?? -1];
-            const shredded = shredders[index]?.prepare(source, rows);
-            if (shredded) noteFastPath("shredded columns", rows.length);
-            const feeding = shredded ?? feeds[index]!.prepare(source, rows);
-            if (feeding === undefined) return false;
-            feedings.push(feeding);
-          }
-          groups.addRows(part, feedings, rows);
-          return true;
+          return groups.addBatch(part, batch, feeds);
         },
         finish: (part) => groups.finish(part, metadata),
       };

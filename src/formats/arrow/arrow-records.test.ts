@@ -1,0 +1,43 @@
+/** Batches and records give the same Arrow file, which holds the values of its input. */
+
+import { tableFromIPC } from "@uwdata/flechette";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { readFormat } from "../../../test/support/read-format.ts";
+import { rewritten } from "../../../test/support/rewritten-table.ts";
+import { tableOf, typesOf } from "../../../test/support/typed-tables.ts";
+import { parquet } from "../parquet/parquet.ts";
+import { arrow } from "./arrow.ts";
+import { arrowEncoder } from "./arrow-records.ts";
+
+test("arrowEncoder writes columns of any scalar type", async () => {
+  const tables = typesOf(0)
+    // Arrow has other forms of these.
+    .filter(([type]) => !/^(interval|encoded)$/.test(type.kind) && !("isInt96" in type))
+    .chain(([type, values]) => fc.tuple(fc.constant(type), fc.array(values, { minLength: 1 })));
+  await fc.assert(
+    fc.asyncProperty(tables, async ([type, values]) => {
+      const table = await tableOf(
+        { v: type },
+        values.map((v) => ({ v })),
+      );
+      const encoder = arrowEncoder([{ name: "v", type }], false);
+      const file = await rewritten(parquet(), table, encoder, "batches");
+      expect(file).toEqual(await rewritten(parquet(), table, encoder, "records"));
+      expect(await readFormat(arrow(), file)).toEqual(await readFormat(parquet(), table));
+    }),
+    { numRuns: 200 },
+  );
+});
+
+test("a record batch ends after the same row, also within a batch", async () => {
+  const rows = Array.from({ length: 9000 }, (_, n) => ({
+    s: n % 9 ? "é".repeat(1000 + (n % 300)) : undefined,
+  }));
+  const columns = [{ name: "s", type: { kind: "string" } }] as const;
+  const [table, encoder] = [await tableOf(columns, rows), arrowEncoder(columns, false)];
+  const file = await rewritten(parquet(), table, encoder, "batches");
+  expect(file.equals(await rewritten(parquet(), table, encoder, "records"))).toBe(true);
+  expect(tableFromIPC(file).children[0]!.data).toHaveLength(2);
+  expect((await readFormat(arrow(), file, [1000])).records).toEqual(rows);
+});

@@ -322,6 +322,24 @@ describe("ndjson({ columns }) in a slot", () => {
       expect(byKernel).toBeGreaterThan(10);
   });
 
+  test("applies a time zone to the times of a column that name none", () => {
+    const ends = ["", " 02:00:00", "T02:00:00.500", "T02:00:00Z", "T02:00:00-01:00"];
+    const content = ends
+      .map((it) => `{"a":"2025-07-01${it}"}\n`)
+      .join("")
+      .repeat(3);
+    const columns = new JsonColumns({ a: "date" }, undefined, { timeZone: "Europe/Oslo" });
+    const [expected, kinds] = [recordsOf(open(content, { columns })), new Set<string>()];
+    const memory = borrowSlotMemory(16 * MIB);
+    const found = recordsOf(open(content, { columns }), ({ rows, columns: [a] }) => {
+      kinds.add(a!.kind);
+      return Array.from(rows, (row) => ({ a: valueAt(a!, row) }));
+    });
+    returnSlotMemory(memory);
+    expect(found).toEqual(expected);
+    if (process.env.SHEAF_KERNELS !== "off") expect([...kinds]).toEqual(["date"]);
+  });
+
   const many = Array.from({ length: 200 }, (_, index) => `"p${index}":${index},`).join("");
   test.each<[string, string | Buffer, NdjsonColumns]>([
     [

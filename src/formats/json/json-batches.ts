@@ -14,6 +14,7 @@ import {
 } from "../../api/batch.ts";
 import { noteFastPath } from "../../base/fast-paths.ts";
 import { copyDate } from "../../base/fine-date.ts";
+import { zoneNamed } from "../../types/time-zones.ts";
 import { isInstant, type TypeName, typeNamed } from "../../types/type-names.ts";
 import { BatchRows } from "../rows/batch-rows.ts";
 import { type CellRange, cellsAt } from "./cell-range.ts";
@@ -40,6 +41,7 @@ import {
   type WantedProperty,
 } from "./json-columns.ts";
 import { LineColumns } from "./line-columns.ts";
+import { placeLocalTimes } from "./local-times.ts";
 import { NestedValues } from "./nested-values.ts";
 
 /** The types whose values are those of their cells. */
@@ -218,7 +220,12 @@ export class JsonBatches {
     const batched = this.#batched!;
     if (kind === "bigint" || kind === "int64") return batched.bigintsOf(range);
     if (kind in CELLS_OF) return batched.columnOf(range, name, this.#parser.lists?.get(name));
-    return timeZone !== undefined && isInstant(kind) ? undefined : batched.exactOf(range, kind);
+    const column = batched.exactOf(range, kind);
+    if (timeZone === undefined || !isInstant(kind)) return column;
+    const isPlaced =
+      column?.kind === "date" &&
+      placeLocalTimes(column.values, this.#scratch!, range, zoneNamed(timeZone));
+    return isPlaced ? column : undefined;
   }
 
   /** The first line that has to be parsed, or `limit`. */

@@ -12,11 +12,15 @@ const POINT = 0x2e;
 const SLASH = 0x2f;
 const COLON = 0x3a;
 const BLANK = 0x20;
+const LETTER_A = 0x41;
+const LETTER_M = 0x4d;
+const LETTER_P = 0x50;
 const LETTER_T = 0x54;
 const LETTER_Z = 0x5a;
 /** A number with at most this many digits is exact, and so is its division by a power of ten. */
 const DIGITS_MAX = 15;
 const POWERS = Array.from({ length: DIGITS_MAX + 1 }, (_, exponent) => 10 ** exponent);
+const HOUR_MS = 3_600_000;
 const MONTH_DAYS = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
 /** Parses the number in bytes[start, end). `decimal` is the decimal sign; -1 allows none. */
@@ -53,8 +57,8 @@ export function hasLeadingZero(bytes: Uint8Array, start: number): boolean {
 
 /**
  * Parses the date in bytes[start, end) to milliseconds since 1970. It accepts `2024-03-15`, with an
- * `order` also `15.03.2024` or `3/15/2024`, and after these ` 9:34`, ` 12:34:56` or `T12:34:56.789`.
- * With `mayBeUtc`, a `Z` may follow.
+ * `order` also `15.03.2024` or `3/15/2024`, and after these ` 9:34`, ` 12:34:56` or
+ * `T12:34:56.789`. ` AM` or ` PM` may follow, and with `mayBeUtc` a `Z`.
  */
 export function plainTime(
   bytes: Uint8Array,
@@ -86,6 +90,7 @@ export function plainTime(
     return Number.NaN;
   at += at === start ? 10 : 4;
   const midnight = epochDay(year, month, day) * DAY_MS;
+  if (bytes[end - 1] === LETTER_M) return midnight + twelveHourClockIn(bytes, at, end);
   const last = mayBeUtc && bytes[end - 1] === LETTER_Z ? end - 1 : end;
   return at === end ? midnight : midnight + clockIn(bytes, at, last);
 }
@@ -104,6 +109,13 @@ function clockIn(bytes: Uint8Array, start: number, end: number): number {
     end === colon + (hasMs ? 10 : hasSeconds ? 6 : 3);
   if (!(isTime && hour < 24 && minute < 60 && second < 60)) return Number.NaN;
   return ((hour * 60 + minute) * 60 + second) * 1000 + (hasMs ? digitsIn(bytes, end - 3, end) : 0);
+}
+
+function twelveHourClockIn(bytes: Uint8Array, start: number, end: number): number {
+  const ms = bytes[end - 3] === BLANK ? clockIn(bytes, start, end - 3) : Number.NaN;
+  const isAfternoon = bytes[end - 2] === LETTER_P;
+  const isTime = ms >= HOUR_MS && ms < 13 * HOUR_MS && (isAfternoon || bytes[end - 2] === LETTER_A);
+  return isTime ? (ms % (12 * HOUR_MS)) + (isAfternoon ? 12 * HOUR_MS : 0) : Number.NaN;
 }
 
 function isDigit(byte: number | undefined): boolean {

@@ -182,3 +182,13 @@ test("a boolean is a word of several languages", () => {
   );
   expect(read("maybe", "boolean")).toBe("bad");
 });
+
+test("plainTime reads each time of a 12-hour clock, and no other", () => {
+  for (let hour = 0; hour < 25; hour++) {
+    for (const rest of [":00 AM", ":59:59 PM", ":30 XM"]) {
+      const text = `3/15/2024 ${hour}${rest}`;
+      const fast = new Date(plainTime(Buffer.from(text), 0, text.length, "mdy", true));
+      expect(fast.toJSON() ?? "bad").toBe(read(text, "date", { dates: "mdy" }));
+    }
+  }
+});

@@ -1,6 +1,6 @@
 /**
- * Shreds a column of lists, maps or structs whose items and fields are columns too, without making a
- * value. Each leaf is fed like a flat column, and its cells are then spread among the empty ones.
+ * Shreds a column of lists, maps or structs whose items and fields are columns too, without making
+ * a value. Each leaf is fed like a flat column, and its cells are then spread among the empty ones.
  *
  * What always holds: the cells, their levels and their size are those that `nested-cells.ts` and
  * `storeOf` give for the same values.
@@ -25,7 +25,9 @@ import { ColumnFeed, type Sizes } from "./column-feed.ts";
 import { storeOf, VALUE_BYTES } from "./column-stores.ts";
 import type { Levels, NestedCells, NestedLeaf } from "./nested-cells.ts";
 
-/** The cells that each leaf below a node gets. Those with the node's own level have a value there. */
+/**
+ * The cells that each leaf below a node gets. Those with the node's own level have a value there.
+ */
 interface Cells {
   readonly definitions: Uint16Array;
   readonly repetitions: Uint16Array;

@@ -288,8 +288,10 @@ test("describeUserError: the misuse of a bigint of ndjson() names the option tha
   const other = await described(misuse, "const id: any = 2n;");
   expect(other.message).not.toContain("ndjson");
   const read = await described(misuse, "const ndjson = () => 2n;\nconst id: any = ndjson();");
-  expect(read.message).toMatch(/^TypeError: Cannot mix BigInt.*\nndjson\(\) gives.* parquet\(\) and/);
+  expect(read.message).toMatch(/^TypeError: Cannot mix BigInt.*\nndjson\(\) gives integers beyond/);
   expect(read.message).toContain('ndjson({ bigIntegers: "string" })');
+  const nested = await described(misuse, "const parquet = () => 2n;\nconst id: any = parquet();");
+  expect(nested.message).toMatch(/BigInt.*\nparquet\(\) and arrow\(\) give each 64-bit/);
 });
 
 test("describeUserError: a long message is cut, with its length", async () => {

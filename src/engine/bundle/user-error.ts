@@ -45,11 +45,19 @@ const MISSING_MODULE_WORDS =
   `machine that runs the job. ${COMPUTED_PATHS}`;
 /** Errors of JavaScript and of codecs about a bigint where a number was expected. */
 const BIGINT_MISUSE = /BigInt|\(a bigint\)/;
-const BIGINT_WORDS =
-  "ndjson() gives integers beyond 2^53 - 1 as bigint, because a number would round them. To " +
-  'change this, use ndjson({ bigIntegers: "string" }) or ndjson({ bigIntegers: "number" }). ' +
-  "parquet() and arrow() also give each 64-bit integer in a list, a map or a struct as bigint. " +
-  "Convert it with Number().";
+/** Each for a job whose code names such a format. */
+const BIGINT_ADVICE = [
+  [
+    /ndjson/,
+    "ndjson() gives integers beyond 2^53 - 1 as bigint, because a number would round them. To " +
+      'change this, use ndjson({ bigIntegers: "string" }) or ndjson({ bigIntegers: "number" }).',
+  ],
+  [
+    /\b(parquet|arrow)\b/,
+    "parquet() and arrow() give each 64-bit integer in a list, a map or a struct as bigint. " +
+      "Convert it with Number().",
+  ],
+] as const;
 const CAUSES_SHOWN_MAX = 5;
 const ERRORS_SHOWN_MAX = 3;
 const MODULE_ADDRESSES = new RegExp(`${MODULE_ADDRESS}[A-Za-z0-9+/=]*`, "g");
@@ -111,9 +119,11 @@ function describe(
     bundle,
   );
   const lacksModule = chain.some((value) => MISSING_MODULE.has(textAt(value, "code")));
-  const misusesBigint = BIGINT_MISUSE.test(words) && bundle.code.includes("ndjson");
+  const onBigints = BIGINT_ADVICE.flatMap(([format, advice]) =>
+    BIGINT_MISUSE.test(words) && format.test(bundle.code) ? advice : [],
+  );
   const lacksFile = chain.find((value) => textAt(value, "code") === "ENOENT");
-  const other = misusesBigint ? BIGINT_WORDS : fileAdvice(textAt(lacksFile, "path"), bundle);
+  const other = onBigints.join("\n") || fileAdvice(textAt(lacksFile, "path"), bundle);
   const advice = lacksModule ? MISSING_MODULE_WORDS : other;
   return {
     message: advice === undefined ? words : `${words}\n${advice}`,

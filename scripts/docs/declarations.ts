@@ -116,8 +116,9 @@ function withoutInternals(statement: string): string {
   const lines = statement.split("\n").filter((line) => line.trim() !== "#private;");
   const kept: string[] = [];
   let isInternal = false;
-  for (const line of lines) {
-    if (/^ {4}\/\*\*.*@internal.*\*\/$/.test(line)) {
+  // A member's comment counts as one line.
+  for (const line of lines.join("\n").match(/^ {4}\/\*\*[\s\S]*?\*\/$|^.*$/gm)!) {
+    if (/^ {4}\/\*\*.*@internal.*\*\/$/s.test(line)) {
       isInternal = true;
     } else if (isInternal) {
       // The member ends with the first line of the same indentation that ends with a semicolon.

@@ -41,3 +41,25 @@ test("a record batch ends after the same row, also within a batch", async () => 
   expect(tableFromIPC(file).children[0]!.data).toHaveLength(2);
   expect((await readFormat(arrow(), file, [1000])).records).toEqual(rows);
 });
+
+test.each([0, 1, 3])(
+  "microseconds keep their instant if their footer names the unit %i",
+  async (unit) => {
+    const stated = { typeId: 10, unit, timezone: "Asia/Tokyo" };
+    const item = { kind: "timestamp", unit: "us", isUtc: true } as const;
+    const list = { typeId: 12, children: [{ name: "item", nullable: true, type: stated }] };
+    const columns = [
+      { name: "at", type: { ...item, arrow: JSON.stringify({ type: stated }) } },
+      { name: "all", type: { kind: "list", item, arrow: JSON.stringify({ type: list }) } },
+    ] as const;
+    const rows = [{ at: new Date(17e11), all: [new Date(17e11)] }];
+    const file = await rewritten(
+      parquet(),
+      await tableOf(columns, rows),
+      arrowEncoder(columns, false),
+      "records",
+    );
+    expect((await readFormat(arrow(), file)).records).toEqual(rows);
+    expect(tableFromIPC(file).schema.fields[0]!.type).toMatchObject({ timezone: "Asia/Tokyo" });
+  },
+);

@@ -9,7 +9,7 @@ import type { ByteWriter } from "../../base/bytes/bytes.ts";
 import { readPart } from "../../files/commit/one-file/join-parts.ts";
 import type { StoredPart } from "../../files/commit/one-file/output-file.ts";
 import { DAY_MS } from "../../types/times.ts";
-import { arrowFields } from "../parquet/arrow-schema.ts";
+import { arrowFields, fieldOf } from "../parquet/arrow-schema.ts";
 import { CellGroups, storerOf } from "../parquet/write/cell-groups.ts";
 import type { ColumnCells } from "../parquet/write/cells.ts";
 import { ColumnFeed } from "../parquet/write/column-feed.ts";
@@ -41,7 +41,10 @@ export function arrowEncoder(
   columns: readonly WrittenColumn[],
   isStream: boolean,
 ): RecordEncoder<unknown[]> {
-  const start = encodeSchema({ fields: arrowFields(columns).map(buildable) });
+  const fields = arrowFields(columns).map((it, at) =>
+    withUnitsOf(buildable(it), fieldOf(columns[at]!)),
+  );
+  const start = encodeSchema({ fields });
   // The types have travelled as JSON, and decoding gives them their typed arrays again.
   const { schema } = arrow.tableFromIPC(start);
   const kinds = columns.map(({ type }, index) => cellKindOf(schema.fields[index]!.type, type));
@@ -159,6 +162,18 @@ export async function* joinArrow(
     if (first !== undefined) yield* readPart(part, first, first + offset - before);
   }
   yield isStream ? END_MARK : encodeFooter(schema!, blocks);
+}
+
+/** The schema in a Parquet footer has the units from before pyarrow coerced the timestamps. */
+function withUnitsOf(field: arrow.Field, stored: arrow.Field | undefined): arrow.Field {
+  const [{ type }, own] = [field, stored?.type];
+  if (type.typeId === Type.Timestamp && own?.typeId === Type.Timestamp) {
+    const isAdapted = countsSeconds(type) && own.unit === arrow.TimeUnit.MILLISECOND;
+    return isAdapted ? field : { ...field, type: { ...type, unit: own.unit } };
+  }
+  if (!("children" in type) || own === undefined) return field;
+  const children = type.children.map((it, at) => withUnitsOf(it, childrenOf(own)[at]));
+  return { ...field, type: { ...type, children } as arrow.DataType };
 }
 
 /** Replaces the types that Flechette cannot build by others with the same values. */

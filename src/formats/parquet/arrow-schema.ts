@@ -55,7 +55,8 @@ function jsonOf({ type, metadata }: arrow.Field): string {
   });
 }
 
-function fieldOf({ name, type }: Field): arrow.Field {
+/** Without what its `arrow` trait says. */
+export function fieldOf({ name, type }: Field): arrow.Field {
   const isExtension = type.kind === "uuid" || type.kind === "json";
   const metadata = isExtension ? new Map([[EXTENSION, `arrow.${type.kind}`]]) : null;
   return arrow.field(name, arrowTypeOf(type), !type.isRequired, metadata as Map<string, string>);

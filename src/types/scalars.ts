@@ -10,6 +10,7 @@ import { Decimal, decimalOf, powerOfTen, unscaledAt, unscaler } from "./decimal.
 import {
   clockNanos,
   clockText,
+  DATE_MS_MAX,
   DAY_MS,
   dateOf,
   TICKS_PER_MS,
@@ -39,7 +40,6 @@ export interface Scalar {
   readonly isMutable?: boolean;
 }
 
-const DATE_MS_MAX = 8.64e15;
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 const BASE64 = /^[A-Za-z\d+/]*={0,2}$/;
 

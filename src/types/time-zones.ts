@@ -3,9 +3,9 @@
  * slow, so it is asked once for each day. No zone changes its offset twice within a day.
  */
 
-import { FineDate, nanosOf } from "../base/fine-date.ts";
+import { FineDate, FRACTIONS_END_MS, nanosOf } from "../base/fine-date.ts";
 import { show } from "../base/wording/show.ts";
-import { DAY_MS } from "./times.ts";
+import { DATE_MS_MAX, DAY_MS } from "./times.ts";
 
 /** Each cache is emptied when it has this many entries. */
 const CACHED_MAX = 50_000;
@@ -44,13 +44,24 @@ export class TimeZone {
       before !== after &&
       this.offsetMs(clockMs - before) !== before &&
       this.offsetMs(clockMs - after) === after;
-    return clockMs - (isAfter ? after : before);
+    const ms = clockMs - (isAfter ? after : before);
+    if (Math.abs(ms) > DATE_MS_MAX)
+      throw new RangeError("Its time zone moves a time beyond the range of a Date.");
+    return ms;
   }
 
   /** As `instantOf`, for a wall-clock time that was read as UTC. */
   place(clock: Date): Date {
     const [ms, nanos] = [this.instantOf(clock.getTime()), nanosOf(clock)];
     return nanos === 0 ? new Date(ms) : new FineDate(ms, nanos);
+  }
+
+  /** As `place`, for a `timeValue`. NaN if such a number cannot hold the result. */
+  placeValue(clock: number): number {
+    const ms = this.instantOf(Math.floor(clock));
+    const micros = Math.round((clock - Math.floor(clock)) * 1000);
+    if (micros === 0) return ms;
+    return ms >= 0 && ms < FRACTIONS_END_MS ? (ms * 1000 + micros) / 1000 : Number.NaN;
   }
 
   #offsetsOf(day: number): DayOffsets {
@@ -64,7 +75,8 @@ export class TimeZone {
     return [before, after, high];
   }
 
-  #ask(ms: number): number {
+  #ask(given: number): number {
+    const ms = Math.max(-DATE_MS_MAX, Math.min(given, DATE_MS_MAX));
     const [, sign, hours = 0, minutes = 0, seconds = 0] =
       /GMT(.)(\d+):(\d+)(?::(\d+))?/.exec(this.#format.format(ms)) ?? [];
     const size = ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;

@@ -3,6 +3,7 @@
 import { FineDate, nanosOf } from "../base/fine-date.ts";
 import type { TimeUnit } from "./data-type.ts";
 
+export const DATE_MS_MAX = 8.64e15;
 export const DAY_MS = 86_400_000;
 export const TICKS_PER_MS: Readonly<Record<TimeUnit, number>> = { ms: 1, us: 1000, ns: 1_000_000 };
 export const UNIT_NAMES = { ms: "milliseconds", us: "microseconds", ns: "nanoseconds" } as const;

@@ -80,6 +80,21 @@ describe.each([
     expect([folder.read("out.ndjson"), compiled]).toEqual(["23\n0\n2\n-1\n23\n23\n23\n23\n", 8]);
   });
 
+  test.each([
+    ["1970-01-01T00:00:00.000001", "1969-12-31T23:00:00.000001Z"],
+    ["1970-01-01T01:00:00.000007", "1970-01-01T00:00:00.000007Z"],
+    ["+275760-09-13T00:00:00", "+275760-09-12T22:00:00Z"],
+  ])("timeZone makes %s the key %s", async (local, instant) => {
+    using folder = new RunFolder({
+      other: await tableOf({ v: "timestamp(us,UTC)" }, [{ v: instant }]),
+    });
+    const table = await tableIn(folder, tableOf({ v: "timestamp(us)" }, [{ v: local }]));
+    const both = from(format({ timeZone: "Europe/Berlin" }), table).concat(
+      from(parquet(), { path: folder.at("other") }),
+    );
+    expect(await both.distinct().toArray()).toHaveLength(1);
+  });
+
   test("timeZone applies to strings that name no zone", async () => {
     using folder = new RunFolder({});
     const files = ["14:00:00", "13:00:00+01:00"].map((it) => fileOf("string", `2025-07-01T${it}`));

@@ -9,7 +9,7 @@ const DATE_BYTES = 12;
 /** A clock has only bytes from the one to the other. A zone has a sign or a letter. */
 const [POINT, COLON] = [0x2e, 0x3a];
 
-/** Moves those that name no zone. False if one has a fraction of a millisecond. */
+/** Moves those that name no zone. False if a number cannot hold a result. */
 export function placeLocalTimes(
   times: Float64Array,
   { all, bytes }: JsonCells,
@@ -22,8 +22,8 @@ export function placeLocalTimes(
     let at = all[word + 1]! + DATE_BYTES;
     while (at < end && bytes[at]! >= POINT && bytes[at]! <= COLON) at++;
     if (at < end) continue;
-    if (!Number.isInteger(times[row])) return false;
-    times[row] = zone.instantOf(times[row]!);
+    times[row] = zone.placeValue(times[row]!);
+    if (Number.isNaN(times[row])) return false;
   }
   return true;
 }

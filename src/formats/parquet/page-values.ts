@@ -171,8 +171,7 @@ export class PageValues {
     if (kernel === undefined || fill(kernel, at, to.byteOffset, count) === 0) return false;
     const numbers = { kind, values: to.subarray(0, count), mayLack: false };
     if (exact !== undefined && exactColumn(numbers, exact) === undefined) return false;
-    if (this.#zone) placeAll(numbers.values, this.#zone);
-    return true;
+    return this.#zone === undefined || placeAll(numbers.values, this.#zone);
   }
 
   #dictionaryOf(stored: StoredValues): ColumnDictionary {
@@ -230,6 +229,7 @@ export class PageValues {
   }
 }
 
-function placeAll(times: Float64Array, zone: TimeZone): void {
-  for (let at = 0; at < times.length; at++) times[at] = zone.instantOf(times[at]!);
+function placeAll(times: Float64Array, zone: TimeZone): boolean {
+  for (let at = 0; at < times.length; at++) times[at] = zone.placeValue(times[at]!);
+  return !times.includes(Number.NaN);
 }

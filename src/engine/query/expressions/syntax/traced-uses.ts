@@ -63,10 +63,19 @@ export function tracedUsesOf(
   );
   flows.call(f.root, ARGUMENTS[given]);
   // Another spread may have given the copy an iterator, which can read any field.
-  const { spread, ...found } = uses;
-  const touched = new Set(found.touched.map((path) => JSON.stringify(path)));
-  found.kept.push(...spread.filter((path) => touched.has(JSON.stringify([...path, AS_LIST]))));
-  return { ...found, results: flows.results };
+  const touched = new Set(uses.touched.map((path) => JSON.stringify(path)));
+  const iterated = uses.spread.filter((path) => touched.has(JSON.stringify([...path, AS_LIST])));
+  return {
+    touched: distinct(uses.touched),
+    kept: distinct([...uses.kept, ...iterated]),
+    results: distinct(flows.results),
+    callsArrayFrom: uses.callsArrayFrom,
+  };
+}
+
+/** Each field that is pushed to a list is found again at each mention of that list. */
+function distinct<T>(all: readonly T[]): T[] {
+  return [...new Map(all.map((it) => [JSON.stringify(it), it])).values()];
 }
 
 interface Found {

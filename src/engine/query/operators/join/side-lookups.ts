@@ -14,8 +14,8 @@ import { fieldUsesOf, inputUse } from "../../expressions/field-uses.ts";
 import { isOpen, mayNotEnd } from "../../expressions/loops.ts";
 import { type FieldUse, type FieldUses, NO_USES, usesEachItem } from "../../expressions/uses.ts";
 import { field, has, isSame, nodesOf, pathOf, transform } from "../../expressions/walk.ts";
-import { resultUse } from "../../physical/add-writers.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
+import { resultUse } from "../../physical/used-fields.ts";
 import { changeableColumns, hasAll } from "../batches/batch-loops.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
 import {

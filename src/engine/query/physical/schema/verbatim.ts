@@ -1,7 +1,8 @@
 /**
  * Carries columns to the output as the input has them, where their JavaScript values lose
- * something: the text `3.10` of a number in CSV, or the order of a map's keys in Parquet. The reader
- * adds a hidden *twin* of such a column, operators copy it along, and the writer takes the twin.
+ * something: the text `3.10` of a number in CSV, or the order of a map's keys in Parquet. The
+ * reader adds a hidden *twin* of such a column, operators copy it along, and the writer takes the
+ * twin.
  *
  * What always holds: no function can see a twin, and none can have changed its column.
  */
@@ -10,9 +11,9 @@ import { type DataType, fieldNames, isProven, memberOf } from "../../../../types
 import { resultOf } from "../../expressions/expression.ts";
 import type { FieldUse, Path } from "../../expressions/uses.ts";
 import { has } from "../../expressions/walk.ts";
-import { usedFields } from "../add-writers.ts";
 import { PASSES } from "../graph-builder.ts";
 import type { Graph, Operator, OperatorOf } from "../operators.ts";
+import { usedFields } from "../used-fields.ts";
 import { inputsOf, type Origin, originsIn } from "./lineage.ts";
 import { type Schemas, spreadFields, typeOf } from "./schemas.ts";
 
@@ -62,8 +63,8 @@ export function planTwins(
 }
 
 /**
- * What is used of each operator's records, if these `distinct`s may compare a twin. Those on its way
- * to the output may, since records that are written differently are different.
+ * What is used of each operator's records, if these `distinct`s may compare a twin. Those on its
+ * way to the output may, since records that are written differently are different.
  */
 function usesByCompared(graph: Graph, names: string[]): (distincts: number[]) => FieldUse[] {
   const known = new Map<string, FieldUse[]>();

@@ -1,0 +1,139 @@
+/** Finds the fields that each operator's records must have, from the outputs back to the inputs. */
+
+import { type Expression, yieldedBy } from "../expressions/expression.ts";
+import { dataUse, fieldOf, inputUse, sideUse } from "../expressions/field-uses.ts";
+import { isOfData } from "../expressions/item-uses.ts";
+import {
+  bothUses,
+  type FieldUse,
+  listUse,
+  NO_USES,
+  useAt,
+  usesEachItem,
+  withItemsOf,
+} from "../expressions/uses.ts";
+import {
+  functionsAt,
+  type Graph,
+  isFilter,
+  type Operator,
+  pickedUses,
+  wholeUseOf,
+} from "./operators.ts";
+
+/**
+ * For each operator, what later ones use of its records. Of one that makes the rows of `Picked`,
+ * these are the records in the rows. `needed` has the fields that are needed of the last operators.
+ */
+export function usedFields(
+  operators: readonly Operator[],
+  graph: Graph,
+  needed: ReadonlyMap<Operator, readonly string[]>,
+): FieldUse[] {
+  const { expressions, tracedUses } = graph;
+  const plain = withPlainData(operators, graph);
+  const used: FieldUse[] = operators.map(() => NO_USES);
+  /** The `pickedUses` of an operator, by the map that makes its rows. */
+  const ofRows = new Map<number, FieldUse[]>();
+  for (const [{ id }, names] of needed) used[id] = new Map(names.map((name) => [name, "kept"]));
+  for (const operator of [...operators].reverse()) {
+    const stored =
+      operator.kind === "repeat" ? [...operator.needs, operator.after] : operator.needs;
+    for (const it of stored) {
+      const use = useOfStored(operator, resultUse(used, operator), it, graph);
+      used[it.id] =
+        typeof use === "object" && !usesEachItem(use) ? bothUses(used[it.id], use)! : "kept";
+    }
+    const wanted = used[operator.id]!;
+    const getsData = operator.parents.every(({ id }) => plain.has(id));
+    const useBy = (e: Expression, result: FieldUse) => {
+      const use = getsData ? dataUse(e, result) : inputUse(e, result);
+      return typeof use === "object" ? withItemsOf(use, tracedUses.get(e)?.(result)) : use;
+    };
+    // What is read keeps a lacking field absent, so it may be less than a function's `uses`.
+    const readBy = (by: object | string | undefined, result: FieldUse = "kept"): FieldUse => {
+      if (by === undefined) return NO_USES;
+      if (typeof by === "string") return useAt([by], result);
+      const use = useBy(expressions.get(by)!, result) ?? NO_USES;
+      return typeof use === "object" ? use : "kept";
+    };
+    const ofValues = pickedUses(graph, operator, wanted) ?? ofRows.get(operator.id);
+    const picked = "measures" in operator ? operator.picked : undefined;
+    const hasRows = picked?.recordIndex !== undefined;
+    if (ofValues && hasRows) ofRows.set(operator.parents[0]!.id, ofValues);
+    const pickers = operator.kind === "map" ? operator.pickers : hasRows ? [] : picked?.fields;
+    const narrowed = ofValues && pickers?.map((by, at) => readBy(by, ofValues[at]));
+    const makesPairs =
+      operator.kind === "join" ? !isFilter(operator.how) : operator.kind === "window";
+    const mapped = operator.kind === "map" ? expressions.get(operator.f) : undefined;
+    const ofResult = operator.kind === "flatMap" ? listUse(wanted) : "kept";
+    for (const [port, { id }] of operator.parents.entries()) {
+      const { fields, others, functions = [] } = operator.reads[port]!;
+      const passed = makesPairs ? fieldOf(wanted, String(port)) : wanted;
+      const own = narrowed ?? [
+        ...fields.map((name) => readBy(name)),
+        ...(mapped ? [useBy(mapped, wanted)] : functions.map((f) => readBy(f, ofResult))),
+      ];
+      used[id] = [
+        ...own,
+        others === "none"
+          ? undefined
+          : others === "passed"
+            ? passed
+            : wholeUseOf(graph, operator, wanted),
+      ].reduce<FieldUse | undefined>(bothUses, used[id])!;
+      if (usesEachItem(used[id])) used[id] = "kept";
+    }
+  }
+  return used;
+}
+
+/** The ids of the operators whose records have no object that opaque code has made. */
+function withPlainData(
+  operators: readonly Operator[],
+  { expressions, sources }: Graph,
+): Set<number> {
+  const plain = new Set<number>();
+  const givesData = (it: Operator): boolean => {
+    if (it.kind === "source") {
+      const { only, lookingAt } = sources[it.source]!.format;
+      return (only ?? lookingAt) !== undefined;
+    }
+    if ("measures" in it && it.measures.some(({ fold }) => fold)) return false;
+    if (it.kind === "groups") return typeof it.each === "number";
+    // Their records have been bytes.
+    if (it.kind === "aggregate" || it.kind === "sort") return true;
+    const isSeen = (f: object) => isOfData(yieldedBy(expressions.get(f)!) ?? expressions.get(f)!);
+    const isKnown = /^(map|flatMap|filter|join|concat|distinct|window)$/.test(it.kind);
+    return isKnown && it.parents.every(({ id }) => plain.has(id)) && functionsAt(it).every(isSeen);
+  };
+  for (const it of operators) if (givesData(it)) plain.add(it.id);
+  return plain;
+}
+
+/** What later operators use of the value of this one's function. */
+export function resultUse(used: readonly FieldUse[], operator: Operator): FieldUse {
+  return operator.kind === "map" && !operator.pickers ? used[operator.id]! : "kept";
+}
+
+/** What an operator reads of the records that it `needs`. Only those of a map may be less. */
+function useOfStored(
+  user: Operator,
+  wanted: FieldUse,
+  stored: Operator,
+  { expressions }: Graph,
+): FieldUse {
+  const e = "f" in user && user.kind !== "calls" ? expressions.get(user.f) : undefined;
+  if (e === undefined || !("sides" in user)) return "kept";
+  const uses = user.sides.map(({ name, node, stored: own }) => {
+    if (own !== stored) return NO_USES;
+    if (node.kind !== "map") return "kept";
+    const { by } = node;
+    const key =
+      typeof by === "string" ? useAt([by], "kept") : inputUse(expressions.get(by)!, "kept");
+    // A replay shows all that the function returns, so the fields that it names are kept.
+    const named = sideUse(e, "kept", name);
+    return bothUses(typeof named === "object" ? named : sideUse(e, wanted, name), key);
+  });
+  return uses.reduce(bothUses, NO_USES)!;
+}

@@ -13,8 +13,8 @@ const WORD = 2 ** 32;
 const END_HIGH = (FRACTIONS_END_MS / WORD) * 1_000_000;
 
 /** The two halves of each value, the lower one first. */
-export function wordsOf({ buffer, byteOffset, length }: BigInt64Array): Int32Array {
-  return new Int32Array(buffer, byteOffset, 2 * length);
+export function wordsOf({ buffer, byteOffset, byteLength }: ArrayBufferView): Int32Array {
+  return new Int32Array(buffer, byteOffset, byteLength >>> 2);
 }
 
 export function lacksLong(words: Int32Array, row: number): boolean {

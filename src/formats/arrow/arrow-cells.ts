@@ -5,10 +5,11 @@
 
 import * as arrow from "@uwdata/flechette";
 import { copyBytes } from "../../base/bytes/copy-bytes.ts";
+import { wordsOf } from "../../base/longs.ts";
 import type { PageMemory } from "../../kernels/page-memory.ts";
 import type { DataType } from "../../types/data-type.ts";
 import { type ColumnCells, LENGTH_BYTES, NumberCells, TextCells } from "../parquet/write/cells.ts";
-import { bitsOf, wordsIn } from "./arrow-columns.ts";
+import { bitsOf } from "./arrow-columns.ts";
 
 const { Type } = arrow;
 /** A cell has 64 bits. */
@@ -75,7 +76,7 @@ function numbersOf(cells: NumberCells, type: arrow.DataType) {
 
 /** So many words for each row, which are zero for a null. Those after the second hold the sign. */
 function spreadWords({ values, levels, rows }: NumberCells, stride: number): Int32Array {
-  const [from, to] = [wordsIn(values), new Int32Array(stride * rows)];
+  const [from, to] = [wordsOf(values), new Int32Array(stride * rows)];
   for (let row = 0, cell = 0; row < rows; cell += 2 * levels[row++]!) {
     for (let at = 0; at < stride * levels[row]!; at++)
       to[stride * row + at] = at < 2 ? from[cell + at]! : from[cell + 1]! >> 31;

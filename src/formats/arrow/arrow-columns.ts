@@ -8,6 +8,7 @@ import { isAscii } from "node:buffer";
 import * as arrow from "@uwdata/flechette";
 import { BATCH_ROWS_USUAL, FLAGS } from "../../api/batch.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
+import { wordsOf } from "../../base/longs.ts";
 import { FlagPiece, type Piece, ValuePiece } from "../parquet/column-piece.ts";
 import { type Conversion, PageValues } from "../parquet/page-values.ts";
 import { ByteArrays, FixedValues } from "../parquet/pages/decode-values.ts";
@@ -36,21 +37,17 @@ export interface ArrowBuffers {
 /** At most `BATCH_ROWS_USUAL` rows. Undefined if their values must be read one by one. */
 export type TakePiece = (buffers: ArrowBuffers, first: number, rows: number) => Piece | undefined;
 
-const flags = new Int32Array(BATCH_ROWS_USUAL);
+const validRows = new Int32Array(BATCH_ROWS_USUAL);
 
 /** 1 for each value and 0 for each null, until the next call. Undefined if there are no nulls. */
 function validityOf({ nullCount, validity }: ArrowBuffers, first: number, rows: number) {
-  return nullCount > 0 ? unpackBits(validity, first, flags.subarray(0, rows)) : undefined;
+  return nullCount > 0 ? unpackBits(validity, first, validRows.subarray(0, rows)) : undefined;
 }
 
 function unpackBits(bits: Uint8Array, first: number, to: Int32Array): Int32Array {
   for (let row = 0; row < to.length; row++)
     to[row] = (bits[(first + row) >> 3]! >> ((first + row) & 7)) & 1;
   return to;
-}
-
-export function wordsIn({ buffer, byteOffset, byteLength }: ArrayBufferView): Int32Array {
-  return new Int32Array(buffer, byteOffset, byteLength >> 2);
 }
 
 export function booleanPieces(rooms: Rooms): TakePiece {
@@ -75,7 +72,7 @@ export function numberPieces(
   const type = stored.typeId === Type.Float ? node.element.type! : width === 1 ? "INT32" : "INT64";
   const page = new PageValues({ ...node, element: { ...node.element, type } }, conversion, rooms);
   return (buffers, first, rows) => {
-    const all = bits < 32 ? buffers.values : wordsIn(buffers.values);
+    const all = bits < 32 ? buffers.values : wordsOf(buffers.values);
     if (all.length < stride * (first + rows)) return undefined;
     const [words, valid] = [rooms.page.int32s(stride * rows), validityOf(buffers, first, rows)];
     words.set(all.subarray(stride * first, stride * (first + rows)));
@@ -147,7 +144,7 @@ function findBounds(
   bounds: Int32Array,
 ): Buffer | undefined {
   if (offsets === undefined) return undefined;
-  const [words, stride] = [wordsIn(offsets), offsets.BYTES_PER_ELEMENT / 4];
+  const [words, stride] = [wordsOf(offsets), offsets.BYTES_PER_ELEMENT / 4];
   for (let row = 0, last = 0; row < bounds.length; row++) {
     const bound = words[stride * (first + row)]!;
     if (!(bound >= last && bound <= values.length)) return undefined;
@@ -163,7 +160,7 @@ function copyViews(
   bounds: Int32Array,
   to: ByteWriter,
 ): Buffer | undefined {
-  const words = wordsIn(values);
+  const words = wordsOf(values);
   bounds[0] = to.position = 0;
   for (let row = 1, at = 4 * first; row < bounds.length; row++, at += 4) {
     const length = words[at]!;

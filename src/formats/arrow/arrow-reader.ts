@@ -118,7 +118,7 @@ async function* recordBatches(
         { schema, dictionaries: [], records: [batch] } as never,
         EXACTLY,
       );
-      return children.map(({ data }) => data[0] as unknown as StoredColumn);
+      return children.map(({ data }) => data[0] as unknown as ArrowColumn);
     } catch (error) {
       throw failure(segment.file, error);
     }
@@ -135,7 +135,7 @@ async function* recordBatches(
   }
 }
 
-type StoredColumn = ArrowBuffers & Iterable<unknown> & { at(row: number): never };
+type ArrowColumn = ArrowBuffers & Iterable<unknown> & { at(row: number): never };
 
 interface ColumnReader {
   readonly field: ParquetField;
@@ -175,7 +175,7 @@ class ArrowRows {
     this.#make = rowMaker(this.#names);
   }
 
-  storedAt(stored: readonly StoredColumn[], row: number): Row {
+  storedAt(stored: readonly ArrowColumn[], row: number): Row {
     try {
       return this.#make(
         this.#readers.map(({ read, index }) => read(stored[index]?.at(row) as never)),
@@ -194,7 +194,7 @@ class ArrowRows {
   }
 
   /** Undefined if a row is bad or damaged. Its record then says why. */
-  columnsOf(stored: readonly StoredColumn[], first: number, length: number): Fields | undefined {
+  columnsOf(stored: readonly ArrowColumn[], first: number, length: number): Fields | undefined {
     const faults = new Set<number>();
     try {
       const columns = this.#readers.map(({ field, index, read, take }): Piece => {

@@ -42,7 +42,7 @@ export function longPiece(rule: LongRule, from: ArrayBufferView, mayLack: boolea
 
 /** A copy of stored values, in an array with room for more. */
 export function copyLongs(bytes: Uint8Array, to: Float64Array): Int32Array {
-  const words = wordsOf(new BigInt64Array(to.buffer, to.byteOffset, to.length));
+  const words = wordsOf(to);
   new Uint8Array(to.buffer, to.byteOffset).set(bytes);
   return words;
 }

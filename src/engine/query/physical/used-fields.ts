@@ -31,7 +31,7 @@ export function usedFields(
   needed: ReadonlyMap<Operator, readonly string[]>,
 ): FieldUse[] {
   const { expressions, tracedUses } = graph;
-  const plain = withPlainData(operators, graph);
+  const plain = plainDataIds(operators, graph);
   const used: FieldUse[] = operators.map(() => NO_USES);
   /** The `pickedUses` of an operator, by the map that makes its rows. */
   const ofRows = new Map<number, FieldUse[]>();
@@ -89,7 +89,7 @@ export function usedFields(
 }
 
 /** The ids of the operators whose records have no object that opaque code has made. */
-function withPlainData(
+function plainDataIds(
   operators: readonly Operator[],
   { expressions, sources }: Graph,
 ): Set<number> {
@@ -103,9 +103,12 @@ function withPlainData(
     if (it.kind === "groups") return typeof it.each === "number";
     // Their records have been bytes.
     if (it.kind === "aggregate" || it.kind === "sort") return true;
-    const isSeen = (f: object) => isOfData(yieldedBy(expressions.get(f)!) ?? expressions.get(f)!);
+    const isTransparent = (f: object) =>
+      isOfData(yieldedBy(expressions.get(f)!) ?? expressions.get(f)!);
     const isKnown = /^(map|flatMap|filter|join|concat|distinct|window)$/.test(it.kind);
-    return isKnown && it.parents.every(({ id }) => plain.has(id)) && functionsAt(it).every(isSeen);
+    return (
+      isKnown && it.parents.every(({ id }) => plain.has(id)) && functionsAt(it).every(isTransparent)
+    );
   };
   for (const it of operators) if (givesData(it)) plain.add(it.id);
   return plain;

@@ -20,6 +20,7 @@ import { dateOrderIn } from "../cells/date-cells.ts";
 import { type DecimalSign, decimalSignIn } from "../cells/number-cells.ts";
 import { COMMA, type CsvGrammar, HIVE_SEPARATOR, isBackslashed } from "../csv-grammar.ts";
 import { type TableFile, termsOf, unreadableCsv } from "../unreadable-csv.ts";
+import { quotedPattern } from "../write/csv-cell.ts";
 import type { FoundColumn } from "./find-columns.ts";
 import type { HeadRow } from "./head-rows.ts";
 
@@ -78,10 +79,8 @@ export function detectSpelling(
 
 /** Quotes that every writer would set do not show that this one quotes all texts. */
 function hasNeedlessQuotes({ cells, quoted }: SpeltRow, { separator }: CsvGrammar): boolean {
-  const needsQuotes = (cell: string) =>
-    /["\r\n]|^\s|\s$|^$/.test(cell) ||
-    cell.includes(separator < 0 ? "," : String.fromCharCode(separator));
-  return cells.some((cell, at) => quoted[at] && !needsQuotes(cell));
+  const needsQuotes = quotedPattern(separator < 0 ? "," : String.fromCharCode(separator));
+  return cells.some((cell, at) => quoted[at] && !needsQuotes.test(cell));
 }
 
 interface Cell {

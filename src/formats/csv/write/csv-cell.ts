@@ -41,7 +41,7 @@ export function cellSpeller(style: CellStyle): (cell: Cell, alone: boolean) => s
  * Matches text that must be quoted. This includes text with white space at its start or end, which
  * some readers would remove.
  */
-function quotedPattern(separator: string): RegExp {
+export function quotedPattern(separator: string): RegExp {
   const escaped = separator.replace(/[\\\]^-]/g, "\\$&");
   return new RegExp(`["\\r\\n${escaped}]|^\\s|\\s$|^$`);
 }

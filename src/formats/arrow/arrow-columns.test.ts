@@ -87,3 +87,12 @@ test.each(["lz4.arrow", "zstd.arrows", "polars.arrow"])(
     }
   },
 );
+
+test("large rows come in short batches, whose values are all in the heap at once", async () => {
+  const v = Array.from({ length: 20 }, () => new Uint8Array(2 ** 20));
+  const table = A.tableFromArrays({ n: v.map((_, n) => n), v }, { types: { v: A.binary() } });
+  const lengths: number[] = [];
+  onFastPath("arrow columns", (rows) => void lengths.push(rows));
+  const { offsets } = await readFormat(arrow(), A.tableToIPC(table, {})!, [], 100);
+  expect([lengths, offsets]).toEqual([[8, 8, 4], [...v.keys()]]);
+});

@@ -35,6 +35,8 @@ import { mapField } from "./arrow-types.ts";
 import { type Dictionaries, fieldReader, isReadAsText } from "./arrow-values.ts";
 
 const { Type } = arrow;
+/** About what a block has of its record batch. Its lists and bytes become values at once. */
+const BLOCK_BYTES = 8 * 2 ** 20;
 const EXACTLY = { useBigInt: true, useBigIntTimestamp: true, useDecimalInt: true };
 
 export function arrowSchema(files: readonly InputFile[], selection: Selection): Promise<DataType> {
@@ -71,14 +73,11 @@ export async function* readRows(
     const rows = new ArrowRows(file, readers);
     const used = new Set(readers.map(({ index }) => index));
     let before = await opened.rowsBefore(start);
-    for await (const { columns, length, position } of recordBatches(
-      opened,
-      segment,
-      used,
-      dictionaries,
-    )) {
-      for (let first = 0; first < length; first += BATCH_ROWS_USUAL) {
-        const [offset, count] = [before + first, Math.min(BATCH_ROWS_USUAL, length - first)];
+    const batches = recordBatches(opened, segment, used, dictionaries);
+    for await (const { columns, length, bytes, position } of batches) {
+      const rowsMax = Math.min(BATCH_ROWS_USUAL, Math.ceil((length * BLOCK_BYTES) / bytes));
+      for (let first = 0; first < length; first += rowsMax) {
+        const [offset, count] = [before + first, Math.min(rowsMax, length - first)];
         yield {
           length: count,
           bytesRead: position - start,
@@ -131,7 +130,12 @@ async function* recordBatches(
       dictionaries.set(dictionary.id, values);
       continue;
     }
-    yield { columns: decode(withIndices, batch), length: batch.length!, position };
+    yield {
+      columns: decode(withIndices, batch),
+      length: batch.length!,
+      bytes: batch.body!.length,
+      position,
+    };
   }
 }
 

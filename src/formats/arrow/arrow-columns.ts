@@ -130,8 +130,7 @@ export function textPieces(rooms: Rooms): TakePiece {
       : findBounds(buffers, first, bounds);
     const texts =
       bytes && textsOf(new ByteArrays(bytes, bounds, 0), 0, rows, rooms.values.int32s(2 * rows));
-    // Flechette drops a byte order mark.
-    if (texts === undefined || texts.bytes.includes("\ufeff")) return undefined;
+    if (texts === undefined) return undefined;
     for (let row = 0; valid && row < rows; row++) texts.places[2 * row + 1]! |= valid[row]! - 1;
     return new TextPiece(texts, undefined, valid !== undefined);
   };

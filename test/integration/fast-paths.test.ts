@@ -337,6 +337,17 @@ const QUERIES: Query[] = [
   ["candidates", "a log", (rows) => rows.groupBy("shop").sortBy({ descending: "id" }).take(2)],
   [
     "candidates",
+    "ranks with ties and missing keys",
+    (rows) =>
+      rows
+        .select("id", "shop", "price")
+        .groupBy("shop")
+        .sortBy({ descending: "price" })
+        .window((of) => ({ rank: of.rank(), before: of.lag("id") }))
+        .filter((it) => it.rank <= 12),
+  ],
+  [
+    "candidates",
     "dates, and then greater numbers",
     (rows) =>
       rows

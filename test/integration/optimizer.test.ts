@@ -1,8 +1,10 @@
 /** The optimizer in whole runs. `test/optimizer` tests its rules. */
 
+import { join } from "node:path";
 import { from } from "sheaf";
 import { expect, test } from "vitest";
 import { shopParts, writeShopQuery } from "../optimizer/support/shop-query.ts";
+import { partsIn } from "../spark/support/spark-run.ts";
 import { sheaf } from "./support/command.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
@@ -149,4 +151,35 @@ test("a measure that allows for missing records is not moved to where it would f
     .join(keys(100), "k" as never, "k" as never)
     .aggregate((of) => ({ n: of.count(([it]) => it?.n === 1) }));
   expect(await counted.toArray()).toEqual([{ n: 10 }]);
+});
+
+test("the rules for large tables give the records and types of the written plan", async () => {
+  const line = (id: number) => `${id % 101 ? (id * 7) % 300 : ""},${(id % 9973) / 100}\n`;
+  using folder = new RunFolder({
+    "sales.csv": `shop,price\n${Array.from({ length: 1_200_000 }, (_, id) => line(id)).join("")}`,
+    "job.ts": `import { csv, from, outputs } from "sheaf";
+const sales = () => from(csv({ columns: { shop: "int?", price: "decimal(9,2)" } }), { path: "sales.csv" });
+const shops = from(Array.from({ length: 320 }, (_, n) => ({ n, id: n ? 5 + (n % 310) : undefined })));
+const totals = (pairs) => pairs.groupBy(([shop]) => ({ n: shop?.n }))
+  .aggregate((of) => ({ rows: of.count(), sum: of.sum(([, sale]) => sale?.price) })).sortBy("n");
+export default outputs({
+  left: totals(shops.leftJoin(sales(), "id", "shop")),
+  full: totals(shops.fullJoin(sales(), "id", "shop")),
+  idle: shops.leftJoin(sales(), "id", "shop").filter(([, sale]) => !sale).map(([it]) => it).sortBy("n"),
+  shares: sales().groupBy("shop").window((of) => ({ sum: of.sum("price") }))
+    .filter((it) => it.price < 0.02).sortBy("shop", "price"),
+});`,
+  });
+  const { rules } = JSON.parse((await sheaf(folder.path, "explain", "job.ts", "--json")).stdout);
+  const wanted = ["anti join", "window aggregation", "key deduplication", "outer join splitting"];
+  expect(rules).toEqual(expect.arrayContaining(wanted));
+  const written = async (...flags: string[]) => {
+    const output = folder.freshOutput();
+    const { stderr } = await sheaf(folder.path, "run", "job.ts", "-o", output, "-q", ...flags);
+    expect(stderr).toBe("");
+    return ["left", "full", "idle", "shares"].map((it) => partsIn(join(output, it)).join(""));
+  };
+  const expected = await written("--no-optimize");
+  expect(expected).not.toContain("");
+  expect(await written()).toEqual(expected);
 });

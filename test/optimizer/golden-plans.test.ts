@@ -58,6 +58,23 @@ const QUERIES = {
     .aggregate((of) => ({ sales: of.count(([, sale]) => sale !== undefined) }))`,
   "the keys of a small side filter the input of an aggregate": `shops
     .join(totals(), "id", "shop").filter(([shop]) => shop.town === 1 && shop.name !== "")`,
+  "a small side that keeps its unmatched rows is still probed": `shops.leftJoin(sales, "id", "shop")`,
+  "so is either side of a full join": `sales.fullJoin(shops, "shop", "id")`,
+  "rows without a match need only the distinct keys": `shops
+    .leftJoin(sales, "id", "shop", { as: "sale" }).filter(({ sale }) => !sale)`,
+  "a filter's equality joins the key of a self-join": `sales.join(sales, "shop", "shop")
+    .filter(([a, b]) => a.amount < b.amount && a.note === b.note)`,
+  "a selective join filters the rows that probe a large table": `sales
+    .leftJoin(table("bills", { visit: "int" }), "product", "visit")
+    .semiJoin(shops.filter((it) => it.town === 1 && it.name !== ""), ([it]) => it.shop, "id")`,
+  "a predicate reaches the results of a flatMap": `sales
+    .flatMap(({ shop, note }) => note.split(" ").map((word) => ({ shop, word })))
+    .join(shops, "shop", "id").filter(([it, shop]) => it.word === "late" && shop.town === 1)`,
+  "the totals of few groups are joined": `sales.groupBy("shop").window((of) => ({ all: of.sum("amount") }))`,
+  "a window after a sort keeps only its first ranks": `sales.sortBy("amount").groupBy("shop")
+    .window((of) => ({ n: of.rowNumber() })).filter(({ n }) => n < 4)`,
+  "a window that looks ahead needs all ranks": `sales.groupBy("shop").sortBy("amount")
+    .window((of) => ({ n: of.rank(), next: of.lead("amount") })).filter(({ n }) => n === 1)`,
   "the sides of a join scan a table separately": `sales.join(totals(), "shop", "shop")`,
   "so do the inputs of a concat": `sales.select("shop").concat(sales.map((it) => ({ shop: -it.shop })))`,
 };

@@ -16,9 +16,19 @@ class PlanModel extends DatasetModel {
     if (node.kind === "join" && node.as) return await super.records({ ...node, as: undefined });
     if (node.kind === "aggregate" && node.measures.some(({ end }) => end))
       return await super.records(withSort(node));
+    if (node.kind === "window" && node.limit !== undefined) return await this.records(pruned(node));
     const records = await super.records(node);
     return node.kind === "window" ? records.map((merged) => [merged, merged]) : records;
   }
+}
+
+/** The most that `limit` lets a window drop. */
+function pruned({ limit, ...node }: DatasetNode & { kind: "window" }): DatasetNode {
+  const { site } = node;
+  const ranked = { ...node, measures: [{ name: "place", kind: "count", frame: "rank", site }] };
+  const f = ([{ place, ...record }]: [{ place: number }]) => (place <= limit! ? [record] : []);
+  const parent = { kind: "flatMap", parent: ranked, f, sides: new Map(), site };
+  return { ...node, parent: parent as unknown as DatasetNode };
 }
 
 /** What `end` means. */
@@ -42,7 +52,7 @@ test("optimized plans give the records, counters and failures of the array model
   const below = (count: number) => numbers[next++ % numbers.length]! % count;
   const queries = Array.from({ length: QUERIES }, () => randomQuery(below));
   const sizes = { a: 1e7, b: 2e6, c: 1e4, d: 10, e: 3e5 };
-  const ranges = new Map([["k", { min: 1, max: 5000 }]]);
+  const ranges = new Map(["k", "n"].map((name) => [name, { min: 1, max: 5000 }]));
   const plans = await plansOf(PRELUDE, queries, ({ name }) => ({
     rows: sizes[name as "a"],
     ranges,

@@ -153,6 +153,8 @@ type Unary = { readonly parent: DatasetNode } & (
       readonly key: GroupKey | undefined;
       readonly orders: readonly SortOrder[];
       readonly measures: readonly MeasureNode[];
+      /** Set by the optimizer. The window may drop a record that so many of its group precede. */
+      readonly limit?: number | undefined;
     }
   | {
       readonly kind: "groups";

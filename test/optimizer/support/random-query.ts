@@ -145,6 +145,47 @@ export function randomQuery(below: (count: number) => number): string {
     return flat(code, "k", "s", "n");
   }
 
+  function ranked(): Query {
+    const order = one(['"n"', '{ descending: "t" }', '"s", "n"']);
+    const calls = one(['.groupBy("k")', '.sortBy("t").groupBy("k")', ""]);
+    const rank = one(["rowNumber()", "rank()", "denseRank()", "running().count((r) => r.n > 0)"]);
+    const more = one(['lag("id")', 'running().sum("n")', 'lead("id")', "count()", "rank()"]);
+    const window = `.sortBy(${order}).window((of) => ({ p: of.${rank}, m: of.${more} }))`;
+    const test = one(["r.p <= 2", "r.p === 1", "r.p < 2.5", "r.p > 1", "r.id > 0 && r.p === 2"]);
+    return flat(`${table().code}${calls}${window}.filter((r) => ${test})`, "k", "p", "m", "s");
+  }
+
+  function totalled(): Query {
+    const key = one(['"k"', '"n"', '"t"', "(r) => ({ odd: r.k ? r.k % 2 : null })"]);
+    const total = one(['sum("n")', "count()", 'max("n")', 'first("id")', 'countDistinct("t")']);
+    const window = `.window((of) => ({ ${one(["n", "id"])}: of.${total} }))`;
+    return flat(`${table().code}${below(4) ? `.groupBy(${key})` : ""}${window}`, "k", "n", "s");
+  }
+
+  function unmatched(): Query {
+    const [tables, how] = [one(["ca", "ca", "ac", "cb", "ce"]), one(["leftJoin", "fullJoin"])];
+    const test = one(["true", "true", "!r[1]", "r[1] === undefined", "r[1] === null", "!r[0]"]);
+    const pairs = `${tables[0]}.${how}(${tables[1]}, "n", "${one(["k", "n"])}")`;
+    const record = "([x, y]) => ({ k: x?.id, n: y?.id, s: x?.s })";
+    return flat(`${pairs}.filter((r) => ${test}).map(${record})`, "k", "n", "s");
+  }
+
+  function paired(): Query {
+    const [x, y] = one(["nn", "tt", "st", "nk", "ks"]);
+    const test = `r.${x} ${one(["===", "==", "!=="])} r.o.${y}`;
+    return flat(`a.join(a, "k", "k", { as: "o" }).filter((r) => ${test})`, "k", "o.n", "s");
+  }
+
+  function unnested(query: Query): Query {
+    const [x, y, s] = [value(query, false), value(query, false), value(query, true)];
+    const results = one([
+      `[${x}, ${y}].map((k) => ({ k, s: ${s} }))`,
+      `${x} > 0 ? [{ k: ${y}, s: ${s} }] : []`,
+      `String(${s}).split("n").slice(0, 2).map((s, k) => ({ k, s }))`,
+    ]);
+    return flat(`${query.code}.flatMap((r) => ${results})`, "k", "s");
+  }
+
   function step(query: Query, depth: number): Query {
     const other = () => (depth > 0 && below(3) === 0 ? chain(2, depth - 1) : table());
     const same = (call: string) => ({ ...query, code: query.code + call });
@@ -207,6 +248,7 @@ export function randomQuery(below: (count: number) => number): string {
         code: `((it) => it.concat(${filter({ ...query, code: "it" }).code}))(${query.code})`,
       }),
     ];
+    if (below(7) === 0) return one([ranked, totalled, unmatched, paired, unnested])(query);
     if (below(12) === 0) return group(join(query, table()));
     const joined = () => join(query, other());
     return one([joined, joined, joined, joined, filter, filter, filter, map, group, one(rare)])(

@@ -125,8 +125,10 @@ function mayGain(nodes: readonly PlanNode[]): boolean {
   const isOpen = (node: PlanNode) =>
     nodeInputs(node).length > 1 ||
     (node.kind === "filter" && !isScan(node) && node.parent.kind !== "records") ||
-    (/^(aggregate|distinct)$/.test(node.kind) && nodeInputs(node)[0]!.kind === "sort") ||
+    (/^(aggregate|distinct|groups|window)$/.test(node.kind) &&
+      nodeInputs(node)[0]!.kind === "sort") ||
     (node.kind === "aggregate" && node.orders.length > 0) ||
+    (node.kind === "window" && node.orders.length === 0) ||
     countsAllValues(node) ||
     (node.kind === "take" && /^(map|select)$/.test(node.parent.kind));
   return nodes.length <= OPTIMIZED_NODES_MAX && nodes.some(isOpen);
@@ -177,7 +179,7 @@ async function bind(
     return withSchema({ ...destination, verbatim }, schema);
   });
   const aggregates = [...seenByFunctions(written.graph, destinations)].filter(
-    ({ kind }) => kind === "aggregate",
+    ({ kind }) => kind === "aggregate" || kind === "window",
   );
   const seen = new Set(aggregates.map(({ site }) => site));
   const casts = operators.map((it) => [it.id, castsOf(it, schemas, !seen.has(it.site))] as const);

@@ -29,6 +29,7 @@ import {
   type Optimized,
   optimize,
 } from "../../query/rules/optimize.ts";
+import { totalsOf } from "../../query/rules/window-aggregation.ts";
 import { type ColumnUse, tableStatistics } from "./table-statistics.ts";
 
 /** An input with its files. */
@@ -82,7 +83,7 @@ export class Optimizer {
 
   /**
    * Estimates once without statistics, to learn which of them the rows of `nodes` need, and the
-   * distinct counts among `others`.
+   * distinct counts and windows among `others`.
    */
   async cardinalityOf(
     nodes: readonly PlanNode[],
@@ -98,7 +99,8 @@ export class Optimizer {
     });
     for (const node of nodes) trial.rowsOf(node);
     for (const node of others)
-      largeCounts(node, { properties: this.properties, cardinality: trial });
+      for (const ask of [largeCounts, totalsOf])
+        ask(node, { properties: this.properties, cardinality: trial });
     const found = new Map<Site, Statistics>();
     for (const [site, columns] of wanted) {
       const { source, files } = this.#tables.get(site)!;

@@ -75,12 +75,13 @@ function wordsOf(node: PlanNode, properties: Properties): (string | undefined)[]
             `${frame || end ? `${frame ?? end} ` : ""}${kind}(${(key === undefined ? [by] : [by, key]).map(text).join(", ")})`,
         )
         .join(", ");
-      return [node.kind, measures, node.key && `by ${[node.key.by].flat().map(text).join(", ")}`];
+      const by = node.key && `by ${[node.key.by].flat().map(text).join(", ")}`;
+      return [node.kind, measures, by, "limit" in node ? `(top ${node.limit})` : undefined];
     }
     case "groups":
       return [node.method, "in groups by", evaluated().join(", ")];
     default:
-      return [node.kind === "map" ? "map" : node.method, evaluated().join(", ")];
+      return [node.kind === "map" ? "map" : node.method || node.kind, evaluated().join(", ")];
   }
 }
 

@@ -6,6 +6,7 @@
 import type { GroupKey, Picker, Site, UserFunction } from "../../../api/dataset/nodes.ts";
 import { functionOf } from "../expressions/compile.ts";
 import { type Expression, INPUT } from "../expressions/expression.ts";
+import { itemTypeOf } from "../expressions/loop-types.ts";
 import { isMovable, isReadOnly, pathOf, simplify, substitute } from "../expressions/tree.ts";
 import { mayFail, typeOf } from "../expressions/typing.ts";
 import { ANY, DATA, union, type ValueType } from "../expressions/value-type.ts";
@@ -119,6 +120,10 @@ export class Properties {
       case "map":
       case "select":
         return typeOf(this.expressionOf(node), this.#passed(node));
+      case "flatMap": {
+        const results = typeOf(this.expressionOf(node), this.#passed(node));
+        return itemTypeOf(results);
+      }
       case "filter":
       case "sort":
       case "take":

@@ -72,6 +72,11 @@ export function isPadded(node: PlanNode, port: number): boolean {
   return node.kind === "join" && (node.how === "fullJoin" || (node.how !== "join" && port > 0));
 }
 
+/** The kinds of values that a join compares without a cast, each with one such value. */
+export const SCALAR_KEYS: ReadonlyMap<string, unknown> = new Map(
+  Object.entries({ number: 0, bigint: 0n, string: "", boolean: false, date: new Date(0) }),
+);
+
 /** The values that a join compares: its keys, or the items of keys that are both array literals. */
 export function keyPairsOf(join: NodeOf<"join">, properties: Properties): Expression[][] {
   const [left, right] = [0, 1].map((port) => properties.evaluatedBy(join, port)[0]!);

@@ -160,6 +160,7 @@ async function lowerWindow(lowerer: Lowerer, node: NodeOf<"window">): Promise<Op
   const descending = orders.map(({ isDescending }) => isDescending);
   const fields = {
     kind: "window",
+    limit: node.limit,
     grouping: key && groupingOf(key),
     measures,
     picked,

@@ -143,6 +143,8 @@ type Wide =
   /** `picked` has the key, the orders, and a value for each measure. It gives pairs. */
   | ({
       readonly kind: "window";
+      /** As in its node. */
+      readonly limit?: number | undefined;
       readonly grouping: Grouping | undefined;
       readonly measures: readonly (MeasureNode & Typing)[];
     } & Sorting)

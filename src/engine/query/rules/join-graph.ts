@@ -10,7 +10,7 @@ import { mayFail, typeOf } from "../expressions/typing.ts";
 import type { ValueType } from "../expressions/value-type.ts";
 import type { NodeOf, PlanNode } from "../logical/plan.ts";
 import { conjunctsOf } from "../logical/predicates.ts";
-import { isTooLarge, keyPairsOf } from "../logical/routes.ts";
+import { isTooLarge, keyPairsOf, SCALAR_KEYS } from "../logical/routes.ts";
 import type { Predicate } from "./place-predicate.ts";
 import type { RuleContext } from "./rule.ts";
 
@@ -111,9 +111,7 @@ export class JoinGraph {
   }
 
   #equate(pair: readonly Expression[]): void {
-    const isScalar = pair.every((it) =>
-      /^(number|bigint|string|boolean|date)$/.test(typeOf(it, this.#type).kind),
-    );
+    const isScalar = pair.every((it) => SCALAR_KEYS.has(typeOf(it, this.#type).kind));
     const isOwn = ({ expression }: KeyClass["keys"][number]) =>
       pair.some((it) => isSame(it, expression));
     const own = pair.map((expression) => ({ set: setOf(expression), expression }));

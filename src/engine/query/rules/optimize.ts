@@ -3,13 +3,18 @@
 import type { Cardinality } from "../logical/cardinality.ts";
 import { inputsOf, type LogicalPlan, mapInputs, nodesOf, type PlanNode } from "../logical/plan.ts";
 import type { Properties } from "../logical/properties.ts";
+import { antiJoin } from "./anti-join.ts";
 import { disjunctionPushdown } from "./disjunction-pushdown.ts";
 import { distinctAggregation } from "./distinct-aggregation.ts";
 import { joinOrder } from "./join-order.ts";
+import { keyDeduplication } from "./key-deduplication.ts";
+import { keyInference } from "./key-inference.ts";
 import { keySimplification } from "./key-simplification.ts";
 import { limitPushdown } from "./limit-pushdown.ts";
+import { outerJoinSplitting } from "./outer-join-splitting.ts";
 import { partialAggregation } from "./partial-aggregation.ts";
 import { predicatePushdown } from "./predicate-pushdown.ts";
+import { rankLimit } from "./rank-limit.ts";
 import type { Rule } from "./rule.ts";
 import { runtimeFilters } from "./runtime-filters.ts";
 import { separateScans } from "./separate-scans.ts";
@@ -17,6 +22,7 @@ import { sortElimination } from "./sort-elimination.ts";
 import { sortedDistinct } from "./sorted-distinct.ts";
 import { spreadPruning } from "./spread-pruning.ts";
 import { subplanReuse } from "./subplan-reuse.ts";
+import { windowAggregation } from "./window-aggregation.ts";
 
 /** These always pay. They run first, and so decide which statistics are needed. */
 export const HEURISTIC_RULES: readonly Rule[] = [
@@ -24,17 +30,23 @@ export const HEURISTIC_RULES: readonly Rule[] = [
   separateScans,
   predicatePushdown,
   disjunctionPushdown,
+  antiJoin,
   limitPushdown,
   sortedDistinct,
   sortElimination,
+  rankLimit,
   subplanReuse,
   spreadPruning,
 ];
 
 export const COST_BASED_RULES: readonly Rule[] = [
+  windowAggregation,
   joinOrder,
+  keyInference,
   partialAggregation,
   runtimeFilters,
+  keyDeduplication,
+  outerJoinSplitting,
   distinctAggregation,
 ];
 

@@ -11,7 +11,7 @@ import { constant, type Expression, INPUT, operator } from "../expressions/expre
 import { field, pathsOf } from "../expressions/tree.ts";
 import { typeOf } from "../expressions/typing.ts";
 import { inputsOf, type NodeOf, type PlanNode } from "../logical/plan.ts";
-import { isPadded } from "../logical/routes.ts";
+import { isPadded, SCALAR_KEYS } from "../logical/routes.ts";
 import type { Rule, RuleContext } from "./rule.ts";
 
 /** The extra shuffle must leave at most this share of at least this many pairs. */
@@ -35,7 +35,12 @@ export const partialAggregation: Rule = {
 type Aggregate = NodeOf<"aggregate">;
 type Join = NodeOf<"join">;
 
-function isSplittable(node: Aggregate, join: Join, port: number, { properties }: RuleContext) {
+function isSplittable(
+  node: Aggregate,
+  join: Join,
+  port: number,
+  { properties, mayRescan }: RuleContext,
+) {
   const input = inputsOf(join)[port]!;
   const reads = (it: Expression, side: number) =>
     pathsOf(it).every(([name]) => name === String(side));
@@ -53,7 +58,8 @@ function isSplittable(node: Aggregate, join: Join, port: number, { properties }:
     node.measures.every(isOwn) &&
     properties.isTransparent(node) &&
     properties.isTransparent(join, port) &&
-    /^(number|string|bigint|date)$/.test(typeOf(key, properties.typeOf(input)).kind) &&
+    // A record with an invalid key can be skipped only before it is in a group.
+    (mayRescan || SCALAR_KEYS.has(typeOf(key, properties.typeOf(input)).kind)) &&
     reads(properties.keyOf(node.key?.by ?? [], join), 1 - port)
   );
 }

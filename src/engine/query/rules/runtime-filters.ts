@@ -17,16 +17,25 @@ import {
   nodesUnder,
   type PlanNode,
 } from "../logical/plan.ts";
-import { isPadded, keyPairsOf, oppositeOf, type Route, routesOf } from "../logical/routes.ts";
+import {
+  isPadded,
+  keyPairsOf,
+  oppositeOf,
+  type Route,
+  routesOf,
+  SCALAR_KEYS,
+} from "../logical/routes.ts";
 import type { Rule, RuleContext } from "./rule.ts";
 
 /** A filter must pass at most this share of the rows, and keep this many from being stored. */
 const PASSED_SHARE_MAX = 0.5;
 const SAVED_ROWS_MIN = 100_000;
 /**
- * What it costs to probe with a composite key, if storing a row costs 1. Other keys cost little.
+ * What it costs to probe with a composite key, or a table that outgrows the caches, if storing a row
+ * costs 1. Other probes cost little.
  */
-const COMPOSITE_PROBE_COST = 0.25;
+const PROBE_COST = 0.25;
+const CACHED_ROWS_MAX = 100_000;
 
 /** The sides whose keys may filter the other side. */
 const PRODUCERS = {
@@ -74,8 +83,7 @@ export const runtimeFilters: Rule = {
         if (!(share <= PASSED_SHARE_MAX)) continue;
         const otherKey = properties.pickerOf(pair[port]!);
         const filter: Join = { ...join, ...AS_FILTER, right, otherKey };
-        const probed =
-          pairs.length > 1 ? COMPOSITE_PROBE_COST * cardinality.rowsOf(inputs[other]!) : 0;
+        const probed = pairs.length > 1 ? PROBE_COST * cardinality.rowsOf(inputs[other]!) : 0;
         const start = { node: inputs[other]!, rows: storedRows(join, other, context) || probed };
         const found = placed(start, pair[other]!, filter, context);
         const rows = found.rows * (1 - share) - cardinality.rowsOf(right);
@@ -92,7 +100,7 @@ export const runtimeFilters: Rule = {
 
 /** Other keys may get casts, which depend on both sides of their join. */
 function isScalar(key: Expression, input: PlanNode, { properties }: RuleContext): boolean {
-  return /^(number|bigint|string|date)$/.test(typeOf(key, properties.typeOf(input)).kind);
+  return SCALAR_KEYS.has(typeOf(key, properties.typeOf(input)).kind);
 }
 
 /** How many rows of an input a node stores or shuffles. A probe side only streams through. */
@@ -105,6 +113,12 @@ function storedRows(node: PlanNode, port: number, { cardinality }: RuleContext):
   return port === build || isShuffled ? rows[port]! : 0;
 }
 
+function probeCost(node: PlanNode, port: number, { cardinality }: RuleContext): number {
+  if (node.kind !== "join" || node.isRuntimeFilter) return 0;
+  const rows = inputsOf(node).map((input) => cardinality.rowsOf(input));
+  return rows[1 - port]! > CACHED_ROWS_MAX ? PROBE_COST * rows[port]! : 0;
+}
+
 /** Puts the filter as low as it can go. `rows` are those that are stored above the node. */
 function placed(
   { node, rows }: Placement,
@@ -115,7 +129,10 @@ function placed(
   const { properties, cardinality } = context;
   const found = new Map<number, Placement>();
   for (const { port, input, expression } of routesDown(node, key, context)) {
-    const below = { node: input, rows: rows + storedRows(node, port, context) };
+    const below = {
+      node: input,
+      rows: rows + (storedRows(node, port, context) || probeCost(node, port, context)),
+    };
     found.set(port, placed(below, expression, filter, context));
   }
   const most = Math.max(0, ...[...found.values()].map((it) => it.rows));

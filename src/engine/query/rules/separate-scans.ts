@@ -5,6 +5,7 @@
  */
 
 import { inputsOf, mapInputs, nodesUnder, type PlanNode } from "../logical/plan.ts";
+import type { Properties } from "../logical/properties.ts";
 import type { Rule } from "./rule.ts";
 
 export const separateScans: Rule = {
@@ -14,17 +15,9 @@ export const separateScans: Rule = {
     if (!mayRescan || inputs.length < 2 || node.kind === "repeat") return undefined;
     return mapInputs(node, (input, port) => {
       const others = new Set(nodesUnder(...inputs.toSpliced(port, 1)).map(({ site }) => site));
-      const copyOf = (it: PlanNode): PlanNode | undefined => {
-        if (it.kind === "files")
-          return it.format.name.startsWith("parquet") && others.has(it.site)
-            ? { ...it }
-            : undefined;
-        if (it.kind !== "select" && (it.kind !== "map" || it.sides.size > 0)) return undefined;
-        const parent = copyOf(it.parent);
-        return parent && properties.isTransparent(it) ? { ...it, parent } : undefined;
-      };
       const separated = (it: PlanNode): PlanNode => {
-        if (isShared(it)) return copyOf(it) ?? it;
+        if (isShared(it))
+          return (others.has(nodesUnder(it)[0]!.site) && rescanOf(it, properties)) || it;
         // The shuffles below a `concat` can run side by side.
         const waits = node.kind !== "concat" || /^(map|select|filter|flatMap)$/.test(it.kind);
         return waits ? mapInputs(it, separated) : it;
@@ -33,3 +26,12 @@ export const separateScans: Rule = {
     });
   },
 };
+
+/** A copy of a Parquet scan and its projections; undefined for any other node. */
+export function rescanOf(node: PlanNode, properties: Properties): PlanNode | undefined {
+  if (node.kind === "files")
+    return node.format.name.startsWith("parquet") ? { ...node } : undefined;
+  if (node.kind !== "select" && (node.kind !== "map" || node.sides.size > 0)) return undefined;
+  const parent = rescanOf(node.parent, properties);
+  return parent && properties.isTransparent(node) ? { ...node, parent } : undefined;
+}

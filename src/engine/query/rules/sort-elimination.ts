@@ -1,38 +1,55 @@
 /**
- * Drops the sort below an aggregate whose only use for it is `first` and `last`. These become
- * `minBy` and `maxBy`, which map tasks can fold.
+ * Drops a sort of all records before `groupBy`. Groups and windows sort in their own shuffle instead.
+ * In an aggregate, `first` and `last` become `minBy` and `maxBy`, which map tasks can fold.
  */
 
 import type { MeasureNode, SortOrder } from "../../../api/dataset/nodes.ts";
 import { AGGREGATES } from "../aggregates/registry.ts";
-import { INPUT } from "../expressions/expression.ts";
-import { field } from "../expressions/tree.ts";
+import { type Expression, INPUT } from "../expressions/expression.ts";
+import { field, isMovable } from "../expressions/tree.ts";
 import { typeOf } from "../expressions/typing.ts";
 import { mayBeNull } from "../expressions/value-type.ts";
-import type { NodeOf } from "../logical/plan.ts";
+import type { NodeOf, PlanNode } from "../logical/plan.ts";
 import type { Properties } from "../logical/properties.ts";
 import type { Rule } from "./rule.ts";
 
 export const sortElimination: Rule = {
   name: "sort elimination",
   rewrite(node, { properties, isShared }) {
-    if (node.kind !== "aggregate") return undefined;
-    const sorted = isShared(node.parent) ? node : withoutSort(node);
-    const { measures, orders } = sorted;
-    const ordered = measures.filter(({ kind }) => AGGREGATES[kind].isOrderSensitive);
-    const areEnds = ordered.every(({ kind }) => kind === "first" || kind === "last");
-    if (orders.length !== 1 || ordered.length === 0 || !areEnds) return undefined;
-    const keys = spelledKeys(sorted, properties);
-    if (keys === undefined || !properties.isTransparent(sorted)) return undefined;
-    const chosen = [...keys, ...measures].map((it) =>
-      AGGREGATES[it.kind].isOrderSensitive ? chosenBy(it, orders[0]!) : it,
-    );
-    return { ...sorted, measures: chosen, orders: [] };
+    if (node.kind === "aggregate")
+      return unordered(node, isShared(node.parent) ? node : withoutSort(node), properties);
+    if (node.kind !== "groups" && node.kind !== "window") return undefined;
+    if (node.parent.kind !== "sort" || isShared(node.parent)) return undefined;
+    // Further sort keys would break the ties that these frames see.
+    const seesTies = ({ frame = "" }) => /rank|peers|range|duration/i.test(frame);
+    if (node.kind === "window" && node.measures.some(seesTies)) return undefined;
+    const sorted = withoutSort(node);
+    const isPure = (it: Expression) => isMovable(it, properties.typeOf(sorted.parent));
+    return properties.evaluatedBy(sorted).every(isPure) ? sorted : undefined;
   },
 };
 
+function unordered(
+  written: NodeOf<"aggregate">,
+  sorted: NodeOf<"aggregate">,
+  properties: Properties,
+): PlanNode | undefined {
+  const { measures, orders } = sorted;
+  const isOrdered = ({ kind }: MeasureNode) => AGGREGATES[kind].isOrderSensitive;
+  // Such an aggregate ignores its own order.
+  if (orders.length === 0 || (written.orders.length > 0 && !measures.some(isOrdered)))
+    return undefined;
+  const keys = spelledKeys(sorted, properties);
+  if (keys === undefined || !properties.isTransparent(sorted)) return undefined;
+  const all = [...keys, ...measures];
+  const isEnd = ({ kind }: MeasureNode) => orders.length === 1 && /^(first|last)$/.test(kind);
+  if (!all.filter(isOrdered).every(isEnd)) return undefined;
+  const chosen = all.map((it) => (isOrdered(it) ? chosenBy(it, orders[0]!) : it));
+  return { ...sorted, measures: chosen, orders: [] };
+}
+
 /** Makes a sort of all records the order within each group. */
-function withoutSort(node: NodeOf<"aggregate">): NodeOf<"aggregate"> {
+function withoutSort<Node extends NodeOf<"aggregate" | "groups" | "window">>(node: Node): Node {
   const { parent, orders } = node;
   if (parent.kind !== "sort") return node;
   return { ...node, parent: parent.parent, orders: [...orders, ...parent.orders] };

@@ -89,12 +89,7 @@ export function groupSink(
       value: sent.flatMap((column) => valueParts(column, rows, encoder)),
     });
   });
-  if (sends === undefined || typeof each !== "number") return sink;
-  const push = (row: unknown): void => {
-    sends.finish();
-    sink.push(row);
-  };
-  return { ...sink, push, finish: () => sends.finish() };
+  return sends?.around(sink) ?? sink;
 }
 
 export async function groupReducer(

@@ -47,6 +47,8 @@ export class KeyTypes {
    * @throws SheafError `JOB_INVALID`.
    */
   finish(task: FlowTask, join: OperatorOf<"join">, built = 1): void {
+    // The optimizer has added this join, with keys that it knows or that another join checks.
+    if (join.calls.length === 0) return;
     const [{ how, site }, [first, second]] = [join, keyNames(join)];
     if (this.sides[0] & this.sides[1] & EMPTY) {
       task.warn(

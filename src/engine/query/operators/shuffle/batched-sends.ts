@@ -16,7 +16,7 @@ import { BEST_MAX } from "../../physical/operators.ts";
 import { nearestOfLongs } from "../batches/columns.ts";
 import { KeyCodes } from "../batches/key-codes.ts";
 import { FORM, RowBytes, type RowPart } from "../batches/row-bytes.ts";
-import type { FlowTask } from "../flow-task.ts";
+import type { FlowTask, Sink } from "../flow-task.ts";
 import { Candidates } from "./candidates.ts";
 import type { ChannelWriter } from "./shuffle-writer.ts";
 
@@ -92,6 +92,16 @@ export class BatchedSends {
       else writer.sendRows(rows, count);
     });
     return true;
+  }
+
+  /** The sink of its channel, made to send single records after those that it holds back. */
+  around(sink: Sink): Sink {
+    if (this.#dropping?.kind !== "beaten") return sink;
+    const push = (row: unknown): void => {
+      this.finish();
+      sink.push(row);
+    };
+    return { ...sink, push, finish: () => this.finish() };
   }
 
   /** Sends the records that it holds back. Call it before any later one goes to the channel. */

@@ -46,7 +46,8 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
   const { grouping, picked, measures, site } = window;
   const [sorting, maker] = [sortingOf(window), makerOf(window)];
   const first = sorting.picked.values.length;
-  const [accumulators, sends] = [accumulatorsOf(task, window), BatchedSends.of(task, writer)];
+  const accumulators = accumulatorsOf(task, window);
+  const sends = BatchedSends.of(task, writer, { kind: "beaten", count: window.limit ?? Infinity });
   const ranges = measures.filter(({ frame }) => frame === "range" || frame === "duration");
   const firstOrder = first - window.descending.length;
   const sent = new Projector(sentProjection(task.graph, window));
@@ -75,8 +76,9 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
         return /^(number|bigint)$/.test(scalarKindOf(column) ?? "");
       return accumulatorTakes(measures[at]!, column) || isPlain(column);
     });
+  const sink = sendingSink(writer, picked, write, () => false);
   return {
-    ...sendingSink(writer, picked, write, () => false),
+    ...(sends?.around(sink) ?? sink),
     takeBatch(batch) {
       const [{ rows }, columns] = [batch, pickedColumns(batch, picked)];
       const record = columns && knownFieldsOf(columns.record);

@@ -68,7 +68,7 @@ export const TASK_COUNTERS = [
  *   of a dataset's step, all that it writes in either phase, also for later steps
  * - `CSV_TITLE_LINES`, `CSV_COMMENT_LINES`, `CSV_TOTAL_LINES`, `CSV_OTHER_LINES`: the lines that
  *   `csv()` skipped: those above a table, comments, rows of totals, and the others, such as
- *   repeated headers, units and footers
+ *   repeated headers, units, footers and rows of empty cells
  * - `CSV_DOUBTFUL_ROWS`: rows that `csv()` read although they look like totals or comments
  * - `CSV_BACKSLASH_ROWS`: rows whose backslashes `csv()` kept although they look like escapes
  * - `JOIN_INPUT_RECORDS`, `JOIN_OUTPUT_RECORDS`: the records that the joins of a dataset got,

@@ -46,7 +46,7 @@ const PASSED: Readonly<Record<LineCounter, (count: number) => readonly [string, 
   ],
   CSV_OTHER_LINES: (count) => [
     "left out",
-    `${counted(count, "line")} without data (repeated header, units, dashes, footer); ` +
+    `${counted(count, "line")} without data (repeated header, units, dashes, footer, empty cells); ` +
       "csv({ skip: false }) reads them as rows",
   ],
   CSV_DOUBTFUL_ROWS: (count) => [

@@ -46,7 +46,8 @@ export interface CsvOptions {
   readonly totals?: "skip" | "keep";
   /**
    * Additional lines to skip, such as `/^Printed by/`. With false, repeated headers, units, lines
-   * of dashes and footers are read as rows.
+   * of dashes and footers are read as rows. So are a CSV's rows of empty cells, if all declared
+   * columns are nullable.
    */
   readonly skip?: RegExp | false;
   /** The encoding of the files, as a `TextDecoder` label: `"windows-1252"`. */

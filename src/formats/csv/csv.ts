@@ -72,9 +72,9 @@ import { rowSchema } from "./rows/schema-rows.ts";
  * folder such as `day=2026-01-31` adds that column to files that lack it.
  *
  * Line breaks and separators within quotes belong to their field, and a file may still be cut into
- * splits of any size. Empty rows are skipped. So are titles, comments, repeated headers, units,
- * lines of dashes, footers and a row of totals; the run counts these (`CSV_TITLE_LINES` and
- * others), and its summary names the option that reads them.
+ * splits of any size. Empty lines are skipped. So are titles, comments, repeated headers, units,
+ * lines of dashes, footers, rows of empty cells and a row of totals; the run counts these
+ * (`CSV_TITLE_LINES` and others), and its summary names the option that reads them.
  *
  * Bad records: `RECORD_INVALID` for a row with too many or too few fields, for a cell that is not
  * of its type, for a quote that is not closed, for a later header with other columns, and for a row

@@ -19,7 +19,7 @@ describe("csv() passes over and counts", () => {
     ["a comment as wide as the table", `# on, at last\n${TABLE}`, { CSV_TITLE_LINES: 1 }],
     ["pages of comments", `${"## a note\n".repeat(9000)}${TABLE}`, { CSV_COMMENT_LINES: 9000 }],
     ["a count of rows", `${TABLE}\n(2 rows affected)\n`, { CSV_OTHER_LINES: 1 }],
-    ["a note as a spreadsheet saves it", `${TABLE},\nSource: us,\n`, { CSV_OTHER_LINES: 1 }],
+    ["a note as a spreadsheet saves it", `${TABLE},\nSource: us,\n`, { CSV_OTHER_LINES: 2 }],
     ["units", "shop,n\n,[kg]\nnorth,1\nsouth,2\n", { CSV_OTHER_LINES: 1 }],
     ["totals", `${TABLE}Total,3\n`, { CSV_TOTAL_LINES: 1 }],
     ["totals of pandas", `${TABLE}All,3\n`, { CSV_TOTAL_LINES: 1 }],

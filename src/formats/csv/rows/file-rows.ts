@@ -48,6 +48,7 @@ export class FileRows {
   /** The fields of numbers in which a code such as 01067 is a bad cell. */
   readonly #withoutCodes: readonly number[];
   readonly #width: number;
+  readonly #readsEmptyRows: boolean;
   readonly #filter: LineFilter;
   readonly #counts: LineCounts;
   readonly #texts: CellTexts;
@@ -68,6 +69,8 @@ export class FileRows {
     const numbers = read.filter(({ kind, field }) => isNumberKind(kind) && field !== -1);
     this.#withoutCodes = layout.spelling.refusesCodes ? numbers.map(({ field }) => field) : [];
     this.#width = names.length;
+    this.#readsEmptyRows =
+      settings.skip === false && layout.columns.every((it) => it.isOptional || it.folder);
     this.#filter = layout.otherLines.filter;
     this.#counts = counts;
     this.#texts = new CellTexts(layout, encoding.decode);
@@ -177,8 +180,15 @@ export class FileRows {
     const hasMark = bytes[from] === 0xef && bytes[from + 1] === 0xbb && bytes[from + 2] === 0xbf;
     const start = hasMark ? from + MARK_BYTES : from;
     const { text, cells, quoted } = lineCells(bytes, start, end, grammar, this.#lineTexts);
-    // Spreadsheets write empty rows as separators.
-    if (!cells.some(isFull) && !quoted.includes(true)) return false;
+    // Spreadsheets write empty rows as separators, and a record of nulls looks the same.
+    if (!cells.some(isFull) && !quoted.includes(true)) {
+      if (fields < 2) return false;
+      const isRecord = this.#readsEmptyRows && fields === this.#width;
+      if (isRecord && this.#decode(bytes, start, end, found, index)) return true;
+      this.fault = undefined;
+      this.#counts.CSV_OTHER_LINES++;
+      return false;
+    }
     const kind = otherLines.kindOf(text, cells);
     if (kind === "other header") return this.#fail(OTHER_HEADER);
     // A quote in a comment must not take the rows below with it.

@@ -26,7 +26,7 @@ const MEANINGS: Readonly<Record<TaskCounter, string>> = {
   CSV_TITLE_LINES: "skipped: lines above a table",
   CSV_COMMENT_LINES: "skipped: comments",
   CSV_TOTAL_LINES: "skipped: rows of totals",
-  CSV_OTHER_LINES: "skipped: repeated headers, units, footers",
+  CSV_OTHER_LINES: "skipped: repeated headers, units, footers, empty rows",
   CSV_DOUBTFUL_ROWS: "read, but they look like totals or comments",
   CSV_BACKSLASH_ROWS: "read with backslashes that look like escapes",
   JOIN_INPUT_RECORDS: "what joins got, without a side that every slot has",

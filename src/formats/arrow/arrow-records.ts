@@ -4,6 +4,7 @@
  * because a file cannot replace a dictionary from batch to batch.
  */
 
+import { isUtf8 } from "node:buffer";
 import * as arrow from "@uwdata/flechette";
 import type { ByteWriter } from "../../base/bytes/bytes.ts";
 import { readPart } from "../../files/commit/one-file/join-parts.ts";
@@ -243,6 +244,7 @@ function presentAdapter(type: arrow.DataType, column: string): Adapt {
     case Type.LargeUtf8:
       return (text: string | Uint8Array) => {
         if (typeof text === "string") return text;
+        if (isUtf8(text)) return Buffer.from(text).toString();
         throw unwritable(text, column, "a string in Arrow is valid UTF-8. Read it as bytes.");
       };
     case Type.Binary:

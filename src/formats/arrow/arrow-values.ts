@@ -14,6 +14,7 @@ import type { ParquetField } from "../parquet/parquet-file.ts";
 import type { SchemaNode } from "../parquet/parquet-schema.ts";
 import { textType } from "../parquet/values/value-types.ts";
 import { type Row, rowMaker } from "../rows/make-row.ts";
+import { isTwin } from "../rows/twins.ts";
 import { unreadable } from "./arrow-file.ts";
 import { childrenOf, countsSeconds, dataTypeOf, mapField, plainField } from "./arrow-types.ts";
 
@@ -46,11 +47,17 @@ export function fieldReader(
   const { column, convert } = field;
   const read = valueReader(
     stored!,
-    column.node,
+    isTwin(field.name) ? verbatimNode(column.node) : column.node,
     dictionaries,
     column.isNested ? undefined : isReadAsText(field) ? same : convert,
   );
   return (value) => read(value) ?? undefined;
+}
+
+function verbatimNode(node: SchemaNode): SchemaNode {
+  const { type, children } = node;
+  if (type?.verbatim) return { ...node, type: { ...type, nested: type.verbatim } };
+  return { ...node, children: children.map(verbatimNode) };
 }
 
 function same(value: unknown): unknown {

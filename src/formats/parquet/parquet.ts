@@ -9,6 +9,7 @@ import { someType } from "../../types/data-type.ts";
 import type { ColumnValue, TypeName } from "../../types/type-names.ts";
 import { typesOf } from "../rows/columns.ts";
 import { certainValue } from "../rows/partition-values.ts";
+import { keepsJsonText } from "../rows/twins.ts";
 import type { ParquetField } from "./parquet-file.ts";
 import { ParquetReader } from "./parquet-reader.ts";
 import { type Selection, selectionOf } from "./selection.ts";
@@ -131,7 +132,9 @@ function parquetFormat(selection: Selection): InputFormat<Position, unknown> {
     withFineTimes: (fine = wanted.map(({ name }) => name)) => parquetFormat({ ...selection, fine }),
     verbatim: {
       isNeeded: (type, output) =>
-        output === "parquet" && someType(type, ({ kind }) => /^(map|json|encoded)$/.test(kind)),
+        output === "parquet"
+          ? someType(type, ({ kind }) => /^(map|json|encoded)$/.test(kind))
+          : keepsJsonText(type, output),
       withTwins: (twins) => parquetFormat({ ...selection, twins }),
     },
     folderValue: (file, field) =>

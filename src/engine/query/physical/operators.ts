@@ -61,7 +61,8 @@ export interface Picked {
 
 /** A conversion that the logical type of a picked value calls for (`schema/casts.ts`). */
 export type Cast =
-  | { readonly to: "order"; readonly type: ScalarType }
+  /** With `keepsCodes`, a string such as "007", which no decimal prints as, stays a string. */
+  | { readonly to: "order"; readonly type: ScalarType; readonly keepsCodes?: boolean }
   | { readonly to: "unscaled"; readonly scale: number }
   | { readonly to: "tuple"; readonly items: readonly (Cast | null)[] };
 

@@ -90,7 +90,10 @@ function joinCast(join: OperatorOf<"join">, left: DataType, right: DataType): Ca
   if (left.kind === "tuple" && right.kind === "tuple")
     return tupleCast(left.items.map((it, at) => joinCast(join, it, right.items[at] ?? UNKNOWN)));
   const wide = [left, right].find(isWideDecimal);
-  if (wide !== undefined) return orderCast(wide);
+  if (wide !== undefined) {
+    const hasTexts = [left, right].some((it) => it.kind === "string" && !it.storedAs);
+    return { to: "order", type: wide, keepsCodes: hasTexts && !isOrderedJoin(join.how) };
+  }
   if (isOrderedJoin(join.how) && orderCast(left) && orderCast(right)) return orderCast(left);
   const [one, other] = [left, right].map(
     (it) => isScalar(it) && !it.isTentative && scalarOf(it).family,
@@ -160,7 +163,9 @@ export function converterOf(cast: Cast): Getter {
   switch (cast.to) {
     case "order": {
       const order = scalarOf(cast.type).order!;
-      return (value) => (typeof value === "string" ? (order(value) ?? value) : value);
+      const isCode = (text: string) => cast.keepsCodes && /^0\d+$/.test(text);
+      return (value) =>
+        typeof value === "string" && !isCode(value) ? (order(value) ?? value) : value;
     }
     case "tuple": {
       const items = cast.items.map((item) => item && converterOf(item));

@@ -72,3 +72,16 @@ test.each([
   using padded = new RunFolder({ a, b: await fileOf("string", "007") });
   expect(await runIn(padded, join).then((it) => it.warnings, String)).toContain("different types");
 });
+
+test.each<[TypeName, TypeName, string]>([
+  ["time(ms)", "time(us)", "00:00:02"],
+  ["decimal(20,2)", "decimal(22,4)", "123456789012345.67"],
+])("concat warns of %s beside %s, unless they are declared alike or unused", async (x, y, v) => {
+  using folder = new RunFolder({ a: await fileOf(x, v), b: await fileOf(y, v) });
+  const both = 'read("a").concat(read("b"))';
+  expect((await runIn(folder, `${both}.distinct()`)).warnings).toContain(`${x} and ${y}`);
+  expect((await runIn(folder, `${both}.select("id")`)).warnings).toBe("");
+  const declared = both.replace(/"[ab]"/g, `$&, parquet({ columns: { v: "${y}" } })`);
+  const { lines, warnings } = await runIn(folder, `${declared}.distinct()`);
+  expect([lines().length, warnings]).toEqual([1, ""]);
+});

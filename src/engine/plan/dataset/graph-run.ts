@@ -21,6 +21,7 @@ import type { Operator } from "../../query/physical/operators.ts";
 import { type Inherited, planGraph, type Wave } from "../../query/physical/plan-graph.ts";
 import { projectionsHash } from "../../query/physical/projections.ts";
 import type { Link } from "../../query/physical/remaining.ts";
+import { mixedScales } from "../../query/physical/schema/mixed-scales.ts";
 import { unlessCancelled } from "../cancellation.ts";
 import { placesOf } from "../input/input-places.ts";
 import { unconverged } from "../report/unconverged.ts";
@@ -83,7 +84,9 @@ export class GraphRun {
       partitions: options.partitions ?? 0,
       steps: this.#steps,
       namesSteps: true,
-      warnings: [],
+      warnings: mixedScales(this.#bound.graph, this.#bound.schemas).map(([site, message]) =>
+        [userLineOf(site, this.#run.bundle).place, message].filter(Boolean).join(": "),
+      ),
     });
     let next = waves.next();
     while (next.done !== true) {

@@ -1,0 +1,40 @@
+/**
+ * Finds the columns that `concat` appends with different scales: times of day, which are counts of
+ * their unit, and wide decimals, which may be strings. Their equal values may differ in JavaScript.
+ */
+
+import type { Site } from "../../../../api/dataset/nodes.ts";
+import { show } from "../../../../base/wording/show.ts";
+import { type DataType, isWideDecimal, memberOf } from "../../../../types/data-type.ts";
+import { typeName } from "../../../../types/type-names.ts";
+import { fieldOf } from "../../expressions/field-uses.ts";
+import type { WholeGraph } from "../add-writers.ts";
+import { type Schemas, spreadFields } from "./schemas.ts";
+
+/** A warning for each such column that is used. */
+export function mixedScales({ operators, used }: WholeGraph, schemas: Schemas): [Site, string][] {
+  return operators.flatMap(({ kind, id, parents, site }) => {
+    if (kind !== "concat") return [];
+    const [firsts, messages] = [new Map<string, DataType>(), new Set<string>()];
+    for (const { name, type } of parents.flatMap((it) => spreadFields(schemas.of(it)))) {
+      if (!firsts.has(name)) firsts.set(name, type);
+      for (const types of fieldOf(used[id], name) ? differences(firsts.get(name)!, type) : [])
+        messages.add(
+          `concat() appends the field ${show(name)} with the types ${types}, so equal values may differ. ` +
+            'Declare one type for all inputs, as with columns: { at: "time(ns)", amount: "decimal(38,4)" }.',
+        );
+    }
+    return Array.from(messages, (message): [Site, string] => [site, message]);
+  });
+}
+
+function differences(one: DataType, other: DataType): string[] {
+  if (one.kind === "struct")
+    return one.fields.flatMap(({ name, type }) => differences(type, memberOf(other, name)));
+  if ("item" in one && "item" in other) return differences(one.item, other.item);
+  const differs =
+    one.kind === "time" && other.kind === "time"
+      ? one.unit !== other.unit
+      : isWideDecimal(one) && isWideDecimal(other) && one.scale !== other.scale;
+  return differs ? [`${typeName(one)} and ${typeName(other)}`] : [];
+}

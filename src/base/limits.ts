@@ -83,9 +83,16 @@ export const SPLIT_BYTES_MIN = 1 * KIB;
 export const INPUT_FILES_MAX = 10_000_000;
 /** Map tasks of one job. */
 export const SPLITS_MAX = 1_000_000;
+/** Up to this many records of `sortBy().take()` are kept in each task's memory. */
+export const TOP_RECORDS_MAX = 10_000;
+/** Up to this many first records of each group are chosen in map tasks. */
+export const GROUP_TOP_RECORDS_MAX = 128;
 /** A join sends a side to every slot if it has at most this many bytes, and this many records. */
 export const BROADCAST_BYTES_MAX = 32 * MIB;
 export const BROADCAST_RECORDS_MAX = 2_000_000;
+/** The same for an as-of or range join, whose table cannot be on disk. */
+export const ORDERED_BYTES_MAX = 8 * MIB;
+export const ORDERED_RECORDS_MAX = 250_000;
 /** The values of one `of.list()` of one group. */
 export const LIST_BYTES_MAX = 32 * MIB;
 /** How deep the arrays and objects of a dataset's record may be nested. */

@@ -1,4 +1,6 @@
-/** The plan of each query is kept in `golden-plans.txt`. `npm test -- -u PATH` rewrites that file. */
+/**
+ * The plan of each query is kept in `golden-plans.txt`. `npm test -- -u PATH` rewrites that file.
+ */
 
 import { expect, test } from "vitest";
 import { printPlan } from "../../src/engine/query/logical/print.ts";

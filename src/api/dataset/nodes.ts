@@ -200,6 +200,8 @@ export type NodeFields =
       readonly as?: string | undefined;
       /** Set by the optimizer on a `semiJoin` that may also pass rows without a match. */
       readonly isRuntimeFilter?: boolean | undefined;
+      /** Set by the optimizer on a `join` in which each left record has exactly one match. */
+      readonly isLookup?: boolean | undefined;
     }
   | { readonly kind: "before" }
   | ParamsFields;

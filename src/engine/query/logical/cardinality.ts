@@ -96,7 +96,7 @@ export class Cardinality {
 
   #joined(join: NodeOf<"join">): number {
     const { how, left, right } = join;
-    if (isOrderedJoin(how)) return this.rowsOf(left);
+    if (isOrderedJoin(how) || join.isLookup) return this.rowsOf(left);
     const [rows, others] = [this.#unfiltered(left, right), this.#unfiltered(right, left)];
     const matches = others / this.keysOf(join);
     if (how === "join") return rows * matches;
@@ -219,5 +219,8 @@ function distinctIn(table: Statistics, value: Expression, column = ""): number {
   // The estimator of Haas and Stokes, which PostgreSQL uses too.
   const once = [...counts.values()].filter((count) => count === 1).length;
   const estimate = (runs * counts.size) / (runs - once + (once * sample.length) / rows);
-  return Math.max(1, Math.min(bound, estimate));
+  // A few frequent values mislead it, but not the lower bound of Chao.
+  const twice = [...counts.values()].filter((count) => count === 2).length;
+  const least = counts.size + (once * (once - 1)) / (2 * (twice + 1));
+  return Math.max(1, Math.min(bound, sample.length < rows ? Math.max(estimate, least) : estimate));
 }

@@ -12,6 +12,7 @@ import type {
   Site,
   SortOrder,
 } from "../../../api/dataset/nodes.ts";
+import { TOP_RECORDS_MAX } from "../../../base/limits.ts";
 import { AGGREGATES } from "../aggregates/registry.ts";
 import { functionOf } from "../expressions/compile.ts";
 import { constant } from "../expressions/expression.ts";
@@ -20,9 +21,6 @@ import { type GraphBuilder, PASSES } from "./graph-builder.ts";
 import { type Call, type Grouping, isFilter, type NamedSide, type Operator } from "./operators.ts";
 import { checkFieldNames } from "./schema/field-names.ts";
 import type { Schemas } from "./schema/schemas.ts";
-
-/** Up to this many records of `sortBy().take()` are kept in each task's memory. */
-const BEST_RECORDS_MAX = 10_000;
 
 /** The graph so far, and the way to the operators of the calls before. */
 export interface Lowerer {
@@ -107,7 +105,7 @@ function lowerSort(
   if (seed !== undefined)
     edge = { from: lowerer.builder.add({ kind: "draw", seed }, [edge], { site }), reads: PASSES };
   const sorting = { picked, descending: orders.map(({ isDescending }) => isDescending) };
-  if (count === undefined || count > BEST_RECORDS_MAX || orders.length === 0) {
+  if (count === undefined || count > TOP_RECORDS_MAX || orders.length === 0) {
     return lowerer.builder.add({ kind: "sort", count, ...sorting }, [edge], origin);
   }
   const best = lowerer.builder.add({ kind: "best", count, ...sorting }, [edge], { site });

@@ -54,7 +54,7 @@ export class JoinGraph {
     const { properties, isShared } = this.#context;
     if (isShared(node) && !isRoot) return false;
     if (node.kind === "join") {
-      const isPlain = node.how === "join" && this.#joinsLeft > 0;
+      const isPlain = node.how === "join" && !node.isLookup && this.#joinsLeft > 0;
       return isPlain && properties.isTransparent(node, 0) && properties.isTransparent(node, 1);
     }
     const isNarrow =

@@ -1,7 +1,7 @@
 /**
- * Splits an outer join that keeps the unmatched rows of a small side. Those are known only after all
- * rows of the large side, so both sides would be shuffled. Instead, the large side probes the small
- * one, and an anti join with its distinct keys adds the rest.
+ * Splits an outer join that keeps the unmatched rows of a small side. Those are known only after
+ * all rows of the large side, so both sides would be shuffled. Instead, the large side probes the
+ * small one, and an anti join with its distinct keys adds the rest.
  */
 
 import { BROADCAST_RECORDS_MAX } from "../../../base/limits.ts";
@@ -36,14 +36,15 @@ export const outerJoinSplitting: Rule = {
 
     const { site } = node;
     let matched: PlanNode = isFull
-      ? { ...swapped(join), how: "leftJoin" }
-      : { ...join, how: "join" };
+      ? { ...swapped(join), how: "leftJoin", method: "" }
+      : { ...join, how: "join", method: "" };
     if (isFull && !isSwapped) {
       const args = [field(INPUT, "1"), field(INPUT, "0")];
       matched = properties.projection(matched, { kind: "array", args }, site);
     }
     const right = rescanOf(join.right, properties) ?? join.right;
-    const rest = withDistinctKeys({ ...join, how: "antiJoin", method: "", right }, properties);
+    // It sees all keys of both sides, so it stands for the call, and checks their types.
+    const rest = withDistinctKeys({ ...join, how: "antiJoin", right }, properties);
     const args = isSwapped ? [UNDEFINED, INPUT] : [INPUT, UNDEFINED];
     const padded = properties.projection(rest, { kind: "array", args }, site);
     return { kind: "concat", method: "", site, parents: [matched, padded] };

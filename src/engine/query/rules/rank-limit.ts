@@ -1,9 +1,10 @@
 /**
- * Tells a window that a filter wants only the first ranks of each group, as SQL's
- * `QUALIFY row_number() <= 3` does. Map tasks then drop the records that are beaten. The filter stays.
+ * Tells a window that a filter wants only the first ranks of each group, as SQL's `QUALIFY
+ * row_number() <= 3` does. Map tasks then drop the records that are beaten. The filter stays.
  */
 
 import type { MeasureNode } from "../../../api/dataset/nodes.ts";
+import { TOP_RECORDS_MAX } from "../../../base/limits.ts";
 import { AGGREGATES } from "../aggregates/registry.ts";
 import type { Expression } from "../expressions/expression.ts";
 import { pathOf } from "../expressions/tree.ts";
@@ -40,7 +41,7 @@ function withLimit(
     const isRank = frame === "rank" || (frame === "denseRank" && count === 1);
     if (!(count >= 1 && Number.isSafeInteger(count) && (isRowNumber || isRank))) continue;
     if (key !== undefined) return { ...window, limit: count };
-    if (!isRowNumber || !takesAnyRecord(window, properties)) continue;
+    if (!isRowNumber || count > TOP_RECORDS_MAX || !takesAnyRecord(window, properties)) continue;
     const sort = { kind: "sort", method: "sortBy", site, parent: window.parent, orders } as const;
     return { ...window, parent: { kind: "take", method: "", site, parent: sort, count } as const };
   }

@@ -31,8 +31,8 @@ import type { Rule, RuleContext } from "./rule.ts";
 const PASSED_SHARE_MAX = 0.5;
 const SAVED_ROWS_MIN = 100_000;
 /**
- * What it costs to probe with a composite key, or a table that outgrows the caches, if storing a row
- * costs 1. Other probes cost little.
+ * What it costs to probe with a composite key, or a table that outgrows the caches, if storing a
+ * row costs 1. Other probes cost little.
  */
 const PROBE_COST = 0.25;
 const CACHED_ROWS_MAX = 100_000;
@@ -62,7 +62,7 @@ export const runtimeFilters: Rule = {
   name: "runtime filters",
   rewrite(join, given) {
     const { properties, cardinality } = given;
-    if (join.kind !== "join") return undefined;
+    if (join.kind !== "join" || join.isLookup) return undefined;
     if (!properties.isTransparent(join, 0) || !properties.isTransparent(join, 1)) return undefined;
     const inputs = inputsOf(join);
     // A side that already produces a filter has two readers.

@@ -1,6 +1,6 @@
 /**
- * Gives each input of a join or a `concat`, and each side, its own scan of a Parquet table that they
- * share. One of them must wait for the other, and reading a few columns again costs less than
+ * Gives each input of a join or a `concat`, and each side, its own scan of a Parquet table that
+ * they share. One of them must wait for the other, and reading a few columns again costs less than
  * storing them. Each scan can then also have its own predicates.
  */
 

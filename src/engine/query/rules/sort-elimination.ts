@@ -1,6 +1,7 @@
 /**
- * Drops a sort of all records before `groupBy`. Groups and windows sort in their own shuffle instead.
- * In an aggregate, `first` and `last` become `minBy` and `maxBy`, which map tasks can fold.
+ * Drops a sort of all records before `groupBy`. Groups and windows sort in their own shuffle
+ * instead. In an aggregate, `first` and `last` become `minBy` and `maxBy`, which map tasks can
+ * fold.
  */
 
 import type { MeasureNode, SortOrder } from "../../../api/dataset/nodes.ts";
@@ -11,6 +12,7 @@ import { typeOf } from "../expressions/typing.ts";
 import { mayBeNull } from "../expressions/value-type.ts";
 import type { NodeOf, PlanNode } from "../logical/plan.ts";
 import type { Properties } from "../logical/properties.ts";
+import { SCALAR_KEYS } from "../logical/routes.ts";
 import type { Rule } from "./rule.ts";
 
 export const sortElimination: Rule = {
@@ -44,6 +46,12 @@ function unordered(
   const all = [...keys, ...measures];
   const isEnd = ({ kind }: MeasureNode) => orders.length === 1 && /^(first|last)$/.test(kind);
   if (!all.filter(isOrdered).every(isEnd)) return undefined;
+  // Without a measure that compares them, an invalid sort key would not fail.
+  const isValid = ({ by }: SortOrder) =>
+    SCALAR_KEYS.has(
+      typeOf(properties.picked(by, sorted.parent), properties.typeOf(sorted.parent)).kind,
+    );
+  if (!all.some(isOrdered) && !orders.every(isValid)) return undefined;
   const chosen = all.map((it) => (isOrdered(it) ? chosenBy(it, orders[0]!) : it));
   return { ...sorted, measures: chosen, orders: [] };
 }

@@ -14,7 +14,7 @@ import type { Rule, RuleContext } from "./rule.ts";
 import { rescanOf } from "./separate-scans.ts";
 
 const ROWS_MIN = 500_000;
-const GROUPS_MAX = 500_000;
+const GROUPS_MAX = 100_000;
 const GROUP_ROWS_MIN = 8;
 
 export const windowAggregation: Rule = {
@@ -30,7 +30,7 @@ export const windowAggregation: Rule = {
     ].map((it) => it && properties.pickerOf(it));
     if (key === undefined || otherKey === undefined) return undefined;
     const sides = { left: rescanOf(parent, properties) ?? parent, right: totals, key, otherKey };
-    const join = { kind: "join", how: "join", method: "", site, ...sides } as const;
+    const join = { kind: "join", how: "join", method: "", isLookup: true, site, ...sides } as const;
     const parts = node.measures.map(({ name }) => ({
       name,
       value: field(field(INPUT, "1"), name),

@@ -49,7 +49,7 @@ export class KeyTypes {
   finish(task: FlowTask, join: OperatorOf<"join">, built = 1): void {
     // The optimizer has added this join, with keys that it knows or that another join checks.
     if (join.calls.length === 0) return;
-    const [{ how, site }, [first, second]] = [join, keyNames(join)];
+    const [{ method: how, site }, [first, second]] = [join.calls[0]!, keyNames(join)];
     if (this.sides[0] & this.sides[1] & EMPTY) {
       task.warn(
         site,

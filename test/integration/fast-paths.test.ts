@@ -334,6 +334,22 @@ const QUERIES: Query[] = [
           median: of.quantile("id", 0.5),
         })),
   ],
+  [
+    "keys with gaps",
+    "missing and null fields",
+    (rows) =>
+      rows
+        .select("id", "shop", "price")
+        .groupBy((it) => ({ shop: it.shop, cheap: it.price ? it.price < 0 : null }))
+        .sortBy("id")
+        .take(20),
+  ],
+  ["candidates", "many of each group", (rows) => rows.groupBy("shop").sortBy("price").take(70)],
+  [
+    "record keys",
+    "a distinct with missing fields, of which one is used",
+    (rows) => rows.select("shop", "price", "items").distinct().select("price"),
+  ],
   ["candidates", "a log", (rows) => rows.groupBy("shop").sortBy({ descending: "id" }).take(2)],
   [
     "candidates",

@@ -36,8 +36,13 @@ export function hashOfLong(view: DataView, start: number, end: number): number {
   return hash ^ (hash >>> 15);
 }
 
-/** The SHA-256 that stands for a long key. */
+const digest = new Uint8Array(32);
+
+/** The SHA-256 that stands for a long key. It is valid until the next call. */
 export function longKeyHash(key: Uint8Array): Uint8Array {
   // Few keys are so long, and to load this module takes each thread 5 ms.
-  return process.getBuiltinModule("node:crypto").createHash("sha256").update(key).digest();
+  const text = process.getBuiltinModule("node:crypto").hash("sha256", key, "binary");
+  // Node makes a string in half the time of a buffer.
+  for (let at = 0; at < digest.length; at++) digest[at] = text.charCodeAt(at);
+  return digest;
 }

@@ -1,7 +1,7 @@
 /**
  * Keeps some values of each group in its states (`groups.ts`). NaN stands for a missing value.
  *
- *     best       the greatest numbers so far, then NaN
+ *     best       the greatest numbers so far, as a heap with the least of them first
  *     encoded    [the number that has chosen it, 8 bytes][u8 length, or 0][a value, as in a record]
  *
  * A *candidate* is a record of the shuffle that `best` has chosen, padded to 16 bytes:
@@ -20,9 +20,9 @@ function valueAt(values: usize, rows: usize): f64 {
 }
 
 /**
- * Keeps the `kept` greatest of `sign` times the values in each group's states, which begin as NaN.
- * Lists the rows that may be among them in `chosen`, keeps only their `entries`, and returns how
- * many these are.
+ * Keeps the `kept` greatest of `sign` times the values in each group's states, which begin as
+ * -Infinity. Lists the rows that may be among them in `chosen`, keeps only their `entries`, and
+ * returns how many these are.
  */
 export function best(
   size: usize,
@@ -39,10 +39,15 @@ export function best(
     const first = load<u32>(entries + i) + offset;
     const given = sign * valueAt(values, rows + i);
     const value = Number.isNaN(given) ? -Infinity : given;
-    let at = first + ((kept - 1) << 3);
-    if (value < load<f64>(at)) continue;
-    for (; at > first && !(value <= load<f64>(at - 8)); at -= 8) store<f64>(at, load<f64>(at - 8));
-    store<f64>(at, value);
+    if (value < load<f64>(first)) continue;
+    let at: u32 = 0;
+    for (let child: u32 = 8; child < kept << 3; at = child, child = 2 * child + 8) {
+      if (child + 8 < kept << 3 && load<f64>(first + child, 8) < load<f64>(first + child))
+        child += 8;
+      if (value <= load<f64>(first + child)) break;
+      store<f64>(first + at, load<f64>(first + child));
+    }
+    store<f64>(first + at, value);
     store<u32>(entries + (found << 2), first - offset);
     store<u32>(chosen + (found++ << 2), load<u32>(rows + i));
   }

@@ -9,7 +9,7 @@
  */
 
 import { copyBytes } from "./parts/copy-bytes";
-import { hashOf } from "./parts/hash";
+import { hashAll } from "./parts/hash";
 import {
   KEY_DATE,
   KEY_MISSING,
@@ -200,12 +200,13 @@ export function endRecords(
   results: usize,
 ): u32 {
   let longest: u32 = 0;
+  if (partitions > 1) hashAll(count, starts, groupEnds, results);
   for (let i: usize = 0; i < count << 2; i += 4) {
     const start = load<u32>(starts + i);
     const length = load<u32>(groupEnds + i) - start;
     longest = max(longest, length);
     store<u8>(load<u32>(keyEnds + i) - 1, length);
-    store<u32>(results + i, partitions > 1 ? inline.always(hashOf(start, length)) % partitions : 0);
+    store<u32>(results + i, partitions > 1 ? load<u32>(results + i) % partitions : 0);
   }
   return longest;
 }

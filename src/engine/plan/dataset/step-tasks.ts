@@ -9,13 +9,13 @@
 
 import { type InputFile, type Segment, type Split, sizeOf } from "../../../api/input.ts";
 import type { StepLabel } from "../../../api/results/report.ts";
-import { KIB, MIB, SPLIT_BYTES_DEFAULT } from "../../../base/limits.ts";
+import { GROUP_TOP_RECORDS_MAX, KIB, MIB, SPLIT_BYTES_DEFAULT } from "../../../base/limits.ts";
 import type { RunRegion } from "../../../files/commit/region.ts";
 import { AGGREGATES } from "../../query/aggregates/registry.ts";
 import { BUCKETS, HASHED_CHANNELS_MAX } from "../../query/operators/hash-shuffle/packs.ts";
 import type { StoredSize } from "../../query/physical/join-choice.ts";
 import type { GraphStep } from "../../query/physical/next-steps.ts";
-import { BEST_MAX, isRangeSort, type Operator } from "../../query/physical/operators.ts";
+import { isRangeSort, type Operator } from "../../query/physical/operators.ts";
 import type { SampleWindow } from "../../task/task-spec.ts";
 import { splitsByCost } from "../input/file-splits.ts";
 import { planSplits } from "../input/plan-splits.ts";
@@ -229,7 +229,9 @@ function splitsOfInput(
 /** Whether a map task sends little for each group, so that few large tasks are best. */
 function folds(operator: Operator): boolean {
   if (operator.kind === "groups")
-    return typeof operator.each === "number" && operator.each <= BEST_MAX;
+    return typeof operator.each === "number" && operator.each <= GROUP_TOP_RECORDS_MAX;
+  if (operator.kind === "window")
+    return operator.limit !== undefined && operator.limit <= GROUP_TOP_RECORDS_MAX;
   const [parent] = operator.parents;
   // The values of a few selected columns mostly repeat, whereas whole records mostly do not.
   if (operator.kind === "distinct")

@@ -11,7 +11,7 @@ import { distinctSink } from "./distinct/distinct.ts";
 import type { FlowTask, Sink } from "./flow-task.ts";
 import { groupReducer, groupSink } from "./groups/groups.ts";
 import { BucketPacker } from "./hash-shuffle/bucket-packer.ts";
-import { asOfReducer, asOfSink } from "./join/as-of-join.ts";
+import { asOfReducer, asOfSink } from "./join/ordered/as-of-join.ts";
 import { shuffleJoinReducer } from "./join/shuffle-join.ts";
 import { shuffleJoinSink } from "./join/shuffle-join-sink.ts";
 import { projected } from "./outputs.ts";

@@ -7,7 +7,12 @@
  */
 
 import { isOrderedJoin } from "../../../api/dataset/nodes.ts";
-import { BROADCAST_BYTES_MAX, BROADCAST_RECORDS_MAX } from "../../../base/limits.ts";
+import {
+  BROADCAST_BYTES_MAX,
+  BROADCAST_RECORDS_MAX,
+  ORDERED_BYTES_MAX,
+  ORDERED_RECORDS_MAX,
+} from "../../../base/limits.ts";
 import { isWide, type Operator, type OperatorOf } from "./operators.ts";
 
 /** The size of an operator's records, once they are stored. */
@@ -113,12 +118,20 @@ export class SizeGuesses {
 
   choose({ how, parents, isRuntimeFilter }: OperatorOf<"join">): JoinChoice {
     if (isRuntimeFilter) return { kind: "broadcast", side: 1 };
-    if (how === "fullJoin" || isOrderedJoin(how)) return { kind: "shuffle" };
+    if (how === "fullJoin") return { kind: "shuffle" };
     const [left, right] = ([0, 1] as const).map((side) => {
       const guess = this.of(parents[side]!);
       const weight = Math.max(guess.records, guess.bytes / WIDE_RECORD_BYTES);
       return { ...guess, side, weight, isStored: this.#stored.has(parents[side]!) };
     });
+    if (isOrderedJoin(how)) {
+      const fits =
+        right!.records <= ORDERED_RECORDS_MAX &&
+        (!right!.isStored || right!.bytes <= ORDERED_BYTES_MAX);
+      // Each slot sorts the table, which must be worth it.
+      const pays = left!.records > Math.max(FEW_RECORDS, 4 * right!.records);
+      return fits && pays ? { kind: "broadcast", side: 1 } : { kind: "shuffle" };
+    }
     const isRightFirst = right!.weight <= Math.max(FEW_RECORDS, 1.5 * left!.weight);
     const [smaller, larger] = isRightFirst ? [right!, left!] : [left!, right!];
     // Rows without a match are found only on the probe side.

@@ -149,7 +149,12 @@ type Wide =
       readonly grouping: Grouping | undefined;
       readonly measures: readonly (MeasureNode & Typing)[];
     } & Sorting)
-  | { readonly kind: "distinct"; readonly picked: Picked }
+  /** `names` are the fields that its keys are expected to have, if these are whole records. */
+  | {
+      readonly kind: "distinct";
+      readonly picked: Picked;
+      readonly names?: readonly string[] | undefined;
+    }
   /** With a `count`, only that many records are passed on, by one reduce task. */
   | ({ readonly kind: "sort"; readonly count: number | undefined } & Sorting)
   | {
@@ -262,9 +267,6 @@ export interface Graph {
   /** By a function of groups, a fold or an opaque expression: what it uses of each record. */
   readonly tracedUses: ReadonlyMap<object, TracedUse>;
 }
-
-/** A map task keeps up to so many records of each group. With more, sending all costs less. */
-export const BEST_MAX = 16;
 
 const WIDE: ReadonlySet<Operator["kind"]> = new Set([
   "aggregate",

@@ -115,6 +115,7 @@ export function shuffleProjection(
 
 /** What it sends of these. Groups get their rows in order, so only ranges need a sort key. */
 export function sentProjection(graph: WholeGraph, operator: Operator): Projection {
+  if (operator.kind === "distinct") return projectionOf(graph.used[operator.id]!);
   if (operator.kind === "groups")
     return shuffleProjection(graph, operator, 0, operator.grouping.names?.length);
   if (operator.kind !== "window") return shuffleProjection(graph, operator);

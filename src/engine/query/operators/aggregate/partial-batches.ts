@@ -19,7 +19,7 @@ import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { LIST, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
-import { columnOf, listOf, nearestOf, pickedColumns } from "../batches/columns.ts";
+import { asKeyColumn, columnOf, listOf, nearestOf, pickedColumns } from "../batches/columns.ts";
 import { ROW_BYTES_MAX, RowBytes } from "../batches/row-bytes.ts";
 import { keyParts, valueParts } from "../batches/row-parts.ts";
 import { RecordCopier } from "../encoding/record-decoder.ts";
@@ -254,6 +254,7 @@ class BatchedAggregate implements Sink {
       const decimals = mayBeDecimal ? decimalsOf(column, batch.rows) : undefined;
       const exact = keepsDecimals ? decimals : undefined;
       if (decimals && !exact) column = nearestOf(decimals, batch.rows);
+      else if (takes === "keys" && !keepsDecimals) column = asKeyColumn(column, batch.rows);
       const isCondition = takes === "conditions" && by !== undefined;
       const numbers = isCondition ? truthsOf(column, batch.rows) : (exact?.unscaled ?? column);
       const needsAccumulator = ranksMissing(measures[index]!, column, batch.rows);

@@ -237,20 +237,27 @@ export class ColumnDecoder {
   #decimals(): Column | undefined {
     const view = viewOf(this.#reader.bytes);
     const [{ cursors }, moved, rows, values] = [this, this.#moved, this.#rows, this.#room.numbers];
-    let scale = -1;
+    let [scale, mayLack] = [-1, false];
     for (let i = 0; i < rows.length; i++) {
       const at = cursors[i]!;
+      if (view.getUint8(at) === TAG.undefined) {
+        values[rows[i]!] = Number.NaN;
+        moved[i] = at + 1;
+        mayLack = true;
+        continue;
+      }
       if (view.getUint8(at) !== TAG.decimal || view.getUint8(at + 1) !== TAG.int64)
         return undefined;
       const digits = view.getInt32(at + 6, true) * 2 ** 32 + view.getUint32(at + 2, true);
       const own = view.getUint8(at + 10) - SMALL_NUMBERS;
-      if ((i > 0 && own !== scale) || Math.abs(digits) >= 10 ** EXACT_DIGITS) return undefined;
+      if (own < 0 || (scale >= 0 && own !== scale) || Math.abs(digits) >= 10 ** EXACT_DIGITS)
+        return undefined;
       scale = own;
       values[rows[i]!] = digits;
       moved[i] = at + 11;
     }
     return scale in EXACT_POWERS
-      ? columnOfDecimals({ kind: "number", values, mayLack: false }, scale)
+      ? columnOfDecimals({ kind: "number", values, mayLack }, scale)
       : undefined;
   }
 

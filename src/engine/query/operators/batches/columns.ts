@@ -19,6 +19,7 @@ import {
   type SomeFields,
   type ValueColumn,
   valueAt,
+  withoutNull,
   withRows,
 } from "../../../../api/batch.ts";
 import { readWtf8 } from "../../../../api/codec/wtf8.ts";
@@ -54,7 +55,9 @@ export function columnOf(inner: InnerColumns): Column {
   return { kind: "values", at, inner };
 }
 
-/** A column of records that have no other fields. `missingAt` gives those that are not `present`. */
+/**
+ * A column of records that have no other fields. `missingAt` gives those that are not `present`.
+ */
 export function columnOfShapes(
   { names, columns, present, areBlank }: InnerColumns,
   shapes: RecordShapes,
@@ -131,6 +134,23 @@ export function nearestOf({ unscaled, scale }: Decimals, rows: Int32Array): Colu
 /** The type of all values that are not missing, if kernels know it. */
 export function scalarKindOf(column: Column): Exclude<Column["kind"], "values"> | undefined {
   return column.kind === "values" ? column.longs?.kind : column.kind;
+}
+
+/**
+ * The simplest column with the same keys: null has that of `undefined`, and such a decimal that of
+ * its nearest number.
+ */
+export function asKeyColumn(given: Column, rows: Int32Array): Column {
+  const column = withoutNull(given);
+  return column.kind === "values" && column.decimals ? nearestOf(column.decimals, rows) : column;
+}
+
+/** Whether its values are keys of one type, which kernels can write, or are missing. */
+export function hasScalarKeys(given: Column): boolean {
+  const column = withoutNull(given);
+  return (
+    column.kind !== "values" || (column.longs ?? column.flags ?? column.decimals) !== undefined
+  );
 }
 
 /** The nearest numbers or times of 64-bit integers, in an array of their own. */
@@ -292,9 +312,12 @@ export function presentRows(column: Column, rows: Int32Array): Int32Array {
   if (column.kind === "values") {
     const { flags, nonNull } = column;
     if (nonNull) return presentRows(nonNull, rows);
+    if (column.decimals) return presentRows(column.decimals.unscaled, rows);
     if (flags) return rowsWhere(rows, (row) => FLAGS[flags[row]!] !== undefined);
     const words = column.longs && wordsOf(column.longs.values);
     if (words) return rowsWhere(rows, (row) => !lacksLong(words, row));
+    const present = column.inner?.present;
+    if (present && !column.inner!.isList) return rowsWhere(rows, (row) => present[row]! >= 0);
     const columns = fieldsOf(column)?.columns;
     if (columns === undefined) return rowsWhere(rows, (row) => column.at(row) != null);
     return columns.reduce((left, each) => presentRows(each, left), rows);

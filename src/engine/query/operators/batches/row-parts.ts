@@ -8,43 +8,56 @@ import {
   type Column,
   type Decimals,
   FLAGS,
+  type InnerColumns,
   itemsOf,
   NO_COLUMN,
   rowRange,
   type Shape,
   type SomeFields,
   type TextColumn,
+  valueAt,
   withoutNull,
 } from "../../../../api/batch.ts";
 import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { wordsOf } from "../../../../base/longs.ts";
 import { encodedColumn, NOT_READ } from "../../../../formats/rows/encoded-column.ts";
-import { codesIn, commonOrder, wholeShapes } from "../../../../formats/rows/record-shapes.ts";
+import {
+  allFieldsOf,
+  codesIn,
+  commonOrder,
+  wholeShapes,
+} from "../../../../formats/rows/record-shapes.ts";
 import { cellEncoder } from "../encoding/cell-encoder.ts";
-import { LIST_KEY, objectKeyOf, writeKey, writeSortKey } from "../encoding/keys.ts";
+import { LIST_KEY, objectKeyOf, writeKey, writeRecordKey, writeSortKey } from "../encoding/keys.ts";
 import type { RecordEncoder } from "../encoding/record-encoder.ts";
 import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
 import {
+  asKeyColumn,
   columnNamed,
   fieldsOf,
-  nearestOf,
+  hasScalarKeys,
   nullsIn,
   presentRows,
-  scalarKindOf,
   someOf,
 } from "./columns.ts";
 import { FORM, type Form, type RowPart } from "./row-bytes.ts";
 
 /** No error with this place is shown. */
 const NO_SITE = {};
+const NO_BYTES = new Uint8Array(0);
+/** Two tags, the digits and the scale. */
+const DECIMAL_BYTES = 11;
 
 /** As this encoder would write the values of these rows. */
 export function valueParts(column: Column, rows: Int32Array, encoder: RecordEncoder): RowPart[] {
   if (column === NO_COLUMN) return [Uint8Array.of(TAG.undefined)];
-  if (column.kind === "values" && column.decimals?.unscaled.mayLack === false)
-    return decimalParts(column.decimals, rows);
+  if (column.kind === "values" && column.decimals) return decimalParts(column.decimals, rows);
   if (column !== withoutNull(column))
-    return [...valueParts(withoutNull(column), rows, encoder), ...nullParts(nullsIn(column, rows))];
+    return [
+      ...valueParts(withoutNull(column), rows, encoder),
+      ...replacing(nullsIn(column, rows), 1, TAG.null),
+    ];
   const [fields, some] = [fieldsOf(column), someOf(column)];
   const shaped = some && shapedParts(some, rows, encoder);
   if (shaped) return shaped;
@@ -92,12 +105,27 @@ function shapedParts(
   return fields && [byShape(FORM.raw, () => 2), ...fields];
 }
 
-const [NULL_BYTES, NULL_PLACES] = [Uint8Array.of(TAG.null), Int32Array.of(0, 0, 0, 1)];
+/** Where `codes` has 1, they replace so many bytes before them by this tag. */
+function replacing(codes: Int32Array, length: number, tag: number): RowPart[] {
+  return [takenBack(codes, length), either(codes, NO_BYTES, Uint8Array.of(tag), FORM.raw)];
+}
 
-/** They replace the `undefined` before them by null, where `codes` has 1. */
-function nullParts(codes: Int32Array): RowPart[] {
-  const column = { kind: "text", bytes: NULL_BYTES, places: NULL_PLACES, codes, at: NOT_READ };
-  return [FORM.undo, FORM.raw].map((form) => ({ column: column as TextColumn, form }));
+function takenBack(codes: Int32Array, length: number): RowPart {
+  return either(codes, NO_BYTES, new Uint8Array(length), FORM.undo);
+}
+
+/** For the codes 0 and 1. */
+export function either(
+  codes: Int32Array,
+  first: Uint8Array,
+  second: Uint8Array,
+  form: Form,
+): RowPart {
+  const places = Int32Array.of(0, first.length, first.length, second.length);
+  return {
+    column: { kind: "text", bytes: Buffer.concat([first, second]), places, codes, at: NOT_READ },
+    form,
+  };
 }
 
 function decimalParts({ unscaled, scale }: Decimals, rows: Int32Array): RowPart[] {
@@ -108,19 +136,27 @@ function decimalParts({ unscaled, scale }: Decimals, rows: Int32Array): RowPart[
     words[2 * rows[i]!] = digits;
     words[2 * rows[i]! + 1] = Math.floor(digits / 2 ** 32);
   }
+  const gaps = gapsIn(unscaled, rows);
   return [
     Uint8Array.of(TAG.decimal),
     { column: { kind: "bigint", values }, form: FORM.value },
     Uint8Array.of(SMALL_NUMBERS + scale),
+    ...(gaps ? replacing(gaps, DECIMAL_BYTES, TAG.undefined) : []),
   ];
 }
 
 /** As `writeSortKey` would write them. */
 export function orderedKeyParts(column: Column, rows: Int32Array, isDescending = false): RowPart[] {
   const fields = fieldsOf(column);
-  if (!isDescending && fields?.isList && fields.columns.every(scalarKindOf)) {
-    const parts = fields.columns.map((each) => ({ column: each, form: FORM.key }));
-    return [LIST_KEY.before, ...parts, LIST_KEY.after];
+  if (fields?.isList && fields.columns.every(hasScalarKeys)) {
+    const [before, after] = [LIST_KEY.before, LIST_KEY.after].map((it) =>
+      isDescending ? it.map((byte) => ~byte) : it,
+    );
+    return [
+      before!,
+      ...fields.columns.flatMap((it) => orderedKeyParts(it, rows, isDescending)),
+      after!,
+    ];
   }
   const form = isDescending ? FORM.descending : FORM.key;
   return [partOf(column, rows, form, (to, key) => writeSortKey(to, key, isDescending, NO_SITE))];
@@ -131,25 +167,66 @@ export function keyParts(column: Column, rows: Int32Array): RowPart[] {
   const fields = fieldsOf(column);
   if (fields?.isList)
     return [LIST_KEY.before, ...fields.columns.flatMap((it) => keyParts(it, rows)), LIST_KEY.after];
-  // A missing field changes the key of an object.
-  if (!fields || presentRows(column, rows).length < rows.length)
-    return [partOf(column, rows, FORM.key, (to, key) => writeKey(to, key, NO_SITE))];
-  const { sorted, before, after } = objectKeyOf(fields.names);
-  return [before, ...sorted.flatMap((name) => keyParts(columnNamed(fields, name)!, rows)), after];
+  const all = objectFieldsOf(column);
+  if (!all) return [partOf(column, rows, FORM.key, (to, key) => writeKey(to, key, NO_SITE))];
+  const { sorted, before, after } = objectKeyOf(all.names);
+  const columns = sorted.map((name) => columnNamed(all, name)!);
+  const gaps = columns.map((it) => gapsIn(it, rows));
+  if (!gaps.some(Boolean)) return [before, ...columns.flatMap((it) => keyParts(it, rows)), after];
+  // A missing field has neither a value nor a name, so its byte is taken back.
+  noteFastPath("keys with gaps", rows.length);
+  const values = columns.flatMap((it, at) =>
+    keyParts(it, rows).concat(gaps[at] ? takenBack(gaps[at], 1) : []),
+  );
+  const names = sorted.map((name, at): RowPart => {
+    const [bytes, codes] = [objectKeyOf([name]).after.subarray(1), gaps[at]];
+    return codes ? either(codes, bytes, NO_BYTES, FORM.raw) : bytes;
+  });
+  return [before, ...values, after.subarray(0, 1), ...names];
+}
+
+/** As `writeRecordKey` would write them. */
+export function recordKeyParts(
+  column: Column,
+  rows: Int32Array,
+  names: ReadonlySet<string>,
+): RowPart[] {
+  const all = objectFieldsOf(column);
+  if (all?.names.every((name) => names.has(name))) {
+    noteFastPath("record keys", rows.length);
+    return [...names].flatMap((name) => keyParts(columnNamed(all, name) ?? NO_COLUMN, rows));
+  }
+  const records: Column = { kind: "values", at: (row) => valueAt(column, row) };
+  return [partOf(records, rows, FORM.key, (to, key) => writeRecordKey(to, key, names, NO_SITE))];
+}
+
+/** If each row has an object: all their fields. */
+function objectFieldsOf(column: Column): InnerColumns | undefined {
+  const all = allFieldsOf(column);
+  return all?.present || all?.isList ? undefined : all;
+}
+
+/** `gapsAmong` the rows whose value is not missing. Its fields may be. */
+function gapsIn(column: Column, rows: Int32Array): Int32Array | undefined {
+  return fieldsOf(withoutNull(column)) ? undefined : gapsAmong(rows, presentRows(column, rows));
+}
+
+/** For each of `rows`, 1 unless it is `present`. Undefined if all are. */
+export function gapsAmong(rows: Int32Array, present: Int32Array): Int32Array | undefined {
+  if (present.length === rows.length) return undefined;
+  const gaps = new Int32Array(rows.at(-1)! + 1).fill(1);
+  for (let i = 0; i < present.length; i++) gaps[present[i]!] = 0;
+  return gaps;
 }
 
 function partOf(
-  column: Column,
+  given: Column,
   rows: Int32Array,
   form: Form,
   write: (to: ByteWriter, value: unknown) => void,
 ): RowPart {
+  const column = form === FORM.value ? given : asKeyColumn(given, rows);
   if (column.kind !== "values" || column.longs) return { column, form };
-  // Null has the key of `undefined`.
-  if (column.nonNull && form !== FORM.value) return partOf(column.nonNull, rows, form, write);
-  // Such a decimal has the key of its nearest number.
-  if (column.decimals && form !== FORM.value)
-    return { column: nearestOf(column.decimals, rows), form };
   if (column.flags !== undefined) {
     flagBytes[form] ??= encodedColumn(rowRange(0, 3), (to, at) => write(to, FLAGS[at]))!;
     const { bytes, places } = flagBytes[form];

@@ -26,6 +26,7 @@ import { isPlainObject, Unfit, unfitRecord } from "./record-format.ts";
 /** The first byte of a key. A usual number has `zero` plus or minus the count of its bytes. */
 const FIRST = {
   end: 0x01,
+  other: 0x02,
   lowest: 0x10,
   zero: 0x18,
   highest: 0x20,
@@ -60,6 +61,33 @@ export function writeKey(writer: ByteWriter, key: unknown, site: Site): void {
   } catch (error) {
     throw error instanceof Unfit ? unfitRecord(key, site) : error;
   }
+}
+
+/**
+ * As `writeKey`, but shorter for an object with no other fields than these: only their values, in
+ * this order. Such keys are comparable only with others for the same names.
+ */
+export function writeRecordKey(
+  writer: ByteWriter,
+  key: unknown,
+  names: ReadonlySet<string>,
+  site: Site,
+): void {
+  if (!hasOnly(key, names)) {
+    writer.writeByte(FIRST.other);
+    return writeKey(writer, key, site);
+  }
+  try {
+    for (const name of names) writeAny(writer, Object.hasOwn(key, name) ? key[name] : undefined, 1);
+  } catch (error) {
+    throw error instanceof Unfit ? unfitRecord(key, site) : error;
+  }
+}
+
+function hasOnly(value: unknown, names: ReadonlySet<string>): value is Record<string, unknown> {
+  if (typeof value !== "object" || value === null || !isPlainObject(value)) return false;
+  for (const name in value) if (!names.has(name) && Reflect.get(value, name) != null) return false;
+  return true;
 }
 
 /**

@@ -13,6 +13,7 @@ import { DiskTable } from "./disk-table.ts";
 import { joinKeys } from "./join-keys.ts";
 import { type JoinTable, Probe } from "./join-table.ts";
 import { KeyTypes } from "./key-types.ts";
+import { OrderedTable } from "./ordered/ordered-table.ts";
 
 type Join = OperatorOf<"join">;
 
@@ -34,7 +35,8 @@ export class BroadcastJoin {
     this.#table = table;
     this.#probe = new Probe(join.how, port);
     this.#projector = new Projector(joinProjection(task.graph, join, port));
-    this.#types.sides[1 - port] = table.types;
+    // An ordered table checks the types itself.
+    this.#types.sides[1 - port] = table instanceof OrderedTable ? 0 : table.types;
   }
 
   static async open(task: FlowTask, join: Join, port: number): Promise<BroadcastJoin> {
@@ -44,6 +46,7 @@ export class BroadcastJoin {
   /** Whether a row may give several results. */
   get repeats(): boolean {
     const table = this.#table;
+    if (table instanceof OrderedTable) return table.overlaps;
     return !isFilter(this.#join.how) && (table instanceof DiskTable || !!table.index.nexts);
   }
 
@@ -60,14 +63,18 @@ export class BroadcastJoin {
       counters.JOIN_OUTPUT_RECORDS++;
       next(result);
     };
+    const firstOf = (value: unknown): number => {
+      if (table instanceof OrderedTable) return table.first(this.#probe, value);
+      const key = joinKeys.ofValue(value).check(site);
+      return table instanceof DiskTable ? table.first(key) : this.#probe.findOne(table, key);
+    };
     return (row) => {
-      const key = joinKeys.ofValue(keyOf(row)).check(site);
-      const first = table instanceof DiskTable ? table.first(key) : this.#probe.findOne(table, key);
+      const first = firstOf(keyOf(row));
       const record = recordOf(row);
       this.#types.sides[port]! |= joinKeys.allTypes;
       counters.JOIN_INPUT_RECORDS++;
       if (isFilter(how)) return first >= 0 === (how === "semiJoin") ? give(record) : undefined;
-      if (first < 0) return how === "leftJoin" ? give([record, undefined]) : undefined;
+      if (first < 0) return how === "join" ? undefined : give([record, undefined]);
       for (let match = first; match !== -1; ) {
         const other = table.recordAt(match);
         match = table.after(match);
@@ -87,7 +94,11 @@ export class BroadcastJoin {
     const { repeats } = this;
     const own = repeats ? this.#projector.column(columns.record) : columns.record;
     if (repeats && sharesObjects(own)) return false;
-    const rows = probe.find(table, columns.values[0]!, batch.rows);
+    const keys = columns.values[0]!;
+    const rows =
+      table instanceof OrderedTable
+        ? table.findAll(probe, keys, batch.rows)
+        : probe.find(table, keys, batch.rows);
     if (rows === undefined) return false;
     this.#types.sides[this.#port]! |= probe.types;
     context.task.JOIN_INPUT_RECORDS += batch.rows.length;

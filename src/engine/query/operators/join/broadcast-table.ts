@@ -6,6 +6,7 @@
 
 import { join as joinPath } from "node:path";
 import { type Column, NO_COLUMN } from "../../../../api/batch.ts";
+import { isOrderedJoin } from "../../../../api/dataset/nodes.ts";
 import { MIB } from "../../../../base/limits.ts";
 import { sizeInWords } from "../../../../base/wording/size.ts";
 import { FinalSharedFailure, isCausedByRecord } from "../../../task/record-failure.ts";
@@ -18,8 +19,9 @@ import { Budget, OverBudget } from "../vectors/store.ts";
 import { Vector } from "../vectors/vector.ts";
 import { readBuildSide } from "./build-side.ts";
 import { DiskTable } from "./disk-table.ts";
-import type { JoinKeys } from "./join-keys.ts";
+import { type JoinKeys, joinKeys } from "./join-keys.ts";
 import { JoinTable } from "./join-table.ts";
+import { OrderedTable } from "./ordered/ordered-table.ts";
 
 type Join = OperatorOf<"join">;
 
@@ -57,6 +59,7 @@ export async function broadcastTable(
 ): Promise<JoinTable | DiskTable> {
   const side = join.parents[port]!;
   const table = await keptSide<JoinTable | DiskTable>(task, join, side, async () => {
+    if (isOrderedJoin(join.how)) return await inOrder(task, join);
     const others = sidesInUse(task).filter((it) => it instanceof JoinTable);
     const bytesMax = others.reduce(
       (left, it) => left - it.finishedBytes,
@@ -103,6 +106,14 @@ async function inMemory(
   return await shareOnce(key, { make, share: (table) => table.share(), adopt: JoinTable.of });
 }
 
+/** The planner bounds its size, whatever the memory is. */
+async function inOrder(task: FlowTask, join: Join): Promise<OrderedTable> {
+  const table = new OrderedTable(join);
+  await readColumns(task, join, 1, (keys, records, rows) => table.addAll(keys, records, rows));
+  table.finish();
+  return table;
+}
+
 async function onDisk(task: FlowTask, join: Join, port: number): Promise<DiskTable> {
   const { directory, fileName, memoryBytes } = task.spec;
   const path = joinPath(directory, `${fileName}.table-${join.id}`);
@@ -118,17 +129,28 @@ async function onDisk(task: FlowTask, join: Join, port: number): Promise<DiskTab
   return table;
 }
 
-async function readRows(
+function readRows(
   task: FlowTask,
   join: Join,
   port: number,
   add: (keys: JoinKeys, records: Column, rows: Int32Array) => void,
 ): Promise<void> {
+  return readColumns(task, join, port, ([keys], records, rows) =>
+    add(joinKeys.ofColumn(keys!, rows).check(join.site), records, rows),
+  );
+}
+
+async function readColumns(
+  task: FlowTask,
+  join: Join,
+  port: number,
+  add: (keys: readonly Column[], records: Column, rows: Int32Array) => void,
+): Promise<void> {
   const projector = new Projector(joinProjection(task.graph, join, port));
   try {
     await readBuildSide(task, join, port, (keys, records, rows) => {
       const kept = isFilter(join.how) ? NO_COLUMN : projector.column(records);
-      add(keys.check(join.site), kept, rows);
+      add(keys, kept, rows);
     });
   } catch (error) {
     const isFinal = !(error instanceof OverBudget) && isCausedByRecord(error);

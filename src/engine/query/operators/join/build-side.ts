@@ -5,13 +5,13 @@ import type { Getter, OperatorOf } from "../../physical/operators.ts";
 import { asColumn, pickedColumns } from "../batches/columns.ts";
 import type { FlowTask } from "../flow-task.ts";
 import { readSideBatches } from "../sides.ts";
-import { type JoinKeys, joinKeys } from "./join-keys.ts";
 
+/** A range has a second key, its upper bound. */
 export function readBuildSide(
   task: FlowTask,
   join: OperatorOf<"join">,
   port: number,
-  take: (keys: JoinKeys, records: Column, rows: Int32Array) => void,
+  take: (keys: readonly Column[], records: Column, rows: Int32Array) => void,
 ): Promise<void> {
   const picked = join.picked[port]!;
   return readSideBatches(task, join.parents[port]!, (batch) => {
@@ -20,7 +20,10 @@ export function readBuildSide(
       kind: "values",
       at: (row) => get(valueAt(whole, row)),
     });
-    const keys = joinKeys.ofColumn(columns?.values[0] ?? pick(picked.values[0]!), batch.rows);
-    take(keys, columns?.record ?? pick(picked.record), batch.rows);
+    take(
+      columns?.values ?? picked.values.map(pick),
+      columns?.record ?? pick(picked.record),
+      batch.rows,
+    );
   });
 }

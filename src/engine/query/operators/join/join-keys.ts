@@ -9,7 +9,6 @@ import {
   rowRange,
   type TextColumn,
   valueAt,
-  withoutNull,
 } from "../../../../api/batch.ts";
 import { writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
@@ -19,7 +18,15 @@ import { hashView, hashWords } from "../../../../base/bytes/hash.ts";
 import { restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { lacksLong, wordsOf } from "../../../../base/longs.ts";
 import { LIST, SLICE_ROWS } from "../../../../kernels/row-lists.ts";
-import { fieldsOf, presentRows, scalarKindOf } from "../batches/columns.ts";
+import {
+  asKeyColumn,
+  columnOf,
+  fieldsOf,
+  hasScalarKeys,
+  listOf,
+  presentRows,
+  scalarKindOf,
+} from "../batches/columns.ts";
 import { copyTexts, SPARE_BYTES } from "../batches/gather.ts";
 import { RowBytes } from "../batches/row-bytes.ts";
 import { orderedKeyParts } from "../batches/row-parts.ts";
@@ -69,7 +76,7 @@ class JoinKeys {
 
   ofColumn(given: Column, rows: Int32Array): this {
     this.#begin();
-    const [column, fields] = [withoutNull(given), fieldsOf(given)];
+    const [column, fields] = [asKeyColumn(given, rows), fieldsOf(given)];
     if (column.kind === "number") this.#setNumbers(column.values, rows);
     else if (column.kind === "date")
       for (const row of rows) this.#setTime(row, column.values[row]!);
@@ -77,7 +84,7 @@ class JoinKeys {
     else if (column.kind === "bigint") this.#setBigints(column.values, rows, false);
     else if (column.kind === "values" && column.longs?.kind === "bigint")
       this.#setBigints(column.longs.values, rows, true);
-    else if (!fields?.isList || !this.#setTuples(column, fields.columns, rows))
+    else if (!fields?.isList || !this.#setTuples(fields.columns, rows))
       for (let i = 0; i < rows.length; i++) this.#setValue(rows[i]!, valueAt(column, rows[i]!));
     return this;
   }
@@ -228,9 +235,10 @@ class JoinKeys {
   }
 
   /** False if they must be taken one by one. */
-  #setTuples(column: Column, parts: readonly Column[], rows: Int32Array): boolean {
-    if (!parts.every(scalarKindOf)) return false;
-    const [a, b] = parts;
+  #setTuples(given: readonly Column[], rows: Int32Array): boolean {
+    if (!given.every(hasScalarKeys)) return false;
+    const parts = given.map((it) => asKeyColumn(it, rows));
+    const [[a, b], column] = [parts, columnOf(listOf(parts))];
     const isNumeric = (part: Column) => /^(number|bigint)$/.test(scalarKindOf(part)!);
     const mayBePair = parts.length === 2 && parts.every(isNumeric);
     if (mayBePair && a?.kind === "number" && b?.kind === "number") {

@@ -102,7 +102,7 @@ export class JoinTable {
 
 /** Whether a join gives those records of a side that have no match. */
 export function keepsUnmatched(how: JoinKind, port: number): boolean {
-  return how === "fullJoin" || (port === 0 && (how === "leftJoin" || how === "antiJoin"));
+  return how === "fullJoin" || (port === 0 && how !== "join" && how !== "semiJoin");
 }
 
 /** Joins batches of the side `port` with a table. Results are in the order of the probing rows. */
@@ -157,6 +157,11 @@ export class Probe {
       this.types |= joinKeys.allTypes;
     }
     return this.#select(rows, count);
+  }
+
+  /** What `find` would return, after the caller has changed `firsts`. */
+  refined(rows: Int32Array): Int32Array {
+    return this.#select(rows, select(rows, this.firsts, true, this.#kept).length);
   }
 
   #select(rows: Int32Array, matchedCount: number): Int32Array {

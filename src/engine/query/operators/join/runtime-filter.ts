@@ -28,7 +28,9 @@ export function keyFilterOf(task: FlowTask, join: Join, port: number): Promise<K
   const side = join.parents[1 - port]!;
   return keptSide(task, join.picked[port]!, side, async () => {
     const filter = new KeyFilter(sideRecords(task, side));
-    await readBuildSide(task, join, 1 - port, (keys, _, rows) => filter.add(keys, rows));
+    await readBuildSide(task, join, 1 - port, ([keys], _, rows) =>
+      filter.add(joinKeys.ofColumn(keys!, rows), rows),
+    );
     return filter;
   });
 }

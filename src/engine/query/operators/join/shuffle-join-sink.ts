@@ -8,7 +8,14 @@ import { copyDate } from "../../../../base/fine-date.ts";
 import { KIB, MIB } from "../../../../base/limits.ts";
 import { isFilter, type OperatorOf } from "../../physical/operators.ts";
 import { joinProjection } from "../../physical/projections.ts";
-import { columnOf, fieldsOf, listOf, pickedColumns, presentRows } from "../batches/columns.ts";
+import {
+  columnOf,
+  fieldsOf,
+  hasScalarKeys,
+  listOf,
+  pickedColumns,
+  presentRows,
+} from "../batches/columns.ts";
 import { type FlowTask, makerOf, type Sink } from "../flow-task.ts";
 import { bucketBitsFor, writeBucket, writeHotGroup } from "../shuffle/buckets.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
@@ -73,7 +80,8 @@ export function shuffleJoinSink(
       if (columns === undefined) return false;
       const key = columns.values[0]!;
       const parts = fieldsOf(key)?.isList ? fieldsOf(key)!.columns : [key];
-      if (parts.some((it) => it.kind === "values" && !it.isPrimitive && !it.longs)) return false;
+      if (parts.some((it) => it.kind === "values" && !it.isPrimitive && !hasScalarKeys(it)))
+        return false;
       const entries = columnOf(listOf([key, projector.column(columns.record)]));
       counters.JOIN_INPUT_RECORDS += batch.rows.length;
       for (const row of buffer.append(

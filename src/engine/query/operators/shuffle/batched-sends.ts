@@ -4,6 +4,7 @@
  * sent before, or those that are not among the first of their group.
  */
 
+import { GROUP_TOP_RECORDS_MAX, MIB } from "../../../../base/limits.ts";
 import { code } from "../../../../kernels/generated/choices.ts";
 import { code as codes } from "../../../../kernels/generated/codes.ts";
 import {
@@ -12,7 +13,6 @@ import {
   shareOfGroupsRoom,
 } from "../../../../kernels/group-table.ts";
 import { LIST, SLICE_ROWS } from "../../../../kernels/row-lists.ts";
-import { BEST_MAX } from "../../physical/operators.ts";
 import { nearestOfLongs } from "../batches/columns.ts";
 import { KeyCodes } from "../batches/key-codes.ts";
 import { FORM, RowBytes, type RowPart } from "../batches/row-bytes.ts";
@@ -33,6 +33,8 @@ export type Dropping =
   /** All but `count` of a group, by the first order if that is a number or a date. */
   | { readonly kind: "beaten"; readonly count: number };
 
+/** With so many bytes of large heaps, most groups of a task are too small to lose a record. */
+const [HEAPS_BYTES_MAX, SMALL_HEAP_BYTES] = [2 * MIB, 128];
 const GROUP_LENGTH = Uint8Array.of(0);
 
 export class BatchedSends {
@@ -51,18 +53,19 @@ export class BatchedSends {
     this.#rows = rows;
     this.#writer = writer;
     this.#dropping =
-      dropping?.kind === "beaten" && !(kept >= 1 && kept <= BEST_MAX) ? undefined : dropping;
+      dropping?.kind === "beaten" && !(kept >= 1 && kept <= GROUP_TOP_RECORDS_MAX)
+        ? undefined
+        : dropping;
     this.#openTable = () => {
       // The table and the candidates have half of the channel's room each.
       const shares = kept > 0 ? 2 : 1;
       const [share, all] = [shares * writer.channel, shares * task.work.shuffles.length];
-      const table = GroupTable.of(rows.memory, [share, all], new Array(kept).fill(Number.NaN));
+      const table = GroupTable.of(rows.memory, [share, all], new Array(kept).fill(-Infinity));
       if (table && kept > 0)
         this.#candidates = new Candidates(
           rows,
           writer,
           shareOfGroupsRoom(rows.memory, share + 1, all),
-          kept,
         );
       return table;
     };
@@ -117,6 +120,8 @@ export class BatchedSends {
     this.#table ??= this.#openTable();
     const table = this.#table;
     if (table === undefined || table.combinesLittle) return undefined;
+    if (table.statesBytes > SMALL_HEAP_BYTES && table.end - table.first > HEAPS_BYTES_MAX)
+      return undefined;
     this.#codes ??= new KeyCodes(table, rows);
     const keys = this.#codes.finder(group);
     if (keys === undefined) return undefined;

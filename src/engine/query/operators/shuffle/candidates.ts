@@ -28,17 +28,14 @@ export class Candidates {
   readonly #writer: ChannelWriter;
   readonly #functions: Functions;
   readonly #room: MemoryArea;
-  /** Where an entry of the table has the worst of the values that it keeps. */
-  readonly #worst: number;
   #end: number;
   #siftedBytes = 0;
 
-  constructor(rows: RowBytes, writer: ChannelWriter, room: MemoryArea, kept: number) {
+  constructor(rows: RowBytes, writer: ChannelWriter, room: MemoryArea) {
     this.#rows = rows;
     this.#writer = writer;
     this.#functions = rows.memory.kernel<Functions>(code)!;
     this.#room = room;
-    this.#worst = ENTRY_HEAD_BYTES + 8 * (kept - 1);
     this.#end = room.start;
   }
 
@@ -55,7 +52,7 @@ export class Candidates {
   /** Takes the records that were just written for the rows which `best` has chosen. */
   hold(count: number, values: number, sign: number): void {
     noteFastPath("candidates", count);
-    const chosen = [LIST.entries, this.#worst, LIST.chosen, values, sign];
+    const chosen = [LIST.entries, ENTRY_HEAD_BYTES, LIST.chosen, values, sign];
     this.#end = this.#functions.hold(count, ...chosen, LIST.starts, SLICE_ROWS, this.#end);
   }
 

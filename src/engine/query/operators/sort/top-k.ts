@@ -7,7 +7,7 @@ import { timeValue } from "../../../../base/fine-date.ts";
 import { MIB } from "../../../../base/limits.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
-import { nearestOfLongs, pickedColumns } from "../batches/columns.ts";
+import { asKeyColumn, nearestOfLongs, pickedColumns } from "../batches/columns.ts";
 import { RecordCopier } from "../encoding/record-decoder.ts";
 import { makerOf, type Push, type Sink } from "../flow-task.ts";
 import { selectUpTo, unbeaten } from "./beaten-rows.ts";
@@ -84,8 +84,9 @@ export function bestSink(
   };
   return {
     mayBeBest(batch) {
-      const column = pickedColumns(batch, picked)?.values[0];
-      if (column === undefined) return undefined;
+      const first = pickedColumns(batch, picked)?.values[0];
+      if (first === undefined) return undefined;
+      const column = asKeyColumn(first, batch.rows);
       const rows = withinBound(column, batch.rows);
       const areMany = mayLookAhead && rows.length > count + SPARE_RECORDS;
       return withRows(batch, areMany ? unbeaten(column, rows, sign, count, passed) : rows);

@@ -1,6 +1,7 @@
 /**
- * `window`: rows are shuffled by their group, and sorted within it. The reducer gives a pair of each
- * record and its results, which a projection then merges. Without a `groupBy`, there is one group.
+ * `window`: rows are shuffled by their group, and sorted within it. The reducer gives a pair of
+ * each record and its results, which a projection then merges. Without a `groupBy`, there is one
+ * group.
  */
 
 import type { Column } from "../../../../api/batch.ts";

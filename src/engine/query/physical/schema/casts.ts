@@ -28,6 +28,8 @@ export interface Casts {
   /** For each picked value, on each side of a join. */
   readonly values: readonly (Cast | null)[];
   readonly measures?: readonly Typing[];
+  /** Those of a `distinct`. */
+  readonly names?: readonly string[];
 }
 
 /**
@@ -36,7 +38,8 @@ export interface Casts {
  * @throws SheafError `JOB_INVALID` for a join whose keys can never be equal.
  */
 export function castsOf(operator: Operator, schemas: Schemas, isFinal: boolean): Casts | undefined {
-  if (!("picked" in operator) || operator.kind === "distinct") return undefined;
+  if (!("picked" in operator)) return undefined;
+  if (operator.kind === "distinct") return expectedNames(operator, schemas.of(operator));
   const [types = [], others = []] = [operator.picked].flat().map(({ fields }, port) => {
     const row = schemas.of(operator.parents[port]!);
     return fields.map((name) => (name === undefined ? UNKNOWN : memberOf(row, name)));
@@ -58,6 +61,13 @@ export function castsOf(operator: Operator, schemas: Schemas, isFinal: boolean):
           at < types.length - operator.descending.length ? null : orderCast(type),
         );
   return values.some(Boolean) ? { values } : undefined;
+}
+
+function expectedNames({ picked }: OperatorOf<"distinct">, type: DataType): Casts | undefined {
+  const isKnown =
+    type.kind === "struct" && !type.isOpen && !type.isTentative && type.fields.length > 0;
+  if (!isKnown || picked.values[0] !== picked.record) return undefined;
+  return { values: [], names: type.fields.map(({ name }) => name).sort() };
 }
 
 /** The last part of the key is compared with both bounds of a range, so they are cast alike. */
@@ -142,7 +152,8 @@ function measureCasts(
   return { values, measures };
 }
 
-export function withCasts(operator: Operator, { values: casts, measures }: Casts): Operator {
+export function withCasts(operator: Operator, { values: casts, measures, names }: Casts): Operator {
+  if (operator.kind === "distinct") return { ...operator, names };
   const cast = (picked: Picked): Picked => {
     const values = picked.values.map((get, index): Getter => {
       const convert = casts[index] && converterOf(casts[index]);

@@ -63,6 +63,8 @@ export function rewrite(graph: Graph, { casts, twins, scales }: Rewrites): Graph
     else draft.operators[id] = copyInMap(draft, operator as MapOperator, copies);
   }
   const hidden = [...new Set(twins.map(({ name }) => twinOf(name)))];
+  for (const it of hidden.length > 0 ? draft.operators : [])
+    if (it.kind === "distinct") draft.operators[it.id] = { ...it, names: undefined };
   for (const it of hidden.length > 0 ? graph.operators : [])
     if (getsCopies(it, graph)) draft.operators[it.id] = hiding(draft, it as MapOperator, hidden);
   const operators = relinked(draft.operators);

@@ -34,8 +34,8 @@ export interface Dependency {
   readonly zone?: string | undefined;
 }
 
-/** So many periods are remembered, each in the place that its number gives. */
-export const PERIODS = 16_384;
+/** So many periods are remembered, each in the place that its number gives: as days, a lifetime. */
+export const PERIODS = 32_768;
 const KEPT_CHARS_MAX = 256;
 /** Entries share the first results. A larger table than this keeps no other strings. */
 const [SHARED_STRINGS_MAX, OWN_STRINGS_MAX] = [1024, 65_536];
@@ -74,7 +74,9 @@ export function dependenciesOf(root: Expression, input: Slot): Map<Expression, D
   return found;
 }
 
-/** Whether it is such as `NAMES[code] ?? "other"`: all its values are constants, or parts of such. */
+/**
+ * Whether it is such as `NAMES[code] ?? "other"`: all its values are constants, or parts of such.
+ */
 export function isLookup(e: Expression): boolean {
   if (e.kind === "field") return isLookup(e.of);
   if (e.kind !== "operator" && e.kind !== "call") return e.kind === "constant";

@@ -1,5 +1,5 @@
 /**
- * `asOfJoin` and `rangeJoin`: both sides are sorted together by the last part of their keys, right
+ * The shuffle of `asOfJoin` and `rangeJoin`: both sides are sorted together by the last part of their keys, right
  * records first. Each left record then matches the latest right one, or the ranges that have not
  * ended, which is all that a task keeps.
  *
@@ -7,22 +7,23 @@
  *     value   [the type of the last part, and the side][of a range: length, upper bound][record]
  */
 
-import { valueAt } from "../../../../api/batch.ts";
-import { ByteWriter } from "../../../../base/bytes/bytes.ts";
-import type { OperatorOf } from "../../physical/operators.ts";
-import { joinProjection } from "../../physical/projections.ts";
-import { keyNames } from "../../physical/schema/casts.ts";
-import { fieldsOf, listOf, presentRows, scalarKindOf } from "../batches/columns.ts";
-import { orderedKeyParts, valueParts } from "../batches/row-parts.ts";
-import { writeOrderedKey } from "../encoding/keys.ts";
-import { writeNumber } from "../encoding/record-encoder.ts";
-import { type FlowTask, makerOf, refusedAt, type Sink } from "../flow-task.ts";
-import { BatchedSends } from "../shuffle/batched-sends.ts";
-import { type ChannelReducer, sendingSink } from "../shuffle/channel.ts";
-import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
-import { Projector } from "../vectors/projector.ts";
-import { ResultBatches } from "../vectors/result-batches.ts";
-import { EMPTY, typesOfKey } from "./key-types.ts";
+import { valueAt } from "../../../../../api/batch.ts";
+import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
+import type { OperatorOf } from "../../../physical/operators.ts";
+import { joinProjection } from "../../../physical/projections.ts";
+import { keyNames } from "../../../physical/schema/casts.ts";
+import { fieldsOf, hasScalarKeys, listOf, presentRows } from "../../batches/columns.ts";
+import { FORM } from "../../batches/row-bytes.ts";
+import { either, gapsAmong, orderedKeyParts, valueParts } from "../../batches/row-parts.ts";
+import { writeOrderedKey } from "../../encoding/keys.ts";
+import { writeNumber } from "../../encoding/record-encoder.ts";
+import { type FlowTask, makerOf, refusedAt, type Sink } from "../../flow-task.ts";
+import { BatchedSends } from "../../shuffle/batched-sends.ts";
+import { type ChannelReducer, sendingSink } from "../../shuffle/channel.ts";
+import type { ChannelWriter } from "../../shuffle/shuffle-writer.ts";
+import { Projector } from "../../vectors/projector.ts";
+import { ResultBatches } from "../../vectors/result-batches.ts";
+import { EMPTY, typesOfKey } from "../key-types.ts";
 import { OpenRanges } from "./open-ranges.ts";
 
 type Join = OperatorOf<"join">;
@@ -60,24 +61,30 @@ export function asOfSink(task: FlowTask, join: Join, port: number, writer: Chann
     writer.encoder.write(writer.value, projector.value(picked.record(row)), maker);
     return true;
   };
-  return sendingSink(writer, picked, write, ({ values, record }, rows) => {
+  return sendingSink(writer, picked, write, ({ values, record }, given) => {
     if (highOf) return false;
     const list = fieldsOf(values[0]!);
     const parts = list?.isList ? list.columns : values;
-    const isPlain = parts.length > 0 && parts.every(scalarKindOf);
-    if (!isPlain || presentRows(values[0]!, rows).length < rows.length) return false;
-    const tag = Uint8Array.of(tagOf(valueAt(parts.at(-1)!, rows[0]!)));
-    const isSent = sends?.send(rows, {
+    if (!sends || parts.length === 0 || !parts.every(hasScalarKeys)) return false;
+    const whole = presentRows(values[0]!, given);
+    const rows = port === 0 ? given : whole;
+    if (whole.length === 0) return false;
+    const tag = Uint8Array.of(tagOf(valueAt(parts.at(-1)!, whole[0]!)));
+    const gaps = gapsAmong(rows, whole);
+    const isSent = sends.send(rows, {
       group: parts.slice(0, -1).flatMap((column) => orderedKeyParts(column, rows)),
       order: [...orderedKeyParts(parts.at(-1)!, rows), Uint8Array.of(1 - port)],
-      value: [tag, ...valueParts(projector.column(record), rows, writer.encoder)],
+      value: [
+        gaps ? either(gaps, tag, Uint8Array.of(UNMATCHED), FORM.raw) : tag,
+        ...valueParts(projector.column(record), rows, writer.encoder),
+      ],
     });
-    if (isSent) counters.JOIN_INPUT_RECORDS += rows.length;
+    if (isSent) counters.JOIN_INPUT_RECORDS += given.length;
     return isSent;
   });
 }
 
-function differentTypes({ how, site }: Join, where: string): Error {
+export function differentTypes({ how, site }: Join, where: string): Error {
   return refusedAt(site, `${how}() cannot order values of different types: check ${where}.`);
 }
 

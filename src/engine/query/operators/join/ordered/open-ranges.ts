@@ -3,12 +3,12 @@
  * in ascending order, so a range that ends before one key is of no use for the next.
  */
 
-import { compareBytes } from "../../../../base/bytes/bytes.ts";
-import { sizeInWords } from "../../../../base/wording/size.ts";
-import type { OperatorOf } from "../../physical/operators.ts";
-import { readNumber } from "../encoding/record-decoder.ts";
-import { type FlowTask, refusedAt } from "../flow-task.ts";
-import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
+import { compareBytes } from "../../../../../base/bytes/bytes.ts";
+import { sizeInWords } from "../../../../../base/wording/size.ts";
+import type { OperatorOf } from "../../../physical/operators.ts";
+import { readNumber } from "../../encoding/record-decoder.ts";
+import { type FlowTask, refusedAt } from "../../flow-task.ts";
+import type { ShuffleGroups } from "../../shuffle/shuffle-groups.ts";
 
 /** A decoded range counts as twice its encoded size and this. */
 const RANGE_BYTES = 200;

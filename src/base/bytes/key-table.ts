@@ -175,7 +175,7 @@ export class KeyTable {
 
   #grow(length: number): void {
     const old = this.#slots;
-    const slots = new Int32Array(length);
+    const slots = zeros(length);
     const mask = slots.length - 2;
     for (let from = 0; from < old.length; from += 2) {
       if (old[from + 1] === 0) continue;
@@ -256,6 +256,11 @@ function compareAll(
     others += Number(differs !== 0);
   }
   return others;
+}
+
+/** For a table that reads a slot before it writes it. A new page would take a fault for each. */
+export function zeros(length: number): Int32Array {
+  return new Int32Array(length).fill(0);
 }
 
 /** The array itself if it has this length, or else a longer copy. */

@@ -5,7 +5,7 @@
  */
 
 import { hashWords } from "../../../../base/bytes/hash.ts";
-import { grown } from "../../../../base/bytes/key-table.ts";
+import { grown, zeros } from "../../../../base/bytes/key-table.ts";
 
 /** The bitmap takes at most 4 MiB. */
 const SMALL_BITS = 25;
@@ -90,7 +90,7 @@ export class WordSet {
   #grow(values: number): void {
     const { words } = this;
     const count = Math.max(SLOTS_MIN, 1 << (32 - Math.clz32(2 * values)));
-    if (this.#slots.length < 2 * count) this.#slots = new Int32Array(2 * count);
+    if (this.#slots.length < 2 * count) this.#slots = zeros(2 * count);
     else if (this.#slotCount > 0) this.#slots.fill(0, 0, 2 * this.#slotCount);
     this.#slotCount = count;
     for (let at = 0; at < 2 * this.count; at += 2) {

@@ -3,6 +3,7 @@
 import { BATCH_ROWS_MAX, type Column } from "../../../../api/batch.ts";
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { bytesOf, copyBytes } from "../../../../base/bytes/copy-bytes.ts";
+import { zeros } from "../../../../base/bytes/key-table.ts";
 import { keepSpare, takeSpare } from "./spare-buffers.ts";
 
 /** The type of a store, as a chunk's header has it. */
@@ -96,7 +97,7 @@ export class Budget {
   }
 
   takeZeros(length: number): Int32Array {
-    return new Int32Array(length);
+    return zeros(length);
   }
 
   /** About how many values have items for half a batch, if this is the budget of so many. */

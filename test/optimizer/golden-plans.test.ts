@@ -72,6 +72,14 @@ const QUERIES = {
   "a predicate reaches the results of a flatMap": `sales
     .flatMap(({ shop, note }) => note.split(" ").map((word) => ({ shop, word })))
     .join(shops, "shop", "id").filter(([it, shop]) => it.word === "late" && shop.town === 1)`,
+  "the test of a flatMap is copied": `sold
+    .flatMap(([sale, shop]) => { if (shop.town !== 1 || sale.amount < 5) return []; return [sale]; })`,
+  "a predicate passes a projection that may fail on its own side": `sold
+    .map(([sale, shop]) => ({ ...shop, n: sale.product, size: sale.note.length }))
+    .filter(({ n, town }) => n === 1 && town === 1)`,
+  "a function that assigns a field leaves the others their types": `sales
+    .map((it) => { it.net = it.amount / 2; return it; })
+    .join(shops, "shop", "id").filter(([sale, shop]) => sale.net > 1 && shop.town === 1)`,
   "the totals of few groups are joined": `sales.groupBy("shop").window((of) => ({ all: of.sum("amount") }))`,
   "a window after a sort keeps only its first ranks": `sales.sortBy("amount").groupBy("shop")
     .window((of) => ({ n: of.rowNumber() })).filter(({ n }) => n < 4)`,

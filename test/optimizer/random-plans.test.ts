@@ -8,7 +8,7 @@ import { DatasetModel } from "../../src/local/dataset-model.ts";
 import { plansOf, RULES } from "./support/plans.ts";
 import { PRELUDE, randomQuery, randomRows, TABLES } from "./support/random-query.ts";
 
-const QUERIES = Number(process.env.SHEAF_TEST_GRAPHS ?? 400);
+const QUERIES = Number(process.env.SHEAF_TEST_GRAPHS ?? 800);
 
 /** In a resolved plan, a named join and a window give pairs, which a projection then merges. */
 class PlanModel extends DatasetModel {
@@ -18,6 +18,8 @@ class PlanModel extends DatasetModel {
       return await super.records(withSort(node));
     if (node.kind === "window" && node.limit !== undefined) return await this.records(pruned(node));
     const records = await super.records(node);
+    // As in a run, each branch gets its own copy.
+    if (node.kind === "files") return structuredClone(records);
     return node.kind === "window" ? records.map((merged) => [merged, merged]) : records;
   }
 }

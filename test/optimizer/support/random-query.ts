@@ -11,6 +11,8 @@ function checked(value) { if (value === 3) throw new Error("three"); return valu
 function looped(value) { let n = 0; while (n < String(value).length) n++; return n; }
 `;
 
+const ASSIGNING = ".map((r) => { if (r.id > 3) r.s = r.t; r.k = r.n; return r; })";
+
 /** `path` follows the name of the record. */
 interface Column {
   readonly path: string;
@@ -31,7 +33,7 @@ export function randomQuery(below: (count: number) => number): string {
     code,
     columns: names.map((name) => ({ path: `.${name}`, isText: /^[st]/.test(name) })),
   });
-  const table = () => flat(one(TABLES), "id", "k", "n", "s", "t");
+  const table = () => flat(one(TABLES) + (below(12) ? "" : ASSIGNING), "id", "k", "n", "s", "t");
 
   function atom(query: Query): string {
     const [x, y, s] = [value(query, false), value(query, false), value(query, true)];
@@ -86,6 +88,7 @@ export function randomQuery(below: (count: number) => number): string {
       `looped(${y})`,
       `(count("mapped"), 1)`,
       `${s}?.length`,
+      `${s}.length`,
     ]);
     if (below(2))
       return flat(
@@ -176,14 +179,20 @@ export function randomQuery(below: (count: number) => number): string {
     return flat(`a.join(a, "k", "k", { as: "o" }).filter((r) => ${test})`, "k", "o.n", "s");
   }
 
+  function twice(): Query {
+    const query = group(table());
+    return { ...query, code: `${query.code}.concat(${query.code})` };
+  }
+
   function unnested(query: Query): Query {
     const [x, y, s] = [value(query, false), value(query, false), value(query, true)];
     const results = one([
       `[${x}, ${y}].map((k) => ({ k, s: ${s} }))`,
+      `${atom(query)} ? [] : ${atom(query)} ? [{ k: ${x}, s: ${s} }] : []`,
       `${x} > 0 ? [{ k: ${y}, s: ${s} }] : []`,
       `String(${s}).split("n").slice(0, 2).map((s, k) => ({ k, s }))`,
     ]);
-    return flat(`${query.code}.flatMap((r) => ${results})`, "k", "s");
+    return flat(`${query.code}.flatMap((r, { count }) => ${results})`, "k", "s");
   }
 
   function step(query: Query, depth: number): Query {
@@ -248,7 +257,7 @@ export function randomQuery(below: (count: number) => number): string {
         code: `((it) => it.concat(${filter({ ...query, code: "it" }).code}))(${query.code})`,
       }),
     ];
-    if (below(7) === 0) return one([ranked, totalled, unmatched, paired, unnested])(query);
+    if (below(7) === 0) return one([ranked, totalled, unmatched, paired, unnested, twice])(query);
     if (below(12) === 0) return group(join(query, table()));
     const joined = () => join(query, other());
     return one([joined, joined, joined, joined, filter, filter, filter, map, group, one(rare)])(

@@ -5,12 +5,14 @@
 
 import type { GroupKey, Picker, Site, UserFunction } from "../../../api/dataset/nodes.ts";
 import { functionOf } from "../expressions/compile.ts";
-import { type Expression, INPUT } from "../expressions/expression.ts";
+import { type Expression, INPUT, UNDEFINED, yieldedBy } from "../expressions/expression.ts";
+import { speculationOf } from "../expressions/lift.ts";
 import { itemTypeOf } from "../expressions/loop-types.ts";
 import { isMovable, isReadOnly, pathOf, simplify, substitute } from "../expressions/tree.ts";
 import { mayFail, typeOf } from "../expressions/typing.ts";
 import { ANY, DATA, union, type ValueType } from "../expressions/value-type.ts";
-import { inputsOf, type NodeOf, type PlanNode, pickersOf } from "./plan.ts";
+import { transform } from "../expressions/walk.ts";
+import { inputsOf, isScan, type NodeOf, type PlanNode, pickersOf } from "./plan.ts";
 import { typeOfRecords } from "./record-types.ts";
 
 export class Properties {
@@ -118,11 +120,12 @@ export class Properties {
       case "records":
         return typeOfRecords(node.records);
       case "map":
+        return this.#assigned(node) ?? typeOf(this.expressionOf(node), this.#passed(node));
       case "select":
         return typeOf(this.expressionOf(node), this.#passed(node));
       case "flatMap": {
-        const results = typeOf(this.expressionOf(node), this.#passed(node));
-        return itemTypeOf(results);
+        const results = this.expressionOf(node);
+        return itemTypeOf(typeOf(yieldedBy(results) ?? results, this.#passed(node)));
       }
       case "filter":
       case "sort":
@@ -145,6 +148,20 @@ export class Properties {
       default:
         return ANY;
     }
+  }
+
+  /**
+   * For a function that assigns fields of a scanned record. Its speculative expression gives a
+   * changed copy, which is exact if it can never bail out.
+   */
+  #assigned({ f, parent }: NodeOf<"map" | "flatMap">): ValueType | undefined {
+    const speculative = isScan(parent) ? speculationOf(this.#expressions.get(f)!) : undefined;
+    const row = this.typeOf(parent);
+    if (speculative === undefined || row.kind !== "object") return undefined;
+    const copy = transform(speculative, (it) =>
+      it.kind === "call" && it.name === "requireColumns" ? UNDEFINED : it,
+    );
+    return this.isTotal(copy, parent) ? typeOf(copy, row) : undefined;
   }
 
   /** The type of an input's records after the node's functions have had them. */

@@ -1,10 +1,11 @@
 /**
  * Splits a filter at `&&`, and moves each conjunct down through projections, joins, groups and
- * sorts. If the filter may fail or has opaque parts, it stays as written, and copies descend.
+ * sorts. If the filter may fail or has opaque parts, it stays as written, and copies descend. So
+ * does a `flatMap` such as `test ? [record] : []`.
  */
 
 import { orTrue } from "../expressions/compile.ts";
-import type { Expression } from "../expressions/expression.ts";
+import { type Expression, operator, yieldedBy } from "../expressions/expression.ts";
 import { isMovable, pathsOf } from "../expressions/tree.ts";
 import { mayFail } from "../expressions/typing.ts";
 import type { ValueType } from "../expressions/value-type.ts";
@@ -15,9 +16,11 @@ import type { Rule } from "./rule.ts";
 export const predicatePushdown: Rule = {
   name: "predicate pushdown",
   rewrite(node, context) {
-    if (node.kind !== "filter") return undefined;
+    if (node.kind !== "filter" && node.kind !== "flatMap") return undefined;
     const [{ properties }, { site }] = [context, node];
-    const { parts, isAll } = split(properties.expressionOf(node), properties.typeOf(node.parent));
+    const own = properties.expressionOf(node);
+    const tests = node.kind === "filter" ? [own] : guardsOf(yieldedBy(own) ?? own);
+    const { parts, isAll } = split(tests.flatMap(conjunctsOf), properties.typeOf(node.parent));
     let { parent } = node;
     const residual: Expression[] = [];
     for (const expression of parts) {
@@ -27,20 +30,32 @@ export const predicatePushdown: Rule = {
     }
     if (parent === node.parent) return undefined;
     // The functions that compute a side run even if no predicate reads it.
-    if (!isAll || node.sides.size > 0) return { ...node, parent };
+    if (!isAll || node.kind === "flatMap" || node.sides.size > 0) return { ...node, parent };
     if (residual.length === 0) return parent;
     return filtered(parent, { expression: allOf(residual), site }, context);
   },
 };
 
+/** The tests that the function of a `flatMap` makes first, and without which it gives no record. */
+function guardsOf(results: Expression): Expression[] {
+  if (results.kind !== "operator" || results.name !== "?:") return [];
+  const [test, yes, no] = results.args as [Expression, Expression, Expression];
+  const isEmpty = (it: Expression) => it.kind === "array" && it.args.length === 0;
+  if (isEmpty(no)) return [test, ...guardsOf(yes)];
+  return isEmpty(yes) ? [operator("!", test), ...guardsOf(no)] : [];
+}
+
 /**
  * Predicates that cannot fail, each of which rejects only rows that the filter rejects without an
  * effect or an error. With `isAll`, they replace it.
  */
-function split(predicate: Expression, row: ValueType): { parts: Expression[]; isAll: boolean } {
+function split(
+  conjuncts: readonly Expression[],
+  row: ValueType,
+): { parts: Expression[]; isAll: boolean } {
   const parts: Expression[] = [];
   const fallible: Expression[] = [];
-  for (const conjunct of conjunctsOf(predicate)) {
+  for (const conjunct of conjuncts) {
     if (!isMovable(conjunct, row)) return { parts, isAll: false };
     // In `name !== undefined && name.length > 3`, the second conjunct needs the first.
     const guards = mayFail(conjunct, row) ? parts.filter((it) => isAbout(it, conjunct)) : [];

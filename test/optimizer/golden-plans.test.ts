@@ -74,9 +74,7 @@ const QUERIES = {
     .join(shops, "shop", "id").filter(([it, shop]) => it.word === "late" && shop.town === 1)`,
   "the test of a flatMap is copied": `sold
     .flatMap(([sale, shop]) => { if (shop.town !== 1 || sale.amount < 5) return []; return [sale]; })`,
-  "a predicate passes a projection that may fail on its own side": `sold
-    .map(([sale, shop]) => ({ ...shop, n: sale.product, size: sale.note.length }))
-    .filter(({ n, town }) => n === 1 && town === 1)`,
+  "one that may fail is not": `sold.flatMap(([sale]) => (JSON.parse(sale.note).ok ? [sale] : []))`,
   "a function that assigns a field leaves the others their types": `sales
     .map((it) => { it.net = it.amount / 2; return it; })
     .join(shops, "shop", "id").filter(([sale, shop]) => sale.net > 1 && shop.town === 1)`,

@@ -2,7 +2,7 @@
 
 import type { Site } from "../../../api/dataset/nodes.ts";
 import { functionOf, orTrue } from "../expressions/compile.ts";
-import { constant, type Expression, operator, sequence } from "../expressions/expression.ts";
+import type { Expression } from "../expressions/expression.ts";
 import { childrenOf, isMovable, isSame, pathOf } from "../expressions/tree.ts";
 import { mayFail, typeOf } from "../expressions/typing.ts";
 import type { ValueType } from "../expressions/value-type.ts";
@@ -86,7 +86,9 @@ function operationsIn(root: Expression): number {
   return [...all].filter((each) => pathOf(each) === undefined).length;
 }
 
-/** The predicate to run before the node. It keeps the rows that fail there, so they still do. */
+/**
+ * The predicate to run before the node. It keeps the rows whose join key fails, so they still do.
+ */
 function guarded(
   node: PlanNode,
   route: Route,
@@ -96,19 +98,9 @@ function guarded(
   if (!isMovable(route.expression, type)) return undefined;
   if (properties.isTransparent(node, route.port)) return route.expression;
   const keys: Expression = { kind: "array", args: properties.evaluatedBy(node, route.port) };
-  if (!isMovable(keys, type)) return undefined;
-  if (node.kind === "join") return orTrue(allOf([keys, route.expression]));
-  if (node.kind !== "map" || isScan(route.input)) return undefined;
-  // Only the rows that it rejects are computed here, so none is computed twice.
-  const fails = sequence(fallibleParts(keys, type), constant(false));
-  return orTrue(operator("||", route.expression, fails));
-}
-
-/** An expression fails if and only if one of these does. They may read fewer sides of a join. */
-function fallibleParts(it: Expression, row: ValueType): Expression[] {
-  if (!mayFail(it, row)) return [];
-  const evaluatesAll = it.kind === "array" || it.kind === "object" || it.kind === "sequence";
-  return evaluatesAll ? childrenOf(it).flatMap((each) => fallibleParts(each, row)) : [it];
+  return node.kind === "join" && isMovable(keys, type)
+    ? orTrue(allOf([keys, route.expression]))
+    : undefined;
 }
 
 /** An outer join need not make the padded pairs that a predicate on one side rejects. */

@@ -24,6 +24,8 @@ export const predicatePushdown: Rule = {
     let { parent } = node;
     const residual: Expression[] = [];
     for (const expression of parts) {
+      // Such a function often parses its record, which a copy would do for more rows.
+      if (node.kind === "flatMap" && expression.kind === "orTrue") break;
       const pushed = pushedBelow(parent, { expression, site }, context);
       if (pushed === undefined) residual.push(expression);
       else parent = pushed;

@@ -46,6 +46,8 @@ import { FORM, type Form, type RowPart } from "./row-bytes.ts";
 /** No error with this place is shown. */
 const NO_SITE = {};
 const NO_BYTES = new Uint8Array(0);
+/** In a wider key with missing fields, most are missing, and a part for each would cost more. */
+const GAPPY_FIELDS_MAX = 32;
 /** Two tags, the digits and the scale. */
 const DECIMAL_BYTES = 11;
 
@@ -168,7 +170,9 @@ export function keyParts(column: Column, rows: Int32Array): RowPart[] {
   if (fields?.isList)
     return [LIST_KEY.before, ...fields.columns.flatMap((it) => keyParts(it, rows)), LIST_KEY.after];
   const all = objectFieldsOf(column);
-  if (!all) return [partOf(column, rows, FORM.key, (to, key) => writeKey(to, key, NO_SITE))];
+  const isWide = all && all.names.length > GAPPY_FIELDS_MAX;
+  if (!all || (isWide && all.columns.some((it) => gapsIn(it, rows))))
+    return [partOf(column, rows, FORM.key, (to, key) => writeKey(to, key, NO_SITE))];
   const { sorted, before, after } = objectKeyOf(all.names);
   const columns = sorted.map((name) => columnNamed(all, name)!);
   const gaps = columns.map((it) => gapsIn(it, rows));

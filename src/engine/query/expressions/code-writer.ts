@@ -44,6 +44,8 @@ export class CodeWriter {
   readonly #computed = new Map<object | string, Computed[]>();
   /** Within a loop: the variables that keep these values from the turn that first needs them. */
   #invariants: ReadonlyMap<Expression, string> = new Map();
+  /** Within an "orTrue", but not its loops: leaves it without an exception, which is slow. */
+  protected escape: string | undefined;
 
   /** The statements so far. They read `record` and `scope`. */
   get statements(): string {
@@ -124,7 +126,7 @@ export class CodeWriter {
         return this.constant(e.value);
       case "field":
         return this.shared(
-          `${this.value(e.of)}${e.isOptional ? "?." : ""}[${JSON.stringify(e.name)}]`,
+          `${e.isOptional ? `${this.value(e.of)}?.` : this.#present(e.of)}[${JSON.stringify(e.name)}]`,
         );
       case "object":
         return this.#object(e);
@@ -136,6 +138,7 @@ export class CodeWriter {
       case "operator":
         return SELECTS.test(e.name) ? this.#selection(e) : this.shared(this.#operation(e));
       case "call": {
+        if (this.escape && isMethod(e.name)) this.#present(e.args[0]!);
         const args = all(e.args);
         const own = quickCall(e) ?? OWN_FUNCTIONS.get(e.name);
         const code =
@@ -149,20 +152,29 @@ export class CodeWriter {
       case "variable":
         throw new Error("A variable has no value outside its loop.");
       case "check":
-        return this.shared(`${this.constant(check)}("${e.name}", ${all(e.args)})`);
+        return this.shared(`${this.constant(check)}("${e.name}", ${this.#present(e.args[0]!)})`);
       case "count":
         return this.line(`scope.count(${all(e.args)});`);
       case "throw":
         return this.line(`throw ${all(e.args)};`);
       case "orTrue": {
-        const result = this.variable();
-        this.#assign("try", `try ${result}`, result, e.args[0]!);
+        const [result, outer] = [this.variable(), this.escape];
+        this.escape = `{ ${result} = true; break ${result}; }`;
+        this.#assign(`${result}: try`, `try ${result}`, result, e.args[0]!);
+        this.escape = outer;
         this.line(`catch { ${result} = true; }`);
         return result;
       }
       case "opaque":
         throw new Error(`An opaque expression cannot be compiled: it ${e.reason}.`);
     }
+  }
+
+  /** A value that makes the next statement fail if it is missing. */
+  #present(e: Expression): string {
+    const value = this.value(e);
+    if (this.escape) this.line(`if (${value} == null) ${this.escape}`);
+    return value;
   }
 
   protected once(key: object | string, compute: () => string): string {
@@ -187,7 +199,8 @@ export class CodeWriter {
 
   /** The statement of a loop. `write` adds those of a turn. */
   protected repeat(e: Loop, { head, enter, tail }: Turns, write: () => void): void {
-    const outer = this.#invariants;
+    const [outer, outerEscape] = [this.#invariants, this.escape];
+    this.escape = undefined;
     const own = invariantsOf(e, (it) => this.isCostly(it)).filter((it) => !outer.has(it));
     this.#invariants = new Map([
       ...outer,
@@ -198,13 +211,13 @@ export class CodeWriter {
       write();
     });
     if (tail) this.line(tail);
-    this.#invariants = outer;
+    [this.#invariants, this.escape] = [outer, outerEscape];
   }
 
   protected loop(e: Loop): string {
     const { list, item, index, body, states } = partsOf(e);
     if (e.name === "for" || e.name === "collect") return this.fold(e);
-    const all = this.value(list);
+    const all = this.#present(list);
     const starts = states.map(({ start }) => this.value(start));
     const parameters = [...states.map(({ variable }) => variable), item, index];
     const [names, result] = [parameters.map(() => this.newName()), this.variable()];

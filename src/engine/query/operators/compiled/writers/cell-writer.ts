@@ -85,7 +85,9 @@ export class CellWriter extends CodeWriter {
 
   protected require(e: Expression): string {
     const isMissing = this.isMissing(e);
-    return isMissing === "false" ? "undefined" : this.line(`if (${isMissing}) throw row;`);
+    return isMissing === "false"
+      ? "undefined"
+      : this.line(`if (${isMissing}) ${this.escape ?? "throw row;"}`);
   }
 
   /** Whether the owner of a field is missing, or a list lacks an item. Then no column has it. */

@@ -74,7 +74,8 @@ const QUERIES = {
     .join(shops, "shop", "id").filter(([it, shop]) => it.word === "late" && shop.town === 1)`,
   "the test of a flatMap is copied": `sold
     .flatMap(([sale, shop]) => { if (shop.town !== 1 || sale.amount < 5) return []; return [sale]; })`,
-  "one that may fail is not": `sold.flatMap(([sale]) => (JSON.parse(sale.note).ok ? [sale] : []))`,
+  "a test that parses moves to a small side": `sold.filter(([, shop]) => JSON.parse(shop.name).ok)`,
+  "but not to a large one": `sold.flatMap(([sale]) => (JSON.parse(sale.note).ok ? [sale] : []))`,
   "a function that assigns a field leaves the others their types": `sales
     .map((it) => { it.net = it.amount / 2; return it; })
     .join(shops, "shop", "id").filter(([sale, shop]) => sale.net > 1 && shop.town === 1)`,

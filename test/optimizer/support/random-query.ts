@@ -39,6 +39,7 @@ export function randomQuery(below: (count: number) => number): string {
     const [x, y, s] = [value(query, false), value(query, false), value(query, true)];
     const risky = [
       `${s}.length < 2`,
+      `JSON.parse(${x}) < 2`,
       `checked(${x}) < 9`,
       `looped(${x}) === 1`,
       `(count("seen"), true)`,
@@ -175,8 +176,17 @@ export function randomQuery(below: (count: number) => number): string {
 
   function paired(): Query {
     const [x, y] = one(["nn", "tt", "st", "nk", "ks"]);
-    const test = `r.${x} ${one(["===", "==", "!=="])} r.o.${y}`;
-    return flat(`a.join(a, "k", "k", { as: "o" }).filter((r) => ${test})`, "k", "o.n", "s");
+    const either = `(r.${x} && r.o.id > 2) || (r.id === 1 && !r.o.${y})`;
+    const test = below(4) ? `r.${x} ${one(["===", "==", "!=="])} r.o.${y}` : either;
+    const [other, wanted] = below(3)
+      ? ["a", test]
+      : ["c", `JSON.parse(r.o.${one(["k", "n"])}) < 2`];
+    return flat(
+      `a.join(${other}, "k", "k", { as: "o" }).filter((r) => ${wanted})`,
+      "k",
+      "o.n",
+      "s",
+    );
   }
 
   function twice(): Query {

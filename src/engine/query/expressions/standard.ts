@@ -265,6 +265,12 @@ export function isMethod(name: string): boolean {
   return signatures.get(name)?.[0]?.on !== undefined;
 }
 
+/** Whether it may take a microsecond, or throw for a value that is not missing, which takes ten. */
+export function isCostlyCall(name: string): boolean {
+  const [first] = signatures.get(name) ?? [];
+  return /^(toLocale|BigInt)/.test(name) || (first?.on === undefined && first?.isTotal === never);
+}
+
 /** The global names that an expression may use. */
 export const STANDARD_GLOBALS: ReadonlySet<string> = new Set([
   ...["undefined", "NaN", "Infinity"],

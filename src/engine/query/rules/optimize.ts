@@ -13,7 +13,7 @@ import { keySimplification } from "./key-simplification.ts";
 import { limitPushdown } from "./limit-pushdown.ts";
 import { outerJoinSplitting } from "./outer-join-splitting.ts";
 import { partialAggregation } from "./partial-aggregation.ts";
-import { predicatePushdown } from "./predicate-pushdown.ts";
+import { costlyPushdown, predicatePushdown } from "./predicate-pushdown.ts";
 import { rankLimit } from "./rank-limit.ts";
 import type { Rule } from "./rule.ts";
 import { runtimeFilters } from "./runtime-filters.ts";
@@ -40,6 +40,7 @@ export const HEURISTIC_RULES: readonly Rule[] = [
 ];
 
 export const COST_BASED_RULES: readonly Rule[] = [
+  costlyPushdown,
   windowAggregation,
   joinOrder,
   keyInference,

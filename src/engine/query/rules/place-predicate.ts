@@ -15,6 +15,8 @@ import type { RuleContext } from "./rule.ts";
 export interface Predicate {
   readonly expression: Expression;
   readonly site: Site;
+  /** Set if it may run only where at most so many rows are expected. */
+  readonly rowsMax?: number;
 }
 
 /**
@@ -68,13 +70,20 @@ export function pushedBelow(
     if (expression === undefined) return undefined;
     const moved = { ...predicate, expression };
     const below = pushedBelow(route.input, moved, context);
-    if (below === undefined && !gains(node, predicate, route)) return undefined;
+    if (below === undefined && !gains(node, predicate, route, context)) return undefined;
     inputs.set(route.port, below ?? filtered(route.input, moved, context));
   }
   return mapInputs(node, (input, port) => inputs.get(port) ?? input);
 }
 
-function gains(node: PlanNode, predicate: Predicate, { input, expression }: Route): boolean {
+function gains(
+  node: PlanNode,
+  predicate: Predicate,
+  { input, expression }: Route,
+  { cardinality }: RuleContext,
+): boolean {
+  if (predicate.rowsMax !== undefined && !(cardinality.rowsOf(input) <= predicate.rowsMax))
+    return false;
   if (node.kind !== "map" && node.kind !== "select") return node.kind !== "filter";
   // A predicate on a computed column would compute it a second time.
   return isScan(input) && operationsIn(expression) <= operationsIn(predicate.expression);

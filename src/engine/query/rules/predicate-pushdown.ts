@@ -6,29 +6,32 @@
 
 import { orTrue } from "../expressions/compile.ts";
 import { type Expression, operator, yieldedBy } from "../expressions/expression.ts";
+import { isCostlyCall } from "../expressions/standard.ts";
 import { isMovable, pathsOf } from "../expressions/tree.ts";
 import { mayFail } from "../expressions/typing.ts";
 import type { ValueType } from "../expressions/value-type.ts";
+import { nodesOf } from "../expressions/walk.ts";
+import { type NodeOf, nodesUnder } from "../logical/plan.ts";
 import { allOf, conjunctsOf } from "../logical/predicates.ts";
 import { filtered, pushedBelow } from "./place-predicate.ts";
-import type { Rule } from "./rule.ts";
+import type { Rule, RuleContext } from "./rule.ts";
+
+const COSTLY_SHARE_MAX = 0.25;
+
+type Selecting = NodeOf<"filter" | "map" | "flatMap">;
 
 export const predicatePushdown: Rule = {
   name: "predicate pushdown",
   rewrite(node, context) {
     if (node.kind !== "filter" && node.kind !== "flatMap") return undefined;
-    const [{ properties }, { site }] = [context, node];
-    const own = properties.expressionOf(node);
-    const tests = node.kind === "filter" ? [own] : guardsOf(yieldedBy(own) ?? own);
-    const { parts, isAll } = split(tests.flatMap(conjunctsOf), properties.typeOf(node.parent));
+    const [{ parts, isAll }, { site }] = [partsOf(node, context), node];
     let { parent } = node;
     const residual: Expression[] = [];
     for (const expression of parts) {
-      // Such a function often parses its record, which a copy would do for more rows.
-      if (node.kind === "flatMap" && expression.kind === "orTrue") break;
-      const pushed = pushedBelow(parent, { expression, site }, context);
-      if (pushed === undefined) residual.push(expression);
-      else parent = pushed;
+      const pushed =
+        !needsEstimates(expression, node) && pushedBelow(parent, { expression, site }, context);
+      if (pushed) parent = pushed;
+      else residual.push(expression);
     }
     if (parent === node.parent) return undefined;
     // The functions that compute a side run even if no predicate reads it.
@@ -37,6 +40,35 @@ export const predicatePushdown: Rule = {
     return filtered(parent, { expression: allOf(residual), site }, context);
   },
 };
+
+/** Moves the copies that parse or format, but only to a side of a join that has far fewer rows. */
+export const costlyPushdown: Rule = {
+  name: "costly pushdown",
+  rewrite(node, context) {
+    if (node.kind !== "filter" && node.kind !== "flatMap") return undefined;
+    if (!needsEstimates(context.properties.expressionOf(node), node)) return undefined;
+    const [{ site }, rowsMax] = [node, COSTLY_SHARE_MAX * context.cardinality.rowsOf(node.parent)];
+    let { parent } = node;
+    for (const expression of partsOf(node, context).parts)
+      if (needsEstimates(expression, node))
+        parent = pushedBelow(parent, { expression, site, rowsMax }, context) ?? parent;
+    return parent === node.parent ? undefined : { ...node, parent };
+  },
+};
+
+/** Below a join, it would also get the rows that the join drops, which may be nearly all. */
+function needsEstimates(predicate: Expression, { parent }: Selecting): boolean {
+  return (
+    nodesOf(predicate).some((it) => it.kind === "call" && isCostlyCall(it.name)) &&
+    nodesUnder(parent).some(({ kind }) => kind === "join")
+  );
+}
+
+function partsOf(node: Selecting, { properties }: RuleContext): ReturnType<typeof split> {
+  const own = properties.expressionOf(node);
+  const tests = node.kind === "filter" ? [own] : guardsOf(yieldedBy(own) ?? own);
+  return split(tests.flatMap(conjunctsOf), properties.typeOf(node.parent));
+}
 
 /** The tests that the function of a `flatMap` makes first, and without which it gives no record. */
 function guardsOf(results: Expression): Expression[] {

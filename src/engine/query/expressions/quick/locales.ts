@@ -26,6 +26,17 @@ function isLikeIntl(name: string, options: Options | undefined): boolean {
   return name === "toLocaleString" && (ofDay || ofTime);
 }
 
+const DAY = { year: "numeric", month: "numeric", day: "numeric" } as const;
+const TIME = { hour: "numeric", minute: "numeric", second: "numeric" } as const;
+
+/** Spells out what the method shows of a date if its options, such as `{ timeZone }`, do not say. */
+function withDefaults(name: string, options: Options): Options {
+  const isPlain = isObject(options) && Object.getPrototypeOf(options) === Object.prototype;
+  if (!isPlain || hasAny(options, OF_DAY) || hasAny(options, OF_TIME)) return options;
+  if (name === "toLocaleDateString") return options;
+  return Object.assign({}, options, TIME, name === "toLocaleString" && DAY);
+}
+
 /** What stands for a call with these last arguments. It takes the receiver, and the arguments. */
 export function withFormatter(name: string, [locale, options]: readonly unknown[]): unknown {
   const given = [locale as Locale, options as Options] as const;
@@ -38,7 +49,8 @@ export function withFormatter(name: string, [locale, options]: readonly unknown[
       collator ??= new Intl.Collator(...given);
       return collator.compare(text, other);
     };
-  const takesDates = isLikeIntl(name, given[1]);
+  const shown = withDefaults(name, given[1]);
+  const takesDates = isLikeIntl(name, shown);
   const method = name as "toLocaleString";
   return (value: Date | number) => {
     if (typeof value === "number" && name === "toLocaleString") {
@@ -47,7 +59,7 @@ export function withFormatter(name: string, [locale, options]: readonly unknown[
     }
     const isDate = value instanceof Date && value[method] === Date.prototype[method];
     if (!takesDates || !isDate || Number.isNaN(value.getTime())) return value[method](...given);
-    ofDates ??= new Intl.DateTimeFormat(...given);
+    ofDates ??= new Intl.DateTimeFormat(given[0], shown);
     return ofDates.format(value);
   };
 }
@@ -74,9 +86,10 @@ export function quickLocaleMethod(prototype: object, name: string): object {
         typeof value === "number" &&
         !Number.isNaN(value) &&
         isObject(options) &&
-        contentsOf(options) !== undefined &&
-        (!isOfDates || isLikeIntl(name, options));
-      return isUsual ? formatterOf(locale, options).format(value) : standard.apply(this, given);
+        contentsOf(options) !== undefined;
+      const shown = isUsual && isOfDates ? withDefaults(name, options) : options;
+      if (!isUsual || (isOfDates && !isLikeIntl(name, shown))) return standard.apply(this, given);
+      return formatterOf(locale, shown).format(value);
     },
   }[name]!;
 }

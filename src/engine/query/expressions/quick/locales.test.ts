@@ -1,7 +1,17 @@
 import { expect, test, vi } from "vitest";
 import { quickLocaleMethod, withFormatter } from "./locales.ts";
 
-const LOCALES = [undefined, "en-US", "en-GB", "sv-SE", "de", "ja-JP-u-ca-japanese", "ar-EG"];
+const LOCALES = [
+  undefined,
+  "en-US",
+  "en-GB",
+  "sv-SE",
+  "de",
+  "ja-JP-u-ca-japanese",
+  "ar-EG",
+  [],
+  ["xx", "de"],
+];
 const OPTIONS: Intl.DateTimeFormatOptions[] = [
   { timeZone: "America/New_York" },
   { timeZone: "UTC", hour12: false },
@@ -14,11 +24,13 @@ test.each(["toLocaleString", "toLocaleTimeString"] as const)(
     const date = new Date("2026-03-01T00:07:09Z");
     const calls = LOCALES.flatMap((locale) => OPTIONS.map((it) => [locale, it] as const));
     const expected = calls.map((given) => date[name](...given));
+    const withoutOptions = LOCALES.slice(1).map((it) => date[name](it));
     using standard = vi.spyOn(Date.prototype, name);
     const method = quickLocaleMethod(Date.prototype, name) as Date[typeof name];
     expect(calls.map((given) => method.call(date, ...given))).toEqual(expected);
     const formats = calls.map((given) => withFormatter(name, given) as (date: Date) => string);
     expect(formats.map((format) => format(date))).toEqual(expected);
-    expect(standard).not.toHaveBeenCalled();
+    expect(LOCALES.slice(1).map((it) => method.call(date, it))).toEqual(withoutOptions);
+    expect(standard.mock.calls).toEqual([["en-US"]]);
   },
 );

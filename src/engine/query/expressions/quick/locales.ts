@@ -78,9 +78,13 @@ export function quickLocaleMethod(prototype: object, name: string): object {
   const standard = Reflect.get(prototype, name) as (...given: unknown[]) => string;
   const isOfDates = prototype === Date.prototype;
   const formatterOf = sharedFormatters(isOfDates ? "Intl.DateTimeFormat" : "Intl.NumberFormat");
+  /** Without options, V8 is quicker, but keeps the formatter of only one locale. */
+  let ownLocale: Locale;
   return {
     [name](this: unknown, ...given: [Locale?, Options?]): string {
-      const [locale, options] = given;
+      if (given.length === 1) ownLocale ??= given[0];
+      const [locale, options = locale === undefined || locale === ownLocale ? undefined : {}] =
+        given;
       const value = isOfDates ? types.isDate(this) && getTime.call(this) : this;
       const isUsual =
         typeof value === "number" &&
@@ -113,8 +117,9 @@ function remembering<T>(
 /** Undefined unless all values are primitives. */
 function keyOf(locale: unknown, options: unknown): string | undefined {
   if (typeof options !== "object" || options === null) return undefined;
-  let key = "";
-  for (const it of [locale, ...Object.keys(options), ...Object.values(options)]) {
+  const locales = Array.isArray(locale) ? locale : [locale];
+  let key = locales === locale ? `${locales.length} locales` : "";
+  for (const it of [...locales, ...Object.keys(options), ...Object.values(options)]) {
     if (isObject(it)) return undefined;
     key += typeof it === "string" ? `${it.length}"${it}` : `<${typeof it} ${it}>`;
   }

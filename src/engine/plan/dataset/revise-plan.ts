@@ -21,9 +21,9 @@ import type { StoredSize } from "../../query/physical/join-choice.ts";
 import { functionsAt, type Operator } from "../../query/physical/operators.ts";
 import { covers, storedProjection } from "../../query/physical/projections.ts";
 import { Remaining } from "../../query/physical/remaining.ts";
-import { joinOrder } from "../../query/rules/join-order.ts";
+import { joinOrder } from "../../query/rules/joins/join-order.ts";
+import { runtimeFilters } from "../../query/rules/joins/runtime-filters.ts";
 import { optimize } from "../../query/rules/optimize.ts";
-import { runtimeFilters } from "../../query/rules/runtime-filters.ts";
 import type { BoundGraph } from "./bind-tables.ts";
 
 /** For each side of a join, the node that stands for its stored rows `[key, record]`, if any. */

@@ -7,9 +7,9 @@ import { routesOf } from "../logical/routes.ts";
 import type { RuleContext } from "./rule.ts";
 
 /**
- * `change` gets the join or window that only projections and filters part from this filter, and
- * conjuncts on its records. A record that fails one of them has no effect, so the node may drop it.
- * The filter stays.
+ * Descends from a filter through projections and filters. `change` gets the join or window below,
+ * and conjuncts on its records. A record that fails one of them has no effect, so the node may drop
+ * it. The filter stays.
  */
 export function withChangedInput(
   filter: PlanNode,

@@ -1,6 +1,6 @@
 /**
- * Tells a window that a filter wants only the first ranks of each group, as SQL's `QUALIFY
- * row_number() <= 3` does. Map tasks then drop the records that are beaten. The filter stays.
+ * Tells a window that a filter wants only the first ranks of each group, as SQL's `QUALIFY` does.
+ * Map tasks then drop the records that are beaten. The filter stays.
  */
 
 import type { MeasureNode } from "../../../api/dataset/nodes.ts";

@@ -3,7 +3,7 @@
  * others, and no shuffle sorts them all.
  */
 
-import { simplified } from "./key-simplification.ts";
+import { simplified } from "./joins/key-simplification.ts";
 import type { Rule } from "./rule.ts";
 
 export const sortedDistinct: Rule = {

@@ -1,10 +1,10 @@
 /** Turns a left join into an anti join, if a filter wants only the rows without a match. */
 
-import { type Expression, INPUT, UNDEFINED } from "../expressions/expression.ts";
-import { field, isSame, pathOf } from "../expressions/tree.ts";
-import { isMissing } from "../expressions/walk.ts";
-import { withChangedInput } from "./filtered-input.ts";
-import type { Rule } from "./rule.ts";
+import { type Expression, INPUT, UNDEFINED } from "../../expressions/expression.ts";
+import { field, isSame, pathOf } from "../../expressions/tree.ts";
+import { isMissing } from "../../expressions/walk.ts";
+import { withChangedInput } from "../filtered-input.ts";
+import type { Rule } from "../rule.ts";
 
 export const antiJoin: Rule = {
   name: "anti join",
@@ -13,7 +13,7 @@ export const antiJoin: Rule = {
       const { properties } = context;
       if (join.kind !== "join" || join.how !== "leftJoin" || !conjuncts.some(wantsNoMatch))
         return undefined;
-      // A record with a match must be truthy. One that has a field is, unless strings have it too.
+      // A record with a match must be truthy. Of the falsy ones, only "" has a field.
       const [name] = pathOf(properties.evaluatedBy(join, 1)[0]!) ?? [];
       const { kind, isNullable } = properties.typeOf(join.right);
       const hasField = name !== undefined && name !== "length";

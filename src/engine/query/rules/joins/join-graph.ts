@@ -4,15 +4,15 @@
  * mask.
  */
 
-import { type Expression, INPUT } from "../expressions/expression.ts";
-import { field, isSame, pathsOf, substitute } from "../expressions/tree.ts";
-import { mayFail, typeOf } from "../expressions/typing.ts";
-import type { ValueType } from "../expressions/value-type.ts";
-import type { NodeOf, PlanNode } from "../logical/plan.ts";
-import { conjunctsOf } from "../logical/predicates.ts";
-import { isTooLarge, keyPairsOf, SCALAR_KEYS } from "../logical/routes.ts";
-import type { Predicate } from "./place-predicate.ts";
-import type { RuleContext } from "./rule.ts";
+import { type Expression, INPUT } from "../../expressions/expression.ts";
+import { field, isSame, pathsOf, substitute } from "../../expressions/tree.ts";
+import { mayFail, typeOf } from "../../expressions/typing.ts";
+import type { ValueType } from "../../expressions/value-type.ts";
+import type { NodeOf, PlanNode } from "../../logical/plan.ts";
+import { conjunctsOf } from "../../logical/predicates.ts";
+import { isTooLarge, keyPairsOf, SCALAR_KEYS } from "../../logical/routes.ts";
+import type { Predicate } from "../place-predicate.ts";
+import type { RuleContext } from "../rule.ts";
 
 /** The search for the best order takes 3^n steps. Further joins form a graph of their own. */
 const RELATIONS_MAX = 10;

@@ -3,13 +3,13 @@
  * The filter stays, since such keys also match where `===` does not, as NaN does.
  */
 
-import { constant, type Expression, operator } from "../expressions/expression.ts";
-import { isSame } from "../expressions/tree.ts";
-import { typeOf } from "../expressions/typing.ts";
-import { inputsOf, type NodeOf } from "../logical/plan.ts";
-import { keyPairsOf, routesOf, SCALAR_KEYS } from "../logical/routes.ts";
-import { withChangedInput } from "./filtered-input.ts";
-import type { Rule, RuleContext } from "./rule.ts";
+import { constant, type Expression, operator } from "../../expressions/expression.ts";
+import { isSame } from "../../expressions/tree.ts";
+import { typeOf } from "../../expressions/typing.ts";
+import { inputsOf, type NodeOf } from "../../logical/plan.ts";
+import { keyPairsOf, routesOf, SCALAR_KEYS } from "../../logical/routes.ts";
+import { withChangedInput } from "../filtered-input.ts";
+import type { Rule, RuleContext } from "../rule.ts";
 
 /** A composite key costs about as much for each row as this many pairs do. */
 const PAIRS_PER_ROW_MIN = 4;

@@ -4,16 +4,16 @@
  * projection then restores the pairs that the program expects.
  */
 
-import { BROADCAST_RECORDS_MAX } from "../../../base/limits.ts";
-import { type Expression, INPUT } from "../expressions/expression.ts";
-import { fieldOf, inputUse } from "../expressions/field-uses.ts";
-import { field, pathOf } from "../expressions/tree.ts";
-import { commonKeys, type Domain, product, SELECTIVITY } from "../logical/cardinality.ts";
-import type { PlanNode } from "../logical/plan.ts";
-import { readOf, stringsIn } from "../logical/reads.ts";
+import { BROADCAST_RECORDS_MAX } from "../../../../base/limits.ts";
+import { type Expression, INPUT } from "../../expressions/expression.ts";
+import { fieldOf, inputUse } from "../../expressions/field-uses.ts";
+import { field, pathOf } from "../../expressions/tree.ts";
+import { commonKeys, type Domain, product, SELECTIVITY } from "../../logical/cardinality.ts";
+import type { PlanNode } from "../../logical/plan.ts";
+import { readOf, stringsIn } from "../../logical/reads.ts";
+import { filtered } from "../place-predicate.ts";
+import type { Rule, RuleContext } from "../rule.ts";
 import { isOne, JoinGraph, type KeyClass } from "./join-graph.ts";
-import { filtered } from "./place-predicate.ts";
-import type { Rule, RuleContext } from "./rule.ts";
 
 /** What it costs to store a row and to hash it, if probing with one costs 1. */
 const BUILD_COST = 4;

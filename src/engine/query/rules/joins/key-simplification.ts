@@ -1,10 +1,10 @@
 /** Replaces a join key such as `(row) => row.id` by its name, by which a scan can skip rows. */
 
-import type { Picker } from "../../../api/dataset/nodes.ts";
-import { pathOf } from "../expressions/tree.ts";
-import { inputsOf, type PlanNode, pickersOf } from "../logical/plan.ts";
-import type { Properties } from "../logical/properties.ts";
-import type { Rule } from "./rule.ts";
+import type { Picker } from "../../../../api/dataset/nodes.ts";
+import { pathOf } from "../../expressions/tree.ts";
+import { inputsOf, type PlanNode, pickersOf } from "../../logical/plan.ts";
+import type { Properties } from "../../logical/properties.ts";
+import type { Rule } from "../rule.ts";
 
 export const keySimplification: Rule = {
   name: "key simplification",

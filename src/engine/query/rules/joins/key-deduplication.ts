@@ -3,9 +3,9 @@
  * tasks then drop the repeats, and the side is small enough to be broadcast.
  */
 
-import type { NodeOf } from "../logical/plan.ts";
-import type { Properties } from "../logical/properties.ts";
-import type { Rule } from "./rule.ts";
+import type { NodeOf } from "../../logical/plan.ts";
+import type { Properties } from "../../logical/properties.ts";
+import type { Rule } from "../rule.ts";
 
 /** The extra shuffle must leave at most this share of at least this many rows. */
 const SHARE_MAX = 1 / 16;

@@ -4,13 +4,13 @@
  * small one, and an anti join with its distinct keys adds the rest.
  */
 
-import { BROADCAST_RECORDS_MAX } from "../../../base/limits.ts";
-import { INPUT, UNDEFINED } from "../expressions/expression.ts";
-import { field } from "../expressions/tree.ts";
-import type { NodeOf, PlanNode } from "../logical/plan.ts";
+import { BROADCAST_RECORDS_MAX } from "../../../../base/limits.ts";
+import { INPUT, UNDEFINED } from "../../expressions/expression.ts";
+import { field } from "../../expressions/tree.ts";
+import type { NodeOf, PlanNode } from "../../logical/plan.ts";
+import type { Rule } from "../rule.ts";
+import { rescanOf } from "../separate-scans.ts";
 import { withDistinctKeys } from "./key-deduplication.ts";
-import type { Rule } from "./rule.ts";
-import { rescanOf } from "./separate-scans.ts";
 
 /** The large side has at least this many rows for each of the small one. */
 const RATIO_MIN = 16;

@@ -4,11 +4,11 @@
  * into the build sides of other joins (Zhao et al., "Debunking the Myth of Join Ordering", 2025).
  */
 
-import { BROADCAST_RECORDS_MAX } from "../../../base/limits.ts";
-import type { Expression } from "../expressions/expression.ts";
-import { pathOf } from "../expressions/tree.ts";
-import { typeOf } from "../expressions/typing.ts";
-import { commonKeys } from "../logical/cardinality.ts";
+import { BROADCAST_RECORDS_MAX } from "../../../../base/limits.ts";
+import type { Expression } from "../../expressions/expression.ts";
+import { pathOf } from "../../expressions/tree.ts";
+import { typeOf } from "../../expressions/typing.ts";
+import { commonKeys } from "../../logical/cardinality.ts";
 import {
   inputsOf,
   isScan,
@@ -16,7 +16,7 @@ import {
   type NodeOf,
   nodesUnder,
   type PlanNode,
-} from "../logical/plan.ts";
+} from "../../logical/plan.ts";
 import {
   isPadded,
   keyPairsOf,
@@ -24,8 +24,8 @@ import {
   type Route,
   routesOf,
   SCALAR_KEYS,
-} from "../logical/routes.ts";
-import type { Rule, RuleContext } from "./rule.ts";
+} from "../../logical/routes.ts";
+import type { Rule, RuleContext } from "../rule.ts";
 
 /** A filter must pass at most this share of the rows, and keep this many from being stored. */
 const PASSED_SHARE_MAX = 0.5;

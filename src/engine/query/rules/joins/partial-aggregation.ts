@@ -5,14 +5,14 @@
  * It takes counts, minima and maxima. A sum is rounded once, so partial sums would change it.
  */
 
-import type { MeasureNode } from "../../../api/dataset/nodes.ts";
-import { BROADCAST_RECORDS_MAX } from "../../../base/limits.ts";
-import { constant, type Expression, INPUT, operator } from "../expressions/expression.ts";
-import { field, pathsOf } from "../expressions/tree.ts";
-import { typeOf } from "../expressions/typing.ts";
-import { inputsOf, type NodeOf, type PlanNode } from "../logical/plan.ts";
-import { isPadded, SCALAR_KEYS } from "../logical/routes.ts";
-import type { Rule, RuleContext } from "./rule.ts";
+import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
+import { BROADCAST_RECORDS_MAX } from "../../../../base/limits.ts";
+import { constant, type Expression, INPUT, operator } from "../../expressions/expression.ts";
+import { field, pathsOf } from "../../expressions/tree.ts";
+import { typeOf } from "../../expressions/typing.ts";
+import { inputsOf, type NodeOf, type PlanNode } from "../../logical/plan.ts";
+import { isPadded, SCALAR_KEYS } from "../../logical/routes.ts";
+import type { Rule, RuleContext } from "../rule.ts";
 
 /** The extra shuffle must leave at most this share of at least this many pairs. */
 const SHARE_MAX = 0.25;

@@ -46,7 +46,7 @@ import { FORM, type Form, type RowPart } from "./row-bytes.ts";
 /** No error with this place is shown. */
 const NO_SITE = {};
 const NO_BYTES = new Uint8Array(0);
-/** In a wider key with missing fields, most are missing, and a part for each would cost more. */
+/** A wider key may lack most of its fields, and then a part for each costs more than it saves. */
 const GAPPY_FIELDS_MAX = 32;
 /** Two tags, the digits and the scale. */
 const DECIMAL_BYTES = 11;

@@ -40,7 +40,7 @@ export async function plansOf(
     .map((of) => {
       const written = { ...all, outputs: [{ ...all.outputs[0]!, of }] };
       const cardinality = new Cardinality(properties, statisticsOf);
-      const optimized = optimize(written, RULES, { properties, cardinality, mayRescan: true });
+      const optimized = optimize(written, RULES, { properties, cardinality, skipsNoRecord: true });
       const json = JSON.stringify(encodePlan(optimized, written, properties.generated));
       return {
         written,

@@ -91,7 +91,7 @@ export async function bindTables(
   const stated = await bind(written, tables, { ...written.graph, isOptimized });
   if (!isOptimized || !mayGain(nodesOf(plan))) return stated;
   const optimizer = await (await import("./optimize-plan.ts")).Optimizer.open(plan, tables, bundle);
-  const [{ properties }, mayRescan] = [optimizer, settingOf(settings, "skipBadRecords") === 0];
+  const [{ properties }, skipsNoRecord] = [optimizer, settingOf(settings, "skipBadRecords") === 0];
   for (const { id, site } of written.graph.operators)
     if (stated.rewrites.casts[id]?.measures?.some(({ mayWiden }) => mayWiden))
       properties.widening.add(site);
@@ -109,10 +109,10 @@ export async function bindTables(
     // A projection that a rule has merged may no longer carry a cell's text to the output.
     if (verbatimOf(bound) !== verbatimOf(stated)) return undefined;
     const graph = { ...bound.graph, estimates: estimatesOf(bound, cardinality) };
-    const revising = { properties, cardinality, mayRescan, bind: bindPlan };
+    const revising = { properties, cardinality, skipsNoRecord, bind: bindPlan };
     return { ...bound, optimizer, graph, revising };
   };
-  const { plans, cardinality } = await optimizer.plans(mayRescan);
+  const { plans, cardinality } = await optimizer.plans(skipsNoRecord);
   for (const candidate of plans) {
     const bound = await bindPlan(candidate, cardinality);
     if (bound !== undefined) return bound;

@@ -71,13 +71,17 @@ export class Optimizer {
   }
 
   /** The candidates, the best first. The second has the joins in their written order. */
-  async plans(mayRescan: boolean): Promise<{ plans: Optimized[]; cardinality: Cardinality }> {
+  async plans(skipsNoRecord: boolean): Promise<{ plans: Optimized[]; cardinality: Cardinality }> {
     const { properties } = this;
     let cardinality = new Cardinality(properties, () => undefined);
-    const pushed = optimize(this.#written, HEURISTIC_RULES, { properties, cardinality, mayRescan });
+    const pushed = optimize(this.#written, HEURISTIC_RULES, {
+      properties,
+      cardinality,
+      skipsNoRecord,
+    });
     if (sizeOf([...this.#tables.values()].flatMap(({ files }) => files)) >= SAMPLED_BYTES_MIN)
       cardinality = await this.cardinalityOf(joinedNodes(pushed), nodesOf(pushed));
-    const best = optimize(pushed, COST_BASED_RULES, { properties, cardinality, mayRescan });
+    const best = optimize(pushed, COST_BASED_RULES, { properties, cardinality, skipsNoRecord });
     return { plans: [...new Set([best, pushed])], cardinality };
   }
 

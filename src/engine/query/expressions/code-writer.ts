@@ -44,7 +44,7 @@ export class CodeWriter {
   readonly #computed = new Map<object | string, Computed[]>();
   /** Within a loop: the variables that keep these values from the turn that first needs them. */
   #invariants: ReadonlyMap<Expression, string> = new Map();
-  /** Within an "orTrue", but not its loops: leaves it without an exception, which is slow. */
+  /** Within an "orTrue", but not its loops: a jump out of it, since an exception is slow. */
   protected escape: string | undefined;
 
   /** The statements so far. They read `record` and `scope`. */

@@ -59,7 +59,7 @@ export interface Optimized extends LogicalPlan {
 export interface OptimizerOptions {
   readonly properties: Properties;
   readonly cardinality: Cardinality;
-  readonly mayRescan: boolean;
+  readonly skipsNoRecord: boolean;
   /** Nodes that have run. They stay as they are, with all below them. */
   readonly finished?: ReadonlySet<PlanNode>;
 }

@@ -16,8 +16,8 @@ export interface RuleContext {
   readonly nodes: readonly PlanNode[];
   /** Whether a node has several readers. A rule that changed it for one would compute it twice. */
   readonly isShared: (node: PlanNode) => boolean;
-  /** False if bad records are skipped: two scans of a table might skip different ones. */
-  readonly mayRescan: boolean;
+  /** Otherwise two scans of a table might skip different bad records, and a group would hide one. */
+  readonly skipsNoRecord: boolean;
 }
 
 export interface Rule {

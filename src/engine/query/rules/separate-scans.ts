@@ -10,9 +10,9 @@ import type { Rule } from "./rule.ts";
 
 export const separateScans: Rule = {
   name: "separate scans",
-  rewrite(node, { properties, isShared, mayRescan }) {
+  rewrite(node, { properties, isShared, skipsNoRecord }) {
     const inputs = inputsOf(node);
-    if (!mayRescan || inputs.length < 2 || node.kind === "repeat") return undefined;
+    if (!skipsNoRecord || inputs.length < 2 || node.kind === "repeat") return undefined;
     return mapInputs(node, (input, port) => {
       const others = new Set(nodesUnder(...inputs.toSpliced(port, 1)).map(({ site }) => site));
       const separated = (it: PlanNode): PlanNode => {

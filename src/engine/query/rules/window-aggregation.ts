@@ -20,9 +20,9 @@ const GROUP_ROWS_MIN = 8;
 export const windowAggregation: Rule = {
   name: "window aggregation",
   rewrite(node, context) {
-    const { properties, mayRescan } = context;
+    const { properties, skipsNoRecord } = context;
     const totals = totalsOf(node, context);
-    if (node.kind !== "window" || totals === undefined || !mayRescan) return undefined;
+    if (node.kind !== "window" || totals === undefined || !skipsNoRecord) return undefined;
     const { parent, site } = node;
     const [key, otherKey] = [
       joinKeyOf(properties.keyOf(totals.key?.by ?? [], parent), properties.typeOf(parent)),

@@ -109,15 +109,15 @@ function shapedParts(
 
 /** Where `codes` has 1, they replace so many bytes before them by this tag. */
 function replacing(codes: Int32Array, length: number, tag: number): RowPart[] {
-  return [takenBack(codes, length), either(codes, NO_BYTES, Uint8Array.of(tag), FORM.raw)];
+  return [takenBack(codes, length), bytesByFlag(codes, NO_BYTES, Uint8Array.of(tag), FORM.raw)];
 }
 
 function takenBack(codes: Int32Array, length: number): RowPart {
-  return either(codes, NO_BYTES, new Uint8Array(length), FORM.undo);
+  return bytesByFlag(codes, NO_BYTES, new Uint8Array(length), FORM.undo);
 }
 
-/** For the codes 0 and 1. */
-export function either(
+/** `first` in the rows whose code is 0, and `second` where it is 1. */
+export function bytesByFlag(
   codes: Int32Array,
   first: Uint8Array,
   second: Uint8Array,
@@ -184,7 +184,7 @@ export function keyParts(column: Column, rows: Int32Array): RowPart[] {
   );
   const names = sorted.map((name, at): RowPart => {
     const [bytes, codes] = [objectKeyOf([name]).after.subarray(1), gaps[at]];
-    return codes ? either(codes, bytes, NO_BYTES, FORM.raw) : bytes;
+    return codes ? bytesByFlag(codes, bytes, NO_BYTES, FORM.raw) : bytes;
   });
   return [before, ...values, after.subarray(0, 1), ...names];
 }

@@ -15,9 +15,10 @@ type Join = NodeOf<"join">;
 
 export const keyDeduplication: Rule = {
   name: "key deduplication",
-  rewrite(join, { properties, cardinality, mayRescan }) {
+  rewrite(join, { properties, cardinality, skipsNoRecord }) {
     if (join.kind !== "join" || !/^(semi|anti)Join$/.test(join.how)) return undefined;
-    if (join.isRuntimeFilter || !mayRescan || !properties.isTransparent(join, 1)) return undefined;
+    if (join.isRuntimeFilter || !skipsNoRecord || !properties.isTransparent(join, 1))
+      return undefined;
     const rows = cardinality.rowsOf(join.right);
     const pays = rows >= ROWS_MIN && cardinality.keysOf(join) <= SHARE_MAX * rows;
     return pays ? withDistinctKeys(join, properties) : undefined;

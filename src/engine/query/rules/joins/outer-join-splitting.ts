@@ -22,8 +22,9 @@ type Join = NodeOf<"join">;
 export const outerJoinSplitting: Rule = {
   name: "outer join splitting",
   rewrite(node, context) {
-    const { properties, cardinality, mayRescan } = context;
-    if (node.kind !== "join" || !/^(left|full)Join$/.test(node.how) || !mayRescan) return undefined;
+    const { properties, cardinality, skipsNoRecord } = context;
+    if (node.kind !== "join" || !/^(left|full)Join$/.test(node.how) || !skipsNoRecord)
+      return undefined;
     const isFull = node.how === "fullJoin";
     const isSwapped = isFull && cardinality.rowsOf(node.right) < cardinality.rowsOf(node.left);
     // Its left side is the small one.

@@ -39,7 +39,7 @@ function isSplittable(
   node: Aggregate,
   join: Join,
   port: number,
-  { properties, mayRescan }: RuleContext,
+  { properties, skipsNoRecord }: RuleContext,
 ) {
   const input = inputsOf(join)[port]!;
   const reads = (it: Expression, side: number) =>
@@ -59,7 +59,7 @@ function isSplittable(
     properties.isTransparent(node) &&
     properties.isTransparent(join, port) &&
     // A record with an invalid key can be skipped only before it is in a group.
-    (mayRescan || SCALAR_KEYS.has(typeOf(key, properties.typeOf(input)).kind)) &&
+    (skipsNoRecord || SCALAR_KEYS.has(typeOf(key, properties.typeOf(input)).kind)) &&
     reads(properties.keyOf(node.key?.by ?? [], join), 1 - port)
   );
 }

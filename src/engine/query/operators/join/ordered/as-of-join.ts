@@ -1,7 +1,7 @@
 /**
- * The shuffle of `asOfJoin` and `rangeJoin`: both sides are sorted together by the last part of their keys, right
- * records first. Each left record then matches the latest right one, or the ranges that have not
- * ended, which is all that a task keeps.
+ * The shuffle of `asOfJoin` and `rangeJoin`: both sides are sorted together by the last part of
+ * their keys, right records first. Each left record then matches the latest right one, or the
+ * ranges that have not ended, which is all that a task keeps.
  *
  *     key     [the other parts][last part][side]
  *     value   [the type of the last part, and the side][of a range: length, upper bound][record]
@@ -14,7 +14,7 @@ import { joinProjection } from "../../../physical/projections.ts";
 import { keyNames } from "../../../physical/schema/casts.ts";
 import { fieldsOf, hasScalarKeys, listOf, presentRows } from "../../batches/columns.ts";
 import { FORM } from "../../batches/row-bytes.ts";
-import { either, gapsAmong, orderedKeyParts, valueParts } from "../../batches/row-parts.ts";
+import { bytesByFlag, gapsAmong, orderedKeyParts, valueParts } from "../../batches/row-parts.ts";
 import { writeOrderedKey } from "../../encoding/keys.ts";
 import { writeNumber } from "../../encoding/record-encoder.ts";
 import { type FlowTask, makerOf, refusedAt, type Sink } from "../../flow-task.ts";
@@ -75,7 +75,7 @@ export function asOfSink(task: FlowTask, join: Join, port: number, writer: Chann
       group: parts.slice(0, -1).flatMap((column) => orderedKeyParts(column, rows)),
       order: [...orderedKeyParts(parts.at(-1)!, rows), Uint8Array.of(1 - port)],
       value: [
-        gaps ? either(gaps, tag, Uint8Array.of(UNMATCHED), FORM.raw) : tag,
+        gaps ? bytesByFlag(gaps, tag, Uint8Array.of(UNMATCHED), FORM.raw) : tag,
         ...valueParts(projector.column(record), rows, writer.encoder),
       ],
     });

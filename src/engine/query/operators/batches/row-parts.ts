@@ -175,7 +175,7 @@ export function keyParts(column: Column, rows: Int32Array): RowPart[] {
     return [partOf(column, rows, FORM.key, (to, key) => writeKey(to, key, NO_SITE))];
   const { sorted, before, after } = objectKeyOf(all.names);
   const columns = sorted.map((name) => columnNamed(all, name)!);
-  const gaps = columns.map((it) => gapsIn(it, rows));
+  const gaps = isWide ? [] : columns.map((it) => gapsIn(it, rows));
   if (!gaps.some(Boolean)) return [before, ...columns.flatMap((it) => keyParts(it, rows)), after];
   // A missing field has neither a value nor a name, so its byte is taken back.
   noteFastPath("keys with gaps", rows.length);

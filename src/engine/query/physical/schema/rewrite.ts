@@ -63,6 +63,7 @@ export function rewrite(graph: Graph, { casts, twins, scales }: Rewrites): Graph
     else draft.operators[id] = copyInMap(draft, operator as MapOperator, copies);
   }
   const hidden = [...new Set(twins.map(({ name }) => twinOf(name)))];
+  // Twins are not among the names that a `distinct` expects.
   for (const it of hidden.length > 0 ? draft.operators : [])
     if (it.kind === "distinct") draft.operators[it.id] = { ...it, names: undefined };
   for (const it of hidden.length > 0 ? graph.operators : [])

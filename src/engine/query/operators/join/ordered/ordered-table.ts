@@ -86,9 +86,8 @@ export class OrderedTable extends JoinTable {
       const [rows, start] = [[] as number[], sorted.length];
       for (let row = first; row >= 0; row = super.after(row)) rows.push(row);
       if (rows.some((row) => types[row] !== types[first])) throw this.#mixedTypes();
-      for (const row of rows.sort((a, b) =>
-        lows[a]! < lows[b]! ? -1 : Number(lows[a]! > lows[b]!),
-      )) {
+      rows.sort((a, b) => (lows[a]! < lows[b]! ? -1 : Number(lows[a]! > lows[b]!)));
+      for (const row of rows) {
         let wider = highs.length > 0 ? sorted.length - 1 : -1;
         this.overlaps ||= wider >= start && highs[sorted[wider]!]! >= lows[row]!;
         while (wider >= start && highs[sorted[wider]!]! <= highs[row]!) wider = this.#wider[wider]!;
@@ -123,9 +122,10 @@ export class OrderedTable extends JoinTable {
 
   /** As `Probe.find`. Undefined if the keys must come one by one. */
   findAll(probe: Probe, keys: Column, rows: Int32Array): Int32Array | undefined {
+    if (this.overlaps) return undefined;
     const list = fieldsOf(keys);
     const parts = (list?.isList ? list.columns : [keys]).map((it) => asKeyColumn(it, rows));
-    if (this.overlaps || parts.length === 0 || !parts.every(hasScalarKeys)) return undefined;
+    if (parts.length === 0 || !parts.every(hasScalarKeys)) return undefined;
     const [last, { firsts }] = [parts.pop()!, probe];
     if (parts.length > 0)
       probe.find(this, parts.length > 1 ? columnOf(listOf(parts)) : parts[0]!, rows);

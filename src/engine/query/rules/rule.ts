@@ -16,7 +16,7 @@ export interface RuleContext {
   readonly nodes: readonly PlanNode[];
   /** Whether a node has several readers. A rule that changed it for one would compute it twice. */
   readonly isShared: (node: PlanNode) => boolean;
-  /** Otherwise two scans of a table might skip different bad records, and a group would hide one. */
+  /** Otherwise two scans might skip different bad records, and a group would hide one. */
   readonly skipsNoRecord: boolean;
 }
 

@@ -59,6 +59,10 @@ export function findDoubtful(
   return odds;
 }
 
+/** What an empty cell is. With 0, it is odd. */
+const IS_MISSING = 1;
+const IS_TEXT = 2;
+
 /**
  * Writes the address and the length of each text, without its quotes. `marks` has a byte for each
  * byte: not 0 if a text that begins with it may not stand for itself, and has up to so many bytes;
@@ -76,7 +80,7 @@ export function findTexts(
   places: usize,
   odd: usize,
   quote: i32,
-  mayLack: bool,
+  empty: i32,
 ): u32 {
   const stop = places + (count << 3);
   const firstOdd = odd;
@@ -88,9 +92,16 @@ export function findTexts(
     store<i32>(at, length, 4);
     const first = load<u8>(from) as i32;
     if ((length as u32) > (load<i8>(marks + first) as i32 as u32)) continue;
+    if (
+      empty === IS_TEXT &&
+      (length === 0 || (length === 2 && (load<u16>(from) as i32) === quote * 257))
+    ) {
+      store<i32>(at, 0, 4);
+      continue;
+    }
     if (length <= 0) {
       store<i32>(at, -1, 4);
-      if (mayLack) continue;
+      if (empty === IS_MISSING) continue;
     } else if (first === quote && length > 2) {
       store<u32>(at, from + 1);
       store<i32>(at, length - 2, 4);

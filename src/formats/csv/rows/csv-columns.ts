@@ -178,7 +178,8 @@ export class CsvColumns {
     const { grammar } = this.#layout;
     const ends = table.byteOffset + 4 * (FIELD_ENDS + field);
     const nexts = field === 0 ? table.byteOffset + 4 * NEXT : ends + 4 * (stride - 1);
-    const mayLack = column.kind !== "text" && column.isOptional ? 1 : 0;
+    // An empty cell is odd, missing, or an empty text.
+    const empty = column.kind === "text" ? 2 : Number(column.isOptional);
     const [block, start, skip] = [
       this.#block.byteOffset,
       this.#startOf(0, field),
@@ -196,7 +197,7 @@ export class CsvColumns {
       address,
       ODD,
       grammar.quote,
-      mayLack,
+      empty,
       // A long number may not stand for its text, as a decimal must.
       column.kind.startsWith("decimal") ? -1 : this.#decimalOf(column),
       column.kind.startsWith("float") ? 0 : 1,

@@ -4,17 +4,22 @@
  */
 
 import { readWtf8 } from "../../../../api/codec/wtf8.ts";
+import { ByteViews } from "../../../../base/bytes/byte-views.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 
-const SLOT_BITS = 8;
+const SLOT_BITS = 9;
 /** Comparing a longer text costs as much as making it. */
 const TEXT_BYTES_MAX = 40;
+const KEY_WORDS = 1 + TEXT_BYTES_MAX / 4;
+const SPREAD = 0x9e3779b1 | 0;
 /** If this many misses come with fewer hits, it rests for so many texts. */
 const MISSES_MAX = 512;
 const RESTING_READS = 64 * MISSES_MAX;
 
 export class RecentTexts {
-  /** Only ASCII, so a code unit is a byte. */
+  /** For each text: its length in bytes, its last word, and its other words. */
+  readonly #keys = new Int32Array(KEY_WORDS << SLOT_BITS);
+  readonly #views = new ByteViews();
   readonly #texts: string[] = new Array<string>(1 << SLOT_BITS).fill("");
   #hits = 0;
   #misses = 0;
@@ -27,27 +32,41 @@ export class RecentTexts {
       if (this.#resting > 0) this.#resting--;
       return readWtf8(bytes, start, end);
     }
-    let hash = 0;
-    for (let i = start; i < end; i++) hash = (Math.imul(hash, 31) + bytes[i]!) | 0;
-    const slot = Math.imul(hash, 0x9e3779b1) >>> (32 - SLOT_BITS);
-    const text = this.#texts[slot]!;
-    if (text.length !== length) return this.#made(slot, bytes, start, end);
-    for (let i = 0; i < length; i++)
-      if (text.charCodeAt(i) !== bytes[start + i]) return this.#made(slot, bytes, start, end);
+    const view = this.#views.of(bytes);
+    let last = 0;
+    if (length >= 4) last = view.getInt32(end - 4, true);
+    else for (let at = start; at < end; at++) last = (last << 8) | view.getUint8(at);
+    let hash = Math.imul(last, SPREAD);
+    for (let at = start; at < end - 4; at += 4)
+      hash = Math.imul((hash >>> 15) ^ hash ^ view.getInt32(at, true), SPREAD);
+    const slot = hash >>> (32 - SLOT_BITS);
+    const keys = this.#keys;
+    let place = KEY_WORDS * slot;
+    let differs = exchange(keys, place++, length) | exchange(keys, place++, last);
+    for (let at = start; at < end - 4; at += 4)
+      differs |= exchange(keys, place++, view.getInt32(at, true));
+    if (differs !== 0) return this.#made(slot, bytes, start, end);
     if (++this.#hits === RESTING_READS) {
       noteFastPath("recent texts", this.#hits);
       this.#hits = this.#misses = 0;
     }
-    return text;
+    return this.#texts[slot]!;
   }
 
   #made(slot: number, bytes: Buffer, start: number, end: number): string {
     const text = readWtf8(bytes, start, end);
-    if (text.length === end - start) this.#texts[slot] = text;
+    this.#texts[slot] = text;
     if (++this.#misses === MISSES_MAX) {
       if (this.#hits < MISSES_MAX) this.#resting = RESTING_READS;
       this.#hits = this.#misses = 0;
     }
     return text;
   }
+}
+
+/** Returns 0 if the word was there already. */
+function exchange(words: Int32Array, place: number, word: number): number {
+  const old = words[place]!;
+  words[place] = word;
+  return old ^ word;
 }

@@ -161,7 +161,7 @@ class GroupRecords implements IterableIterator<unknown> {
       return { done: true, value: undefined };
     }
     if (this.#taken++ === 0) return { done: false, value: this.#first };
-    if (this.#operator.grouping.names === undefined) groups.read();
+    if (this.#operator.grouping.names === undefined) groups.skipValue();
     return { done: false, value: groups.read() };
   }
 

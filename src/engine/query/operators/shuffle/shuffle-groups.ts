@@ -137,6 +137,11 @@ export class ShuffleGroups {
     return this.#decoder!.read(this.value);
   }
 
+  /** Moves past it. */
+  skipValue(): void {
+    this.#decoder!.skip(this.value);
+  }
+
   /** Decodes the current value, which is a column chunk, and counts its rows as records. */
   readChunk(reader: ChunkReader): Vector {
     const chunk = reader.read(this.value.bytes, this.value.position);

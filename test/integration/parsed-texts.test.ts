@@ -124,3 +124,20 @@ test("a missing text is an empty object only if the function says so", async () 
   expect(await parsedBy(gaps.map((it) => [JSON.parse(it.meta ?? "{}").name]))).toBe(all.length);
   await expect(parsedBy(gaps.map((it) => [JSON.parse(it.meta!).name]))).rejects.toThrow("JSON");
 });
+
+test("a few bad texts go to the function's catch, and the others stay with the kernel", async () => {
+  const bad = ["", " ", '{"a":', "{}\n{}", '{\n"size": 1}', "[1]", undefined];
+  const all = rows.map(({ id }) => ({
+    id,
+    meta: id % 400 === 399 ? bad[id % 7] : `{"size":${id}}`,
+  }));
+  const dirty = from(parquet({ columns: { meta: "string?" } }), await saved(all, "parquet"));
+  const parsed = dirty.flatMap(({ meta }) => {
+    try {
+      return [JSON.parse(meta!)];
+    } catch {
+      return [{ size: -1 }];
+    }
+  });
+  expect(await parsedBy(parsed.map((it) => [it.size]))).toBeGreaterThan(8900);
+});

@@ -20,6 +20,7 @@ const CELLS = STARTS + 4 * (BATCH_ROWS_MAX + 16);
 const COLUMNS = CELLS + 4 * MIB;
 /** Leaves room for an empty object in each row, and for readers that look ahead. */
 const LINES_END = STARTS - 4 * BATCH_ROWS_MAX;
+const ROWS_MIN = 1024;
 const [NEWLINE, OPEN, CLOSE] = [0x0a, 0x7b, 0x7d];
 
 export class ParsedTexts {
@@ -30,6 +31,8 @@ export class ParsedTexts {
   readonly #copier: ByteCopier;
   /** Where the line of each row should begin. */
   readonly #starts = new Int32Array(BATCH_ROWS_MAX + 1);
+  /** The rows after an odd one are parsed again, so it follows the distance between such rows. */
+  #rowsMax = BATCH_ROWS_MAX;
 
   private constructor(lookedAt: LookedAt, names: Buffer, cells: JsonCells) {
     const room = { offset: COLUMNS, bytes: SCRATCH.offset + SCRATCH.bytes - COLUMNS };
@@ -49,17 +52,18 @@ export class ParsedTexts {
   }
 
   /**
-   * For the first `count` of the rows. Undefined unless the kernel finds an object in each. With
-   * `mayLack`, a missing text stands for an empty object.
+   * For the first `count` of the rows. With `isNextOdd`, the kernel finds no object in the next one.
+   * With `mayLack`, a missing text stands for an empty object.
    */
   of(
     texts: TextColumn,
     rows: Int32Array,
     mayLack: boolean,
-  ): { column: Column; count: number } | undefined {
-    const count = this.#copy(texts, rows, mayLack);
-    if (count <= 0) return undefined;
-    const [first, end] = [rows[0]!, rows[count - 1]! + 1];
+  ): { column: Column; count: number; isNextOdd: boolean } | undefined {
+    const taken = Math.min(rows.length, this.#rowsMax);
+    const copied = this.#copy(texts, rows.subarray(0, taken), mayLack);
+    if (copied === 0) return undefined;
+    const [first, end] = [rows[0]!, rows[copied - 1]! + 1];
     const [{ all }, stride] = [this.#cells, CELL_BYTES * this.#lookedAt.size];
     if (stride * end > COLUMNS - CELLS) return undefined;
     for (let at = CELLS / 4; at < (CELLS + stride * first) / 4; at += CELL_BYTES / 4) {
@@ -68,16 +72,20 @@ export class ParsedTexts {
     }
     const to = { starts: STARTS + 4 * first, cells: CELLS + stride * first, linesMax: end - first };
     const lines = this.#cells.readLines(LINES, this.#starts[end]!, STARTS, this.#names, to);
-    if (lines !== end - first || !areObjects(this.#cells, this.#starts, first, end, stride)) return;
-    const range = { first: CELLS, stride, rows: end };
+    const odd = firstOddRow(this.#cells, this.#starts, first, first + lines, stride);
+    const count = odd === end ? copied : rows.findIndex((row) => row >= odd);
+    const isNextOdd = count < taken;
+    this.#rowsMax = Math.min(BATCH_ROWS_MAX, isNextOdd ? ROWS_MIN + count : 2 * this.#rowsMax);
+    if (count === 0) return undefined;
+    const range = { first: CELLS, stride, rows: odd };
     this.#columns.begin();
     const columns = this.#columns.columnsOf(range, this.#lookedAt);
     const some = this.#columns.someFields(range, this.#lookedAt, columns, true);
     const at = Object.assign((row: number): unknown => JSON.parse(texts.at(row) ?? "{}"), { some });
-    return { column: { kind: "values", at }, count };
+    return { column: { kind: "values", at }, count, isNextOdd };
   }
 
-  /** Rows between these get an empty object. Returns how many fit; 0 if a text is missing. */
+  /** Rows between these get an empty object. Returns how many fit, up to one without a text. */
   #copy({ bytes, places, codes }: TextColumn, rows: Int32Array, mayLack: boolean): number {
     const [copier, starts] = [this.#copier, this.#starts];
     const { target } = copier;
@@ -86,8 +94,7 @@ export class ParsedTexts {
       const row = rows[count]!;
       const at = 2 * (codes === undefined ? row : codes[row]!);
       const length = places[at + 1]!;
-      if (length < 0 && !mayLack) return 0;
-      if (to + length > LINES_END) break;
+      if (length === 0 || (length < 0 && !mayLack) || to + length > LINES_END) break;
       for (; next < row + Number(length < 0); next++) {
         starts[next] = to;
         target[to++] = OPEN;
@@ -104,22 +111,23 @@ export class ParsedTexts {
   }
 }
 
-/** A text may be empty, or have several lines. The kernel leaves `{}` to its caller. */
-function areObjects(
+/** A text may be blank, or have several lines. The kernel leaves `{}` to its caller. */
+function firstOddRow(
   cells: JsonCells,
   starts: Int32Array,
   from: number,
   to: number,
   stride: number,
-) {
+): number {
   const { all, bytes } = cells;
   for (let row = from; row < to; row++) {
     const [start, kind] = [starts[row]!, (CELLS + stride * row) >> 2];
-    if (all[STARTS / 4 + row] !== start) return false;
+    if (all[STARTS / 4 + row] !== start || all[STARTS / 4 + row + 1] !== starts[row + 1])
+      return row;
     if (all[kind] !== UNSURE) continue;
     if (starts[row + 1] !== start + 3 || bytes[start] !== OPEN || bytes[start + 1] !== CLOSE)
-      return false;
+      return row;
     all[kind] = ABSENT;
   }
-  return all[STARTS / 4 + to] === starts[to];
+  return to;
 }

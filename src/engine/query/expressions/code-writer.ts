@@ -33,6 +33,9 @@ export interface Turns {
   readonly tail?: string;
 }
 
+/** Generated code throws it where the function itself may not fail. */
+export const UNFIT = "unfit";
+
 export class CodeWriter {
   /** The code knows them as k0, k1 and so on. */
   readonly constants: unknown[] = [];
@@ -162,7 +165,9 @@ export class CodeWriter {
         this.escape = `{ ${result} = true; break ${result}; }`;
         this.#assign(`${result}: try`, `try ${result}`, result, e.args[0]!);
         this.escape = outer;
-        this.line(`catch { ${result} = true; }`);
+        this.line(
+          `catch (error) { if (error === ${this.constant(UNFIT)}) throw error; ${result} = true; }`,
+        );
         return result;
       }
       case "opaque":

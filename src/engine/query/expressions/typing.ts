@@ -69,6 +69,8 @@ export class Inference {
   /** For a shared node, these two cover all its places. */
   readonly types: Map<Expression, ValueType> = new Map();
   readonly failing: Set<Expression> = new Set();
+  /** Those that may fail themselves: "receiver" if only because their first operand is missing. */
+  readonly causes: Map<Expression, "receiver" | "other"> = new Map();
   /** Whether it may run a getter, a method or an iterator that it does not show. */
   hasHiddenCode = false;
   readonly #input: ValueType;
@@ -77,6 +79,7 @@ export class Inference {
   readonly #variables = new Map<Expression, ValueType>();
   #isImpure = false;
   #failures = 0;
+  #current: Expression | undefined;
 
   constructor(e: Expression, input: ValueType, scope: ValueType) {
     this.#scope = scope;
@@ -97,18 +100,22 @@ export class Inference {
   }
 
   #visit(e: Expression, facts: readonly Fact[]): ValueType {
-    const before = this.#failures;
+    const [before, user] = [this.#failures, this.#current];
+    this.#current = e;
     const type = narrowed(
       this.#typeOf(e, facts),
       facts.filter(([of]) => isSameValue(of, e)),
     );
+    this.#current = user;
     if (this.#failures > before) this.failing.add(e);
     this.types.set(e, union(this.types.get(e) ?? type, type));
     return type;
   }
 
-  #require(holds: boolean): void {
-    if (!holds) this.#failures++;
+  #require(holds: boolean, cause: "receiver" | "other" = "other"): void {
+    if (holds) return;
+    this.#failures++;
+    if (this.causes.get(this.#current!) !== "other") this.causes.set(this.#current!, cause);
   }
 
   #hidden(args: readonly Expression[]): ValueType {
@@ -118,7 +125,7 @@ export class Inference {
 
   #escape(args: readonly Expression[]): ValueType {
     for (const each of args) this.#escaped.add(each);
-    this.#failures++;
+    this.#require(false);
     return ANY;
   }
 
@@ -135,7 +142,7 @@ export class Inference {
     if (e.kind === "field") {
       const of = this.#visit(e.of, facts);
       if (of.kind === "any" && e.of.kind !== "scope") return this.#hidden([e.of]);
-      this.#require(e.isOptional || !of.isNullable);
+      this.#require(e.isOptional || !of.isNullable, "receiver");
       const type = fieldType(of, e.name);
       if (e.ignoresNull && type.nonNull) return orNull(type.nonNull);
       return e.isOptional && of.isNullable ? nullable(type) : type;
@@ -157,7 +164,7 @@ export class Inference {
         return MISSING;
       case "count":
       case "throw":
-        this.#failures++;
+        this.#require(false);
         return MISSING;
       case "opaque":
         this.#isImpure ||= e.effects?.changes !== false;
@@ -172,7 +179,7 @@ export class Inference {
   /** The items of another iterable than an array are not its fields. */
   #iterates({ args }: ExpressionOf<"check">, type: ValueType): void {
     this.hasHiddenCode = true;
-    this.#failures++;
+    this.#require(false);
     if (!isPlain(type)) this.#hidden(args);
   }
 
@@ -218,7 +225,8 @@ export class Inference {
 
   #loop(e: ExpressionOf<"loop">, facts: readonly Fact[]): ValueType {
     const list = this.#visit(e.args[0]!, facts);
-    this.#require(formOf(list) === "array" && !list.isNullable);
+    this.#require(formOf(list) === "array");
+    this.#require(!list.isNullable, "receiver");
     const type = typeOfLoop(e, list, this.#variables, (it) => this.#visit(it, facts));
     // Hidden code may have got its items.
     if (!isPlain(list) || this.hasHiddenCode)
@@ -244,7 +252,8 @@ export class Inference {
     const values = e.args.map((it) =>
       it.kind === "constant" && !it.source ? it.value : undefined,
     );
-    this.#require(signature?.isTotal(args, values) === true && !(on && args[0]!.isNullable));
+    this.#require(signature?.isTotal(args, values) === true);
+    this.#require(!(on && args[0]!.isNullable), "receiver");
     return type;
   }
 

@@ -49,6 +49,8 @@ export const BIGINT: ValueType = { kind: "bigint" };
 export const STRING: ValueType = { kind: "string" };
 export const BOOLEAN: ValueType = { kind: "boolean" };
 export const MISSING: ValueType = { ...DATA, kind: "data", form: "missing", isCoercible: true };
+/** A named group of a match. */
+const GROUP: ValueType = nullable(STRING);
 
 export function nullable(type: ValueType, isNullable = true): ValueType {
   return Boolean(type.isNullable) === isNullable ? type : { ...type, isNullable };
@@ -118,9 +120,10 @@ function presentUnion(one: ValueType, other: ValueType): ValueType {
     }
   }
   if (!isPlain(one) || !isPlain(other)) return ANY;
+  const isEmpty = other.kind === "object" && !other.isOpen && other.fields.size === 0;
+  if (isEmpty && one.kind === "object" && one.others === GROUP && one.fields.size === 0) return one;
   if (formOf(one) === "array" && formOf(other) === "array") {
-    const areTuples = one.kind === "tuple" && other.kind === "tuple";
-    const items = areTuples ? [...one.items, ...other.items] : [one, other].map(elementOf);
+    const items = [one, other].flatMap((it) => (it.kind === "tuple" ? it.items : elementOf(it)));
     return arrayOf(items.reduce(union));
   }
   return { kind: "data", isCoercible: isCoercible(one) && isCoercible(other) };
@@ -136,12 +139,11 @@ export function isSureField(type: ValueType, name: string): boolean {
 export function fieldType(type: ValueType, name: string): ValueType {
   if (name === "length" && /^(string|array)$/.test(formOf(type))) return NUMBER;
   if (name === "groups" && type.kind === "data" && type.isMatch)
-    return nullable({ kind: "object", fields: new Map(), isOpen: true, others: nullable(STRING) });
-  if (type.kind === "object")
-    return (
-      type.fields.get(name) ??
-      (type.isOpen ? (type.others ?? ANY) : name in Object.prototype ? DATA : MISSING)
-    );
+    return nullable({ kind: "object", fields: new Map(), isOpen: true, others: GROUP });
+  if (type.kind === "object") {
+    const other = type.isOpen ? (type.others ?? ANY) : MISSING;
+    return type.fields.get(name) ?? (name in Object.prototype && isPrimitive(other) ? DATA : other);
+  }
   if (!/^(0|[1-9]\d*)$/.test(name)) return type.kind === "any" ? ANY : DATA;
   if (type.kind === "tuple") return type.items[Number(name)] ?? MISSING;
   return nullable(type.kind === "string" ? STRING : elementOf(type));

@@ -8,6 +8,7 @@
 
 import type { Batch } from "../../../api/batch.ts";
 import type { Expression } from "../expressions/expression.ts";
+import { isMovable } from "../expressions/tree.ts";
 import { ANY_EFFECTS, type Effects } from "../expressions/uses.ts";
 import { nodesOf } from "../expressions/walk.ts";
 import { functionsAt, type Graph, type Operator } from "../physical/operators.ts";
@@ -61,6 +62,43 @@ export function functionsAfter(linked: Linked, { id }: Operator): object[] {
   return linked.links.flatMap(([from, to]) =>
     from === id ? functionsFrom(linked, linked.task.graph.operators[to]!) : [],
   );
+}
+
+/** What gets an operator's records later in the task. */
+export interface LaterFunctions {
+  /** Set if no function of the user's does. */
+  readonly isLast: boolean;
+  readonly functions: readonly object[];
+  /** Those of the filters that the records pass before anything else can notice them. */
+  readonly predicates: readonly Expression[];
+}
+
+export function laterFunctions(linked: Linked, operator: Operator): LaterFunctions {
+  return {
+    isLast: isLastFunction(linked, operator),
+    functions: functionsAfter(linked, operator),
+    predicates: predicatesAfter(linked, operator),
+  };
+}
+
+function isLastFunction(linked: Linked, { id }: Operator): boolean {
+  const { links, task } = linked;
+  return links.every(([from, to, port]) => {
+    const reader = task.graph.operators[to]!;
+    if (from !== id || task.work.shuffles.includes(to)) return true;
+    const calls = reader.kind === "filter" || reader.reads[port]!.functions?.length;
+    return !calls && isLastFunction(linked, reader);
+  });
+}
+
+function predicatesAfter(linked: Linked, { id }: Operator): Expression[] {
+  const { graph, work } = linked.task;
+  const [link, other] = linked.links.filter(([from]) => from === id);
+  const reader = link && !other ? graph.operators[link[1]] : undefined;
+  if (reader?.kind !== "filter" || reader.field !== undefined) return [];
+  const e = graph.expressions.get(reader.f);
+  const isStored = work.outputs.some((it) => it.id === id);
+  return e && isMovable(e) && !isStored ? [e, ...predicatesAfter(linked, reader)] : [];
 }
 
 function functionsFrom(linked: Linked, reader: Operator): object[] {

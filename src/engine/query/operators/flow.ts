@@ -12,7 +12,13 @@ import { interfere } from "../expressions/uses.ts";
 import type { Operator, OperatorOf } from "../physical/operators.ts";
 import { BatchWays } from "./batches/batch-ways.ts";
 import { checkedTaker, leavesNoTrace } from "./batches/careful-batches.ts";
-import { type Branch, effectsIn, functionsAfter, intoBranches } from "./branches.ts";
+import {
+  type Branch,
+  effectsIn,
+  functionsAfter,
+  intoBranches,
+  laterFunctions,
+} from "./branches.ts";
 import { Calls } from "./calls.ts";
 import { CollectedProbes } from "./collect/collected-probes.ts";
 import { CollectingSink, readingOf, takesCollected } from "./collect/collecting-sink.ts";
@@ -258,11 +264,7 @@ export class Flow {
       return ways.add(push, uses && asRecords);
     const mayPay = operator.kind === "filter" || ways.takerOf(next) !== undefined;
     const change =
-      mayPay &&
-      narrowBatches(task, operator, scope, {
-        isLast: this.#isLastFunction(operator),
-        functions: functionsAfter(this.#parts, operator),
-      });
+      mayPay && narrowBatches(task, operator, scope, laterFunctions(this.#parts, operator));
     const taker = change ? ways.changing(operator, change, next, asRecords) : uses && asRecords;
     return ways.add(push, taker);
   }
@@ -272,17 +274,6 @@ export class Flow {
     const { links, task } = this.#parts;
     const multiplies = ([, to]: WorkLink) => /^(join|calls)$/.test(task.graph.operators[to]!.kind);
     return this.#hasBranches || links.some(multiplies) ? undefined : this.#paced;
-  }
-
-  /** Whether no function of the user's gets an operator's records later in the task. */
-  #isLastFunction({ id }: Operator): boolean {
-    const { links, task } = this.#parts;
-    return links.every(([from, to, port]) => {
-      const reader = task.graph.operators[to]!;
-      if (from !== id || task.work.shuffles.includes(to)) return true;
-      const calls = reader.kind === "filter" || reader.reads[port]!.functions?.length;
-      return !calls && this.#isLastFunction(reader);
-    });
   }
 
   #limitSink(count: number, operator: Operator, next: Push): Sink {

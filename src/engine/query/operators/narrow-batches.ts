@@ -18,15 +18,16 @@ import { DATA } from "../expressions/value-type.ts";
 import { has, nodesOf, pathOf, transform } from "../expressions/walk.ts";
 import { compilableAt } from "../physical/function-facts.ts";
 import { functionsAt, type Graph, type Operator, type OperatorOf } from "../physical/operators.ts";
+import { projectionOf } from "../physical/projections.ts";
 import { filterLoop } from "./batches/batch-loops.ts";
 import { backingOff, type ChangeBatch, mappedOf } from "./batches/batch-ways.ts";
 import { BatchedMap, type MappedFunction } from "./batches/batched-map.ts";
 import { asBatch, columnOf, listOf } from "./batches/columns.ts";
 import { bothParts, type SplitPickers } from "./batches/split-pickers.ts";
-import { effectsIn } from "./branches.ts";
+import { effectsIn, type LaterFunctions } from "./branches.ts";
 import { compiledFilter } from "./compiled/compiled-filter.ts";
 import { compiledFlatMap, type Followers } from "./compiled/compiled-flat-map.ts";
-import { compiledMap } from "./compiled/compiled-map.ts";
+import { compiledMap, filteringMap } from "./compiled/compiled-map.ts";
 import { withListedFields } from "./compiled/listed-fields.ts";
 import { withParsedJson } from "./compiled/parsed-json.ts";
 import { comparesObjects } from "./compiled/writers/identities.ts";
@@ -35,12 +36,6 @@ import { withSideLookups } from "./join/side-lookups.ts";
 import { settled } from "./narrow.ts";
 
 type Narrow = OperatorOf<"map" | "flatMap" | "filter">;
-
-interface LaterFunctions {
-  /** Set if no function gets the results in this task. */
-  readonly isLast: boolean;
-  readonly functions: readonly object[];
-}
 
 export function narrowBatches(
   task: FlowTask,
@@ -58,10 +53,17 @@ export function narrowBatches(
   if (graph.isOptimized === false || functions.some((f) => isObserved(graph.compilable.get(f))))
     return asWritten;
   const host = { progress, scope };
+  const used = operator.pickers ? "all" : projectionOf(graph.used[operator.id]!);
+  const conjuncts = later.predicates;
   const compile = (it: Expression): ChangeBatch | undefined => {
     if (isObserved(it)) return undefined;
-    if (operator.kind === "flatMap") return compiledFlatMap(it, host, followersOf(graph, later));
-    return operator.kind === "filter" ? compiledFilter(it, host) : compiledMap(it, host, isLast);
+    if (operator.kind === "flatMap")
+      return compiledFlatMap(it, host, followersOf(graph, later), used);
+    if (operator.kind === "filter") return compiledFilter(it, host);
+    return firstOf([
+      conjuncts.length > 0 && backingOff(filteringMap(it, host, { isLast, used, conjuncts })),
+      compiledMap(it, host, { isLast, used }),
+    ]);
   };
   const listsFields = operator.field === undefined && functions.some((f) => graph.byFields.has(f));
   const listing =
@@ -69,7 +71,8 @@ export function narrowBatches(
   if (e === undefined) {
     const split = isLast ? splitPickers(graph, operator) : undefined;
     const called = split && callingBatches(task, split.opaque, scope, isLast);
-    const both = called && bothParts(split, backingOff(compiledMap(split.e, host, isLast)), called);
+    const both =
+      called && bothParts(split, backingOff(compiledMap(split.e, host, { isLast })), called);
     return firstOf([listing && backingOff(listing), both, asWritten]);
   }
   const [joining, compiled] = [withSideLookups(e, operator, task, host, compile), compile(e)];

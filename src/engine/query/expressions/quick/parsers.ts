@@ -5,6 +5,7 @@ import { DAY_MS, epochDay } from "../../../../types/times.ts";
 const [MINUS, POINT, ZERO, COLON, T, Z] = [45, 46, 48, 58, 84, 90] as const;
 /** So many digits and their power of ten are exact, so one division rounds correctly. */
 const CHARS_MAX = 15;
+const CLOCK_UNITS_MS = [3_600_000, 60_000, 1000, 1];
 
 /** NaN unless it is a plain decimal. */
 function decimalOf(text: unknown): number {
@@ -56,6 +57,20 @@ export function quickTime(value: unknown): number {
 
 export function quickDate(value: unknown): Date {
   return new Date(typeof value === "string" ? quickTime(value) : (value as number));
+}
+
+/** `Date.UTC`, for at least a year, a month and a day. */
+export function quickUtc(year: number, month: number, day: number, ...clock: number[]): number {
+  let time = 0;
+  for (let i = 0; i < clock.length; i++) time += CLOCK_UNITS_MS[i]! * smallInteger(clock[i], 999);
+  const fullYear = smallInteger(year, 9999);
+  time += DAY_MS * dayNumber(fullYear, smallInteger(month, 11) + 1, smallInteger(day, 31));
+  return fullYear < 100 || Number.isNaN(time) ? Date.UTC(year, month, day, ...clock) : time;
+}
+
+/** NaN unless it is an integer from 0 to `most`. */
+function smallInteger(value: unknown, most: number): number {
+  return typeof value === "number" && value >>> 0 === value && value <= most ? value : Number.NaN;
 }
 
 function isoTime(text: string): number {

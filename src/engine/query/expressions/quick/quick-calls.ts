@@ -7,7 +7,14 @@ import type { ExpressionOf } from "../expression.ts";
 import { fixedString } from "./fixed-string.ts";
 import { isoString } from "./iso-string.ts";
 import { FORMATTERS, sharedFormatters, withFormatter, withFormatters } from "./locales.ts";
-import { quickDate, quickFloat, quickInteger, quickNumber, quickTime } from "./parsers.ts";
+import {
+  quickDate,
+  quickFloat,
+  quickInteger,
+  quickNumber,
+  quickTime,
+  quickUtc,
+} from "./parsers.ts";
 import { quickFromEntries, quickJoin, quickSplit } from "./parts.ts";
 
 /** Each with the numbers of arguments that it takes. */
@@ -18,6 +25,7 @@ const QUICK_CALLS = new Map<string, readonly [f: unknown, ...counts: number[]]>(
   ["parseFloat", [quickFloat, 1]],
   ["parseInt", [quickInteger, 1, 2]],
   ["Date.parse", [quickTime, 1]],
+  ["Date.UTC", [quickUtc, 3, 4, 5, 6, 7]],
   ["new Date", [quickDate, 1]],
   ["split", [quickSplit, 2]],
   ["Object.fromEntries", [quickFromEntries, 1]],

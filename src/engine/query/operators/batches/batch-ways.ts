@@ -18,22 +18,30 @@ export type Taker = (batch: Batch, base: number) => boolean;
 
 /**
  * Gives the batch for the next operator; undefined where records must be made. `left` are the last
- * rows, if it has not come to them. With `origins`, each row stems from that one of the given batch.
+ * rows, if it has not come to them. With `refusesNext`, the first of these must become a record.
+ * With `origins`, each row stems from that one of the given batch.
  */
-export type ChangeBatch = (
-  batch: Batch,
-  base: number,
-) =>
-  | (Batch & { readonly left?: Int32Array | undefined; readonly origins?: Int32Array })
-  | undefined;
+export type ChangeBatch = (batch: Batch, base: number) => ChangedBatch | undefined;
+
+interface ChangedBatch extends Batch {
+  readonly left?: Int32Array | undefined;
+  readonly refusesNext?: boolean;
+  readonly origins?: Int32Array;
+}
 
 /** The result of a map, which may have come only to the first `count` of these rows. */
 export function mappedOf(
   result: Batch,
   rows: Int32Array,
   count: number = result.rows.length,
-): ReturnType<ChangeBatch> {
-  return count === rows.length ? result : { ...result, left: rows.subarray(count) };
+  refusesNext = false,
+): ChangedBatch {
+  return count === rows.length ? result : { ...result, left: rows.subarray(count), refusesNext };
+}
+
+/** Whether so many first rows pay as a batch. Some operators also pass over the rows before. */
+export function isWorthBatch(rows: Int32Array, count: number): boolean {
+  return count >= 32 + rows[0]! / 32;
 }
 
 /** After so many refusals in a row, one batch in `RETRY_BATCHES` is tried. */
@@ -141,11 +149,16 @@ export class BatchWays {
           if (this.#eachOf === undefined || !isCausedByRecord(error)) throw error;
         }
         if (result === undefined) return otherwise?.(batch, base) === true;
-        const { left, origins, rows } = result;
+        const { left, origins, rows, refusesNext } = result;
         if (origins) takeRepeated(this.#progress, takeNext, withRows(result, rows), base, origins);
         else takeNext(left ? withRows(result, rows) : result, base);
         if (left === undefined) return true;
-        batch = withRows(whole, left);
+        if (refusesNext) {
+          noteFastPath("refused rows", 1);
+          otherwise!(withRows(whole, left.subarray(0, 1)), base);
+        }
+        batch = withRows(whole, left.subarray(refusesNext ? 1 : 0));
+        if (batch.rows.length === 0) return true;
       }
     };
   }

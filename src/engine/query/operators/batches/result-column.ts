@@ -40,9 +40,8 @@ export class ResultColumn {
   readonly #held: HeldResults | undefined;
   readonly #hasEffects: boolean;
   readonly #takesDates: boolean;
-  /** The kinds of the other values as bits, and how many there are. */
+  /** The kinds of the other values as bits. */
   #kinds = 0;
-  #count = 0;
   #wide: BigInt64Array | undefined;
   #flags: Int32Array | undefined;
   #bytes: ByteWriter | undefined;
@@ -62,14 +61,13 @@ export class ResultColumn {
 
   /** Forgets what a batch has kept before it failed. */
   begin(): void {
-    this.#kinds = this.#count = 0;
+    this.#kinds = 0;
   }
 
   keep(row: number, value: unknown): void {
     this.numbers[row] = Number.NaN;
     while (this.#others.length < row) this.#others.push(undefined);
     this.#others[row] = value;
-    this.#count++;
     if (typeof value === "string") {
       this.#kinds |= isWellFormed.call(value) ? TEXT : PRIMITIVE;
       if (this.#held) this.#held.bytes += value.length;
@@ -93,12 +91,12 @@ export class ResultColumn {
     else this.#others[row] = copyDate(value as Date);
   }
 
-  /** The column of these rows, which are all that were given. It begins the next batch. */
+  /** The column of these rows. It begins the next batch. */
   take(rows: Int32Array): Column {
     const [values, others, kinds] = [this.numbers, this.#others, this.#kinds];
-    const hasNumbers = this.#count < rows.length;
+    const hasNumbers = kinds > (MISSING | NULL) && hasNumber(values, rows);
     this.begin();
-    const typed = hasNumbers && kinds > (MISSING | NULL) ? undefined : this.#typed(rows, kinds);
+    const typed = hasNumbers ? undefined : this.#typed(rows, kinds);
     const isPrimitive = (kinds & (DATE | NANOS | OBJECT)) === 0;
     if (typed === undefined) {
       const at = hasNumbers
@@ -180,4 +178,9 @@ export class ResultColumn {
       },
     };
   }
+}
+
+function hasNumber(values: Float64Array, rows: Int32Array): boolean {
+  for (let i = 0; i < rows.length; i++) if (!Number.isNaN(values[rows[i]!])) return true;
+  return false;
 }

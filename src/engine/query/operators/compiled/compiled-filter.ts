@@ -11,7 +11,7 @@ import { childrenOf, has } from "../../expressions/walk.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
 import { narrowedTo } from "../batches/columns.ts";
 import { isOfRow, Layout, type Plans, type Slot, slotOf } from "./layout.ts";
-import { bind, type LoopHost, RowLoop } from "./row-loop.ts";
+import { bind, type LoopHost, RowLoop, uncut } from "./row-loop.ts";
 import type { Bound } from "./writers/cell-writer.ts";
 import { ColumnWriter } from "./writers/column-writer.ts";
 
@@ -25,7 +25,7 @@ export function compiledFilter(e: Expression, host: LoopHost): ChangeBatch {
   plansByExpression.set(e, plans);
   const passed = new Int32Array(BATCH_ROWS_MAX);
   return (batch, base) => {
-    const layout = new Layout(batch);
+    const layout = new Layout(batch, uncut.has(e));
     const loops = layout.planIn(plans, (input) => loopsOf(e, input));
     let { rows } = batch;
     for (const loop of loops ?? []) {

@@ -2,6 +2,7 @@
 
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { Expression } from "../../expressions/expression.ts";
+import type { Projection } from "../../physical/projections.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
 import { compiledMap } from "./compiled-map.ts";
 import { type FlatMapParts, flatMapParts } from "./rewrites/flat-map-parts.ts";
@@ -27,11 +28,16 @@ export function compiledFlatMap(
   e: Expression,
   host: LoopHost,
   { isLast, arePure, mayCompare }: Followers,
+  used: Projection = "all",
 ): ChangeBatch | undefined {
   if (!known.has(e)) known.set(e, flatMapParts(e));
   const parts = known.get(e);
   if (parts === undefined || (parts.gives === "listed" && !arePure)) return undefined;
-  const map = compiledMap(parts.e, host, isLast || (arePure && !mayCompare), parts.gives);
+  const map = compiledMap(parts.e, host, {
+    isLast: isLast || (arePure && !mayCompare),
+    used,
+    gives: parts.gives,
+  });
   if (parts.gives === "guarded") return map;
   return (batch, base) => {
     const result = map(batch, base);

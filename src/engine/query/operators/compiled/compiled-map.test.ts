@@ -23,7 +23,7 @@ function batchOf(records: readonly unknown[]) {
 /** One map gets all batches, as in a task. Returns its last result. */
 async function expectResults(module: string, source: string, ...batches: unknown[][]) {
   const { functions, e } = await lifted(module, source);
-  const map = compiledMap(e, host, true);
+  const map = compiledMap(e, host, { isLast: true });
   return batches
     .map((records) => {
       const result = map(batchOf(records), 0)!;

@@ -7,15 +7,18 @@ import {
   NO_COLUMN,
   rowRange,
 } from "../../../../api/batch.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { Expression } from "../../expressions/expression.ts";
-import { type ChangeBatch, mappedOf } from "../batches/batch-ways.ts";
+import type { Projection } from "../../physical/projections.ts";
+import { type ChangeBatch, isWorthBatch, mappedOf } from "../batches/batch-ways.ts";
 import { asBatch } from "../batches/columns.ts";
 import { gathered } from "../batches/gathered.ts";
 import { type HeldResults, ResultColumn } from "../batches/result-column.ts";
 import { ReusingBudget } from "../vectors/store.ts";
 import { Layout, type Plans } from "./layout.ts";
 import { MapPlan, type Results } from "./map-plan.ts";
-import { bind, type LoopHost } from "./row-loop.ts";
+import { fusedFilter } from "./rewrites/fused-filter.ts";
+import { bind, type LoopHost, uncut } from "./row-loop.ts";
 import { ResultDictionary } from "./runtime/result-dictionary.ts";
 import { ResultTexts } from "./runtime/result-texts.ts";
 import { ResultDecimals } from "./writers/decimal-writer.ts";
@@ -29,17 +32,24 @@ type Result =
   | ResultDecimals
   | ResultColumn;
 
+const TRIED_ROWS = 512;
+
 const plansByExpression = new WeakMap<Expression, Plans<MapPlan | undefined>>();
 /** The computed texts that an encoding could not hold, once for each such encoding. */
 const variedByExpression = new WeakMap<Expression, number[]>();
 
-/** `isLast` says that no later function of this task could tell objects from copies. */
-export function compiledMap(
-  e: Expression,
-  host: LoopHost,
-  isLast: boolean,
-  gives: Results = "one",
-): ChangeBatch {
+export interface MapOptions {
+  /** Set if no later function of this task could tell objects from copies. */
+  readonly isLast: boolean;
+  /** Other fields may be undefined. */
+  readonly used?: Projection;
+  readonly gives?: Results;
+  /** For "filtered": those of the filters that alone get the results. */
+  readonly conjuncts?: readonly Expression[];
+}
+
+export function compiledMap(e: Expression, host: LoopHost, options: MapOptions): ChangeBatch {
+  const { isLast, used = "all", gives = "one", conjuncts } = options;
   const plans = plansByExpression.get(e) ?? [];
   plansByExpression.set(e, plans);
   const held: HeldResults = { bytes: 0, hasChangeable: false };
@@ -53,11 +63,21 @@ export function compiledMap(
     if (!buffers.has(key)) buffers.set(key, resultFor(encoding, held));
     return buffers.get(key)!;
   };
+  const usedAsText = JSON.stringify(used);
   const change: ChangeBatch = (batch, base) => {
-    const layout = new Layout(batch, gives, isLast, varied.length);
+    const layout = new Layout(
+      batch,
+      gives,
+      isLast,
+      varied.length,
+      uncut.has(e),
+      usedAsText,
+      ...(conjuncts ?? []),
+    );
     const plan = layout.planIn(plans, (input) => {
-      const bound = bind(e, input);
-      return bound && new MapPlan(bound, { isLast, gives, varied });
+      const whole = conjuncts ? fusedFilter(e, conjuncts, input.type) : e;
+      const bound = whole && bind(whole, input, e);
+      return bound && new MapPlan(bound, { isLast, gives, varied, used });
     });
     if (!plan?.isPossible) return undefined;
     const { columns } = layout;
@@ -76,15 +96,21 @@ export function compiledMap(
             ? it.places
             : it.numbers,
     );
-    const count = plan.loop
+    let count = plan.loop
       ? plan.loop.run(host, columns, batch.rows, base, [held, passed, ...results, ...arrays])
       : batch.rows.length;
+    const hasFailed = count === undefined;
     if (count === undefined) {
-      buffers.clear();
       const full = results.findIndex((it) => "isFull" in it && it.isFull);
-      if (full < 0) return undefined;
-      varied.push(full);
-      return change(batch, base);
+      const failed = host.progress.read().ordinal - base;
+      count = full < 0 && plan.loop!.keepsEarlierRows ? batch.rows.indexOf(failed) : 0;
+      if (full >= 0) {
+        varied.push(full);
+        buffers.clear();
+        return change(batch, base);
+      }
+      if (!isWorthBatch(batch.rows, count)) return void results.forEach(forgetRows);
+      while (passed?.rows[passed.count - 1] === failed) passed.count--;
     }
     const origins = passed?.rows.subarray(0, passed.count) ?? batch.rows.subarray(0, count);
     const rows = gives === "listed" ? rowRange(0, origins.length) : origins;
@@ -106,10 +132,29 @@ export function compiledMap(
       plan.assemble({ rows, copy, integers, computed: (at) => computed[at]! }),
       rows,
     );
-    const mapped = mappedOf(result, batch.rows, count)!;
+    const mapped = mappedOf(result, batch.rows, count, hasFailed);
     return gives === "listed" ? { ...mapped, origins } : mapped;
   };
   return change;
+}
+
+/** A map that drops rows which later filters would drop. It refuses batches once most rows pass. */
+export function filteringMap(e: Expression, host: LoopHost, options: MapOptions): ChangeBatch {
+  const map = compiledMap(e, host, { ...options, gives: "filtered" });
+  let [given, passed] = [0, 0];
+  return (batch, base) => {
+    const result = given < TRIED_ROWS || 2 * passed < given ? map(batch, base) : undefined;
+    if (result === undefined) return undefined;
+    given += batch.rows.length - (result.left?.length ?? 0);
+    passed += result.rows.length;
+    noteFastPath("fused filters", batch.rows.length);
+    return result;
+  };
+}
+
+function forgetRows(result: Result): void {
+  if (result instanceof ResultColumn) result.begin();
+  else if (result instanceof ResultTexts) result.to.position = 0;
 }
 
 function resultFor(encoding: Encoding, held: HeldResults): Result {

@@ -199,16 +199,18 @@ export function slotOf(root: Slot, e: Expression): Slot | undefined {
   if (e.kind === "input") return root;
   if (e.kind === "field") {
     const owner = slotOf(root, e.of);
-    const slot = owner?.item && INDEX.test(e.name) ? owner.item : owner?.fields.get(e.name);
+    const slot = owner?.item && isItem(e) ? owner.item : owner?.fields.get(e.name);
     return e.ignoresNull ? slot!.nonNull : slot;
   }
-  const isItem =
-    e.kind === "variable"
-      ? e.name === "item"
-      : e.kind === "loop"
-        ? e.name === "find" && !has(e, "count")
-        : isIndexed(e) || indexAt(e) !== undefined;
-  return isItem ? slotOf(root, ownerOf(e))?.item : undefined;
+  return isItem(e) ? slotOf(root, ownerOf(e))?.item : undefined;
+}
+
+/** Whether it is an item, if its owner is a list. */
+export function isItem(e: Expression): boolean {
+  if (e.kind === "field") return INDEX.test(e.name);
+  if (e.kind === "variable") return e.name === "item";
+  if (e.kind === "loop") return e.name === "find" && !has(e, "count");
+  return isIndexed(e) || indexAt(e) !== undefined;
 }
 
 /** The record or the list that has the value of a slot. A loop takes a missing list as empty. */

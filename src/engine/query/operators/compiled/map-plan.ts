@@ -8,6 +8,7 @@ import {
   type Column,
   columnOfDecimals,
   columnOfFlags,
+  EACH_ITEM,
   itemsOf,
   NO_COLUMN,
   type NumberColumn,
@@ -24,6 +25,7 @@ import {
 } from "../../expressions/expression.ts";
 import { isPrimitive } from "../../expressions/value-type.ts";
 import { childrenOf, has, isSame, makesList, nodesOf, sourcesOf } from "../../expressions/walk.ts";
+import type { Projection } from "../../physical/projections.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
 import {
   columnOf,
@@ -52,8 +54,8 @@ export interface Made {
 }
 
 type Assemble = (made: Made) => Column;
-/** What an expression gives for a row. */
-export type Results = "one" | FlatMapParts["gives"];
+/** What an expression gives for a row. A "filtered" record may also fail where its test is false. */
+export type Results = "one" | "filtered" | FlatMapParts["gives"];
 
 /** No further row begins after so many results, so that most have room for all of theirs. */
 const LISTED_MAX = BATCH_ROWS_MAX / 2;
@@ -62,6 +64,7 @@ interface PlanOptions {
   readonly isLast: boolean;
   readonly gives: Results;
   readonly varied: readonly number[];
+  readonly used: Projection;
 }
 
 export class MapPlan {
@@ -87,7 +90,7 @@ export class MapPlan {
   /** The new objects that are in the result. */
   readonly #placed = new Set<Expression>();
 
-  constructor(bound: Bound, { isLast, gives, varied }: PlanOptions) {
+  constructor(bound: Bound, { isLast, gives, varied, used }: PlanOptions) {
     const writer = new ResultWriter(bound);
     this.#bound = bound;
     this.#writer = writer;
@@ -104,7 +107,7 @@ export class MapPlan {
         all.length = 0;
       this.#placed.clear();
       this.#items.clear();
-      this.assemble = this.#place(value, "result");
+      this.assemble = this.#place(value, used, "result");
       // Whole records gain nothing from waiting in a column.
       if (
         this.#computed.includes(resultOf(value)) &&
@@ -112,10 +115,7 @@ export class MapPlan {
       )
         this.isPossible = false;
     };
-    if (gives === "guarded") {
-      writer.line(`if (!${writer.truth(childrenOf(bound.e)[0]!)}) { kept++; continue; }`);
-      writer.line("passed.rows[passed.count++] = row;");
-    }
+    if (gives === "guarded" || gives === "filtered") writer.select(bound.e, gives === "filtered");
     if (gives === "listed") {
       const record = this.#records.ofSites(sitesOf(bound.e).map(resultOf));
       writer.storeItems(bound.e, () => storeRecord(record));
@@ -151,7 +151,7 @@ export class MapPlan {
     return repeatsObject(all);
   }
 
-  #place(whole: Expression, place: Place = "field"): Assemble {
+  #place(whole: Expression, used: Projection, place: Place = "field"): Assemble {
     const [e, { input }] = [resultOf(whole), this.#bound];
     for (const step of stepsOf(whole)) this.#writer.step(step);
     if (isAbsent(input, e) || (e.kind === "constant" && e.value === undefined)) {
@@ -161,18 +161,30 @@ export class MapPlan {
     if (this.#copied(e)) return this.#copy(e);
     const spelt = this.#records.of(e, place);
     const isAround = spelt?.base && spelt.shapes.length === 1 && e.kind === "object";
-    if (spelt?.fields.size && !isAround) return this.#placeFields(spelt);
-    return (e.kind === "object" && this.#around(e)) || this.#compute(e);
+    if (spelt?.fields.size && !isAround) return this.#placeFields(spelt, used);
+    return (e.kind === "object" && this.#around(e, used)) || this.#compute(e);
   }
 
-  #placeFields(spelt: Spelt): Assemble {
+  /** A computed field that nothing reads is evaluated only if it may fail. */
+  #placeField(name: string, e: Expression, used: Projection): Assemble {
+    const inner =
+      used === "all" || used[0]?.[0] === EACH_ITEM ? "all" : used.find(([it]) => it === name)?.[1];
+    if (inner || this.#copied(e)) return this.#place(e, inner ?? "all");
+    noteFastPath("unused fields", 1);
+    this.#writer.check(e);
+    return () => NO_COLUMN;
+  }
+
+  #placeFields(spelt: Spelt, used: Projection): Assemble {
     const { shapes, code, fields, isList } = spelt;
     for (const it of spelt.objects) this.#noteObject(it);
     this.#writer.step(code);
     const given = shapes.filter((it) => it != null);
     const isRegular = given.every((it) => JSON.stringify(it) === JSON.stringify(given[0]));
     const names = isRegular ? given[0]! : [...fields.keys()];
-    const inner = names.map((name) => this.#place(fields.get(name)!));
+    const inner = names.map((name) =>
+      this.#placeField(name, fields.get(name)!, isList ? "all" : used),
+    );
     const marks = shapes.map((it) => (it ? 0 : -1));
     const present = marks.includes(-1) ? this.#storeByShape(spelt, marks) : undefined;
     const all: readonly Shape[] = isRegular ? [names] : given;
@@ -208,7 +220,7 @@ export class MapPlan {
   }
 
   /** For a literal with one spread whose records have only `SomeFields`. */
-  #around(e: ExpressionOf<"object">): Assemble | undefined {
+  #around(e: ExpressionOf<"object">, used: Projection): Assemble | undefined {
     const parts = spliced(e);
     const at = parts.findIndex((it) => it.name === undefined && !this.#fieldsOf([it]));
     const { value, except = [] } = parts[at] ?? {};
@@ -223,7 +235,9 @@ export class MapPlan {
     this.#noteObject(e);
     const copy = this.#copy(value!);
     const spread = new Spread(Object.keys(before), except, Object.keys(after));
-    const own = [before, after].flatMap(Object.values<Expression>).map((it) => this.#place(it));
+    const own = [before, after]
+      .flatMap(Object.entries<Expression>)
+      .map((it) => this.#placeField(...it, used));
     this.#spreads.push([spread, slot.index]);
     return (made) =>
       spread.columnOf(

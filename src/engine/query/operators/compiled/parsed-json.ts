@@ -9,7 +9,7 @@ import { ParsedTexts } from "../../../../formats/json/parsed-texts.ts";
 import { type Expression, INPUT } from "../../expressions/expression.ts";
 import { fieldOf, inputUse } from "../../expressions/field-uses.ts";
 import { partsOf } from "../../expressions/loops.ts";
-import { lookedAtOf, type Path } from "../../expressions/uses.ts";
+import { listUse, lookedAtOf, type Path } from "../../expressions/uses.ts";
 import {
   childrenOf,
   field,
@@ -20,7 +20,8 @@ import {
 } from "../../expressions/walk.ts";
 import type { WholeGraph } from "../../physical/add-writers.ts";
 import { functionsAt, type Operator } from "../../physical/operators.ts";
-import { type ChangeBatch, mappedOf } from "../batches/batch-ways.ts";
+import { resultUse } from "../../physical/used-fields.ts";
+import { type ChangeBatch, isWorthBatch, mappedOf } from "../batches/batch-ways.ts";
 import { asBatch, asColumn, columnAt, columnOf, listOf } from "../batches/columns.ts";
 
 /** The kernel also passes over the rows that are not selected. */
@@ -58,6 +59,7 @@ export function withParsedJson(
     // A filter is evaluated once for each entry of a dictionary.
     if (isSparse || (texts.codes && operator.kind === "filter")) return undefined;
     const parsed = parser.of(texts, rows, mayLack);
+    if (parsed?.isNextOdd && !isWorthBatch(rows, parsed.count)) return undefined;
     const both = parsed && columnOf(listOf([asColumn(batch), parsed.column]));
     const result = both && change(asBatch(both, rows.subarray(0, parsed.count)), base);
     if (result === undefined) return undefined;
@@ -67,6 +69,7 @@ export function withParsedJson(
       operator.kind === "filter" ? withRows(batch, result.rows) : result,
       rows,
       count,
+      result.left ? result.refusesNext : parsed!.isNextOdd,
     );
   };
 }
@@ -89,8 +92,9 @@ function rewrite(given: Expression, operator: Operator, graph: WholeGraph): Rewr
   const e = transform(given, (it, original) =>
     it.kind === "input" ? record : original === calls[0] ? parsed : it,
   );
-  const isPlainMap = operator.kind === "map" && operator.pickers === undefined;
-  const use = fieldOf(inputUse(e, isPlainMap ? graph.used[operator.id] : "kept"), "1");
+  const isFlat = operator.kind === "flatMap";
+  const wanted = isFlat ? listUse(graph.used[operator.id]!) : resultUse(graph.used, operator);
+  const use = fieldOf(inputUse(e, wanted), "1");
   const lookedAt = typeof use === "object" ? lookedAtOf(use) : undefined;
   return lookedAt?.size ? { e, path, mayLack, lookedAt } : undefined;
 }

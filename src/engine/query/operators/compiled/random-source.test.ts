@@ -31,7 +31,7 @@ import { field, has } from "../../expressions/walk.ts";
 import { asBatch, asColumn } from "../batches/columns.ts";
 import { compiledFilter } from "./compiled-filter.ts";
 import { compiledFlatMap } from "./compiled-flat-map.ts";
-import { compiledMap } from "./compiled-map.ts";
+import { compiledMap, filteringMap } from "./compiled-map.ts";
 import { Layout } from "./layout.ts";
 import { withListedFields } from "./listed-fields.ts";
 
@@ -121,6 +121,7 @@ const seen = {
   nulls: 0,
   computedNulls: 0,
   named: 0,
+  fused: 0,
 };
 onFastPath("compiled loop", () => seen.loops++);
 onFastPath("chosen records", () => seen.chosen++);
@@ -176,14 +177,16 @@ function check(f: UserFunction, e: Expression, records: Column, other: Column): 
   const progress = new ProgressCells();
   for (const rows of good.length < ROWS.length ? [good, ROWS] : [ROWS]) {
     const batch = asBatch(records, rows);
-    const filtered = outcome((scope) => compiledFilter(e, { progress, scope })(batch, 0)!.rows);
+    const filter = (scope: object) => compiledFilter(e, { progress, scope })(batch, 0);
+    // It gives up its cuts at half of a surrogate pair.
+    const filtered = outcome((scope) => (filter(scope) ?? filter(scope))!.rows);
     same(
       "the filter",
       filtered.text,
       outcome((scope) => rows.filter((row) => f(valueAt(records, row), scope))).text,
     );
     const mapped = outcome((scope) => {
-      const column = asColumn(compiledMap(e, { progress, scope }, false)(batch, 0)!);
+      const column = asColumn(compiledMap(e, { progress, scope }, PURE)(batch, 0)!);
       return Array.from(rows, (row) => withIdentities(valueAt(column, row)));
     });
     if (!filtered.fails) seen.filtered++;
@@ -199,10 +202,12 @@ function check(f: UserFunction, e: Expression, records: Column, other: Column): 
   }
   checkFlatMap(f, e, records, good);
   checkUnpivot(f, e, records, good);
+  checkSkipped(f, e, records, good);
   checkLayouts(f, e, [records, other]);
   const simple = simplify(e, type);
   if (!isMovable(simple, type)) return;
-  const kept = compiledFilter(orTrue(simple), { progress, scope: {} })(asBatch(records, ROWS), 0);
+  const lenient = compiledFilter(orTrue(simple), { progress, scope: {} });
+  const kept = lenient(asBatch(records, ROWS), 0) ?? lenient(asBatch(records, ROWS), 0);
   same(
     "orTrue",
     String(kept?.rows),
@@ -214,7 +219,7 @@ function check(f: UserFunction, e: Expression, records: Column, other: Column): 
 function checkSpeculation(f: UserFunction, e: Expression, records: Column, good: Int32Array): void {
   for (const row of ROWS) {
     const mapped = outcome((scope) => {
-      const map = compiledMap(e, { progress: new ProgressCells(), scope }, false);
+      const map = compiledMap(e, { progress: new ProgressCells(), scope }, PURE);
       return withIdentities(valueAt(asColumn(map(asBatch(records, Int32Array.of(row)), 0)!), row));
     });
     if (mapped.fails) continue;
@@ -243,13 +248,33 @@ function checkFlatMap(f: UserFunction, e: Expression, records: Column, good: Int
   }
 }
 
+/** The function is a field that is not used, or that only some rows need. It must still fail. */
+function checkSkipped(f: UserFunction, e: Expression, records: Column, good: Int32Array): void {
+  const record: Expression = { kind: "object", parts: [{ value: INPUT }, { name: "v", value: e }] };
+  const host = { progress: new ProgressCells(), scope: { count() {} } };
+  const [unused, none, some] = [
+    compiledMap(record, host, { ...PURE, used: [] }),
+    filteringMap(record, host, { ...PURE, conjuncts: [constant(false)] }),
+    filteringMap(record, host, { ...PURE, conjuncts: [field(INPUT, "n")] }),
+  ];
+  for (const row of ROWS.filter((it) => !good.includes(it)))
+    for (const map of [unused, none])
+      expect(map(asBatch(records, Int32Array.of(row)), 0), `${f}`).toBeUndefined();
+  const batch = some(asBatch(records, good), 0);
+  if (batch === undefined) return;
+  seen.fused++;
+  const kept = Array.from(good, (row) => Object(valueAt(records, row))).filter((it) => it.n);
+  const values = Array.from(batch.rows, (row) => Object(valueAt(asColumn(batch), row)).v);
+  expect(shown(values), `${f}`).toBe(shown(kept.map((it) => f(it, host.scope))));
+}
+
 /** One map gets several batches, as in a task. The function is between two texts of few parts. */
 function checkLayouts(f: UserFunction, e: Expression, all: readonly Column[]): void {
   const label = (text: string) => operator("`", constant(text), field(INPUT, "n"));
   const map = compiledMap(
     { kind: "array", args: [e, label("a"), label("b")] },
     { progress: new ProgressCells(), scope: { count() {} } },
-    true,
+    { isLast: true },
   );
   for (const records of all) {
     const expected = new Map<number, string>();
@@ -299,16 +324,20 @@ test("expressions, types, used fields and compiled loops agree with the function
     for (const [at, f] of functions.entries())
       check(f, expressions[at]!, randomRecords(next), randomRecords(next));
   }
-  const { opaque, total, flattened, listed, chosen, decimals, nulls, ...rest } = seen;
+  const { opaque, total, flattened, listed, chosen, decimals, nulls, fused, ...rest } = seen;
   const { named, computedNulls, ...others } = rest;
   expect(Math.min(named, computedNulls)).toBeGreaterThan(0);
-  expect(Math.min(opaque, total, flattened, listed, chosen, decimals, nulls)).toBeGreaterThan(
-    0.03 * ROUNDS * FUNCTIONS,
-  );
+  expect(
+    Math.min(opaque, total, flattened, listed, chosen, decimals, nulls, fused),
+  ).toBeGreaterThan(0.03 * ROUNDS * FUNCTIONS);
   expect(Math.min(...Object.values(others))).toBeGreaterThan(0.3 * ROUNDS * FUNCTIONS);
 });
 
 const RARE_MODULE = `var KEYS = ["p", "q"], UNITS = new Set(["kg"]);
+  function parse(r) {
+    if (r.n > 2) return r.m ? null : undefined;
+    return { name: r.s.trim(), size: r.n + 1, at: new Date(r.n) };
+  }
   class Tree {
     constructor(r) { this.r = r; }
     size(unit) { return unit ? this.r.n * this.r.m : this.size("net"); }
@@ -317,6 +346,11 @@ const RARE_MODULE = `var KEYS = ["p", "q"], UNITS = new Set(["kg"]);
   }`;
 
 test.each([
+  "{ const o = parse(r); return o ? [o.name, o.at.getTime()] : [o === null]; }",
+  "{ const o = parse(r); return [o?.name, o && o.size, o !== undefined, !o, o?.other]; }",
+  "{ const { size } = parse(r); return size; }",
+  "{ const o = parse(r); return o?.size > 1 ? [o] : []; }",
+  "{ const o = parse(r); return o && [o.at, o, o.at === o.at]; }",
   "new Tree(r).size()",
   "new Tree(r).depth()",
   "new Tree(r).push(...r.ns)",

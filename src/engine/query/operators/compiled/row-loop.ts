@@ -1,14 +1,15 @@
 /**
  * Compiles the code of one row into a loop over a batch.
  *
- * What always holds: a loop that throws has had no effect. The batch then goes to the user's own
- * function, which throws the real error at the real line.
+ * What always holds: a loop that throws has had no effect on that row. The row or its batch then
+ * goes to the user's own function, which throws the real error at the real line.
  */
 
 import type { Column } from "../../../../api/batch.ts";
 import { compiled } from "../../../../base/compiled.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
+import { UNFIT } from "../../expressions/code-writer.ts";
 import type { Expression } from "../../expressions/expression.ts";
 import { quickSplit } from "../../expressions/quick/parts.ts";
 import { simplify } from "../../expressions/tree.ts";
@@ -17,6 +18,7 @@ import { DATA } from "../../expressions/value-type.ts";
 import { childrenOf, nodesOf, transform } from "../../expressions/walk.ts";
 import { CALL_ROWS } from "../batches/batch-loops.ts";
 import type { Slot } from "./layout.ts";
+import { withoutChosenRecords } from "./rewrites/chosen-records.ts";
 import { withTimeStates } from "./rewrites/date-states.ts";
 import { fusedLoops } from "./rewrites/fused-loops.ts";
 import { withIgnoredNulls } from "./rewrites/ignored-nulls.ts";
@@ -30,15 +32,24 @@ export interface LoopHost {
   readonly scope: object;
 }
 
-/** Undefined if the values of this layout may run code of the user's. */
-export function bind(given: Expression, input: Slot): Bound | undefined {
-  const fused = fusedLoops(withIndexedSearches(simplify(given, input.type, DATA)), input);
+/** The expressions whose substrings are strings, since their texts have not suited the cutters. */
+export const uncut: WeakSet<Expression> = new WeakSet();
+
+/** Undefined if the values of this layout may run code of the user's. `key` stands for it in `uncut`. */
+export function bind(given: Expression, input: Slot, key: Expression = given): Bound | undefined {
+  const simple = withoutChosenRecords(simplify(given, input.type, DATA), input.type);
+  const fused = fusedLoops(withIndexedSearches(simple), input);
   const e = withIgnoredNulls(withIndices(withTimeStates(fused, input), input), input);
   const inference = infer(e, input.type, DATA);
   const isFixed = ([name, , more]: readonly Expression[]) =>
     name?.kind === "constant" && typeof name.value === "string" && !more;
   const hasFixedCounters = nodesOf(e).every((it) => it.kind !== "count" || isFixed(it.args));
-  return hasFixedCounters && !inference.hasHiddenCode ? { e, input, inference } : undefined;
+  if (!hasFixedCounters || inference.hasHiddenCode) return undefined;
+  const stopCutting = (): never => {
+    uncut.add(key);
+    throw UNFIT;
+  };
+  return { e, input, inference, stopCutting: uncut.has(key) ? undefined : stopCutting };
 }
 
 /** Marks each `list[key]` that can be read from a column of items. */
@@ -56,6 +67,8 @@ function withIndices(root: Expression, input: Slot): Expression {
 type Run = (first: number, end: number, kept: number, ...given: unknown[]) => number;
 
 export class RowLoop {
+  /** Whether a run that fails has blamed that very row, and is complete for those before. */
+  readonly keepsEarlierRows: boolean;
   readonly #run: Run | undefined;
   readonly #cells: readonly ((columns: readonly Column[]) => unknown)[];
   readonly #counters: readonly string[];
@@ -71,6 +84,8 @@ export class RowLoop {
       writer.mayTakeLong ||
       /\.(test|exec|match|search|replace|replaceAll|split)\(/.test(writer.statements) ||
       writer.constants.includes(quickSplit);
+    const blames = mayHang || writer.mayBailOut;
+    this.keepsEarlierRows = blames && writer.counters.length === 0;
     const make = compiled<(...constants: unknown[]) => Run>(
       ["counts", ...writer.constants.map((_, index) => `k${index}`)],
       `return function compiledLoop(first, end, kept, rows, base, ordinal, scope, ${[...outputs, ...writer.cells.keys()]}) {
@@ -80,7 +95,7 @@ export class RowLoop {
         ${writer.lasting.join("\n")}
         for (; i < end; i++) {
           const row = rows[i];
-          ${mayHang ? `${BLAME};` : ""}
+          ${blames ? `${BLAME};` : ""}
           ${writer.statements}
         }
         return i < end ? ~kept : kept;

@@ -151,7 +151,7 @@ function finderOf(
   host: LoopHost,
   build: () => SideTable | null,
 ): (batch: Batch, base: number) => Column | undefined {
-  const [keysOf, probe] = [compiledMap(key, host, false), new Probe("leftJoin", 0)];
+  const [keysOf, probe] = [compiledMap(key, host, { isLast: false }), new Probe("leftJoin", 0)];
   return (batch, base) => {
     const result = keysOf(batch, base);
     const keys = result && !result.left ? asColumn(result) : undefined;

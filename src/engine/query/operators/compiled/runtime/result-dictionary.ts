@@ -6,9 +6,13 @@
 import { BATCH_ROWS_MAX, type Column, type TextColumn } from "../../../../../api/batch.ts";
 import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
 import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
+import { KeyTable } from "../../../../../base/bytes/key-table.ts";
 import { interned } from "../../../../../base/compiled.ts";
+import type { TextBytes } from "../substrings/text-bytes.ts";
 
 const CHARS_MAX = 64;
+/** More of them are copied faster than they are looked up. */
+const SUBSTRINGS_MAX = 4096;
 /** See `codeOfParts`. */
 export const PARTS_MAX = 3;
 /** The parts of a text are remembered with its template. */
@@ -19,6 +23,9 @@ export class ResultDictionary {
   /** Set once a value did not fit. */
   isFull = false;
   readonly #byText = new Map<unknown, number>();
+  /** The texts that have come as bytes, and their codes. */
+  readonly #byBytes = new KeyTable();
+  readonly #codesByBytes: number[] = [];
   readonly #lastTexts: unknown[];
   readonly #lastCodes: Int32Array;
   #lastParts: unknown[] | undefined;
@@ -37,6 +44,16 @@ export class ResultDictionary {
   /** Throws if the value does not fit. */
   codeOf(text: unknown): number {
     return this.#byText.get(text) ?? this.#add(text);
+  }
+
+  /** The same for a text that is bytes. */
+  codeOfBytes(text: TextBytes, start: number, length: number): number {
+    if (length < 0) return this.codeOf(undefined);
+    const number = this.#byBytes.add(text.bytes, start + length, start);
+    if (number === SUBSTRINGS_MAX) this.#refuse();
+    if (number === this.#codesByBytes.length)
+      this.#codesByBytes.push(this.codeOf(text.read(start, length)));
+    return this.#codesByBytes[number]!;
   }
 
   /** The same without hashing, for a text that mostly follows from `key`. */
@@ -76,14 +93,18 @@ export class ResultDictionary {
     return (Math.imul(key, 0x9e3779b1) >>> 16) & (this.#lastCodes.length - 1);
   }
 
+  #refuse(): never {
+    this.isFull = true;
+    throw new RangeError("The dictionary is full.");
+  }
+
   #add(text: unknown): number {
     const { size } = this.#byText;
     const fits =
       text === undefined ||
       text === null ||
       (typeof text === "string" && text.length <= CHARS_MAX && isWellFormed.call(text));
-    this.isFull = !fits || size === this.#lastCodes.length;
-    if (this.isFull) throw new RangeError("The dictionary is full.");
+    if (!fits || size === this.#lastCodes.length) this.#refuse();
     const [bytes, start] = [this.#bytes, this.#bytes.position];
     const own = typeof text === "string" ? interned(text) : undefined;
     bytes.writeText(own ?? "");

@@ -7,7 +7,9 @@ import { BATCH_ROWS_MAX, type TextColumn } from "../../../../../api/batch.ts";
 import { isWellFormed, readWtf8, writeWtf8 } from "../../../../../api/codec/wtf8.ts";
 import { ByteViews } from "../../../../../base/bytes/byte-views.ts";
 import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
-import { textAt } from "../../batches/columns.ts";
+import { TextBytes } from "../substrings/text-bytes.ts";
+import { isSpace } from "./text-functions.ts";
+
 export type Edit = "toLowerCase" | "toUpperCase" | "trim" | "slice";
 
 const [MINUS, ZERO, CASE_BIT] = [0x2d, 0x30, 0x20];
@@ -91,13 +93,14 @@ export class ResultTexts {
   /** It begins the next batch. */
   take(): TextColumn {
     const [{ places }, bytes] = [this, this.to.bytes.subarray(0, this.to.position)];
+    const text = new TextBytes(bytes);
     this.to.position = 0;
     return {
       kind: "text",
       bytes,
       places,
       codes: undefined,
-      at: (row) => textAt(bytes, places, row),
+      at: (row) => text.read(places[2 * row]!, places[2 * row + 1]!),
     };
   }
 }
@@ -105,10 +108,6 @@ export class ResultTexts {
 /** The place of an index that `slice` has got. */
 function within(start: number, end: number, index: number): number {
   return index < 0 ? Math.max(start, end + index) : Math.min(end, start + index);
-}
-
-function isSpace(byte: number): boolean {
-  return byte === 0x20 || (byte >= 0x09 && byte <= 0x0d);
 }
 
 /** Of the 26 letters from `first` on. */

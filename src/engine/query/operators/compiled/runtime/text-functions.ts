@@ -3,7 +3,6 @@
  * well-formed, so bytes match exactly where strings do. A length of -1 stands for `undefined`.
  */
 
-import type { TextColumn } from "../../../../../api/batch.ts";
 import { writeWtf8 } from "../../../../../api/codec/wtf8.ts";
 import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
 import { KeyTable } from "../../../../../base/bytes/key-table.ts";
@@ -18,18 +17,25 @@ function isAt(bytes: Uint8Array, start: number, part: Uint8Array): boolean {
 /** Node's search takes longer to call, and less for each byte. */
 const SEARCHED_BYTES_MAX = 200;
 
+/** Gives the first place of its bytes in [start, end), or -1. */
+export type Search = (bytes: Uint8Array, start: number, end: number) => number;
+
 /** Horspool's search: the last byte of a window says how far the next one may be. */
-function searchFor(part: Uint8Array): Match {
-  if (part.length === 0) return () => true;
+export function searchFor(part: Uint8Array): Search {
+  if (part.length === 0) return (_, start) => Math.max(0, start);
   const last = part.length - 1;
+  const lastByte = part[last]!;
   const skips = new Int32Array(256).fill(part.length);
   for (let i = 0; i < last; i++) skips[part[i]!] = last - i;
-  return (bytes, start, length) => {
-    if (length > SEARCHED_BYTES_MAX)
-      return Buffer.from(bytes.buffer, bytes.byteOffset + start, length).indexOf(part) >= 0;
-    for (let at = start + last; at < start + length; at += skips[bytes[at]!]!)
-      if (bytes[at] === part[last] && isAt(bytes, at - last, part)) return true;
-    return false;
+  return (bytes, start, end) => {
+    const near = Math.min(end, start + SEARCHED_BYTES_MAX);
+    let at = start + last;
+    if (last === 0) while (at < near && bytes[at] !== lastByte) at++;
+    for (; at < near; at += skips[bytes[at]!]!)
+      if (bytes[at] === lastByte && (last === 0 || isAt(bytes, at - last, part))) return at - last;
+    if (at >= end) return -1;
+    const found = Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start).indexOf(part);
+    return found < 0 ? -1 : start + found;
   };
 }
 
@@ -39,7 +45,10 @@ export const MATCHES: Readonly<Record<string, (part: Uint8Array) => Match>> = {
   startsWith: (part) => (bytes, start, length) => length >= part.length && isAt(bytes, start, part),
   endsWith: (part) => (bytes, start, length) =>
     length >= part.length && isAt(bytes, start + length - part.length, part),
-  includes: searchFor,
+  includes: (part) => {
+    const search = searchFor(part);
+    return (bytes, start, length) => search(bytes, start, start + length) >= 0;
+  },
 };
 
 /** Tests whether the set has a text. */
@@ -98,46 +107,7 @@ export function decimalAt(bytes: Uint8Array, start: number, length: number): num
   return (first === 1 ? -digits : digits) / (scale || 1);
 }
 
-/** The `length` of the string, in which a character of four bytes counts twice. */
-export function unitsAt(bytes: Uint8Array, start: number, length: number): number {
-  let units = length;
-  for (let at = start; at < start + length; at++)
-    if (bytes[at]! >= 0x80) units += Number(bytes[at]! >= 0xf0) - Number(bytes[at]! < 0xc0);
-  return units;
-}
-
-/** V8 copies a slice of this length, so it does not keep its whole text in memory. */
-export const SLICE_CHARS_MAX = 12;
-const SLICES = 1024;
-
-/** Gives `text.slice(from, to)`, and the same string again for the same bytes. */
-export class Slicer {
-  readonly #from: number;
-  readonly #to: number;
-  readonly #known: string[] = new Array<string>(SLICES).fill("");
-
-  constructor(from: number, to: number) {
-    this.#from = from;
-    this.#to = to;
-  }
-
-  at(bytes: Uint8Array, start: number, length: number, column: TextColumn, row: number): string {
-    const from = this.#from;
-    const to = Math.min(this.#to, length);
-    let bits = 0;
-    let hash = 0;
-    for (let i = 0; i < to; i++) {
-      const byte = bytes[start + i]!;
-      bits |= byte;
-      if (i >= from) hash = (hash * 31 + byte) & (SLICES - 1);
-    }
-    const known = this.#known[hash]!;
-    let isSame = bits < 0x80 && known.length === to - from;
-    for (let i = from; isSame && i < to; i++)
-      isSame = known.charCodeAt(i - from) === bytes[start + i];
-    if (isSame) return known;
-    const slice = column.at(row)!.slice(from, this.#to);
-    this.#known[hash] = slice;
-    return slice;
-  }
+/** Whether it is white space of ASCII. */
+export function isSpace(byte: number): boolean {
+  return byte === 0x20 || (byte >= 0x09 && byte <= 0x0d);
 }

@@ -12,8 +12,10 @@ import { lacksLong, timeOfNanos, wordsOf } from "../../../../../base/longs.ts";
 import { lacking } from "../../../../../formats/rows/record-shapes.ts";
 import { CodeWriter } from "../../../expressions/code-writer.ts";
 import type { Expression, ExpressionOf } from "../../../expressions/expression.ts";
+import { SELECTS } from "../../../expressions/standard.ts";
 import type { Inference } from "../../../expressions/typing.ts";
 import { ANY, isPrimitive, mayBeNull, type ValueType } from "../../../expressions/value-type.ts";
+import { childrenOf } from "../../../expressions/walk.ts";
 import { knownFieldsOf, someOf } from "../../batches/columns.ts";
 import { indexAt, isOfRow, ownerOf, type Slot, slotOf } from "../layout.ts";
 import { DateSetter } from "../runtime/date-setter.ts";
@@ -25,6 +27,8 @@ export interface Bound {
   readonly e: Expression;
   readonly input: Slot;
   readonly inference: Inference;
+  /** Bails out, and lets later loops make strings of substrings. Undefined for these loops. */
+  readonly stopCutting: (() => never) | undefined;
 }
 
 /** The code that tells a watcher which record a loop is at. */
@@ -72,28 +76,46 @@ export class CellWriter extends CodeWriter {
   /** The row of a slot's value in its column. That of an orphan may be no row. */
   protected row(e: Expression): string {
     if (e.kind === "input") return "row";
-    const [owner, index] = [ownerOf(e), this.#indexOf(e)];
+    const [owner, index] = [ownerOf(e), this.indexOf(e)];
     if (index === undefined) return this.row(owner);
     return this.shared(`${this.start(owner)} + ${index < 0 ? this.length(owner) : 0} + ${index}`);
   }
 
   /** Set for an item of a list. */
-  #indexOf(e: Expression): number | undefined {
+  protected indexOf(e: Expression): number | undefined {
     if (e.kind !== "field") return indexAt(e);
     return this.slot(e.of)!.item && Number(e.name);
   }
 
   protected require(e: Expression): string {
     const isMissing = this.isMissing(e);
-    return isMissing === "false"
-      ? "undefined"
-      : this.line(`if (${isMissing}) ${this.escape ?? "throw row;"}`);
+    const guard = `if (${isMissing}) ${this.escape ?? "throw row;"}`;
+    return isMissing === "false" ? "undefined" : this.once(guard, () => this.line(guard));
+  }
+
+  /** Evaluates only those parts of `e` that may fail. */
+  check(e: Expression): void {
+    const { failing, causes } = this.bound.inference;
+    if (!failing.has(e)) return;
+    const [first, ...others] = childrenOf(e) as [Expression, ...Expression[]];
+    const mayFailLater = others.some((it) => failing.has(it));
+    if (causes.get(e) === "other" || (e.kind === "loop" && mayFailLater)) return this.step(e);
+    if (e.kind === "operator" && SELECTS.test(e.name) && mayFailLater) {
+      if (e.name !== "?:") return this.step(e);
+      const test = this.truth(first);
+      this.block(`if (${test})`, test, () => this.check(others[0]!));
+      return this.block("else", `!${test}`, () => this.check(others[1]!));
+    }
+    if (!causes.has(e)) this.check(first);
+    else if (this.slot(first)) this.require(first);
+    else this.line(`if (${this.value(first)} == null) throw row;`);
+    for (const it of others) this.check(it);
   }
 
   /** Whether the owner of a field is missing, or a list lacks an item. Then no column has it. */
   protected isOrphan(e: Expression): string {
     if (e.kind !== "field" && e.kind !== "call") return "false";
-    const [owner, index] = [ownerOf(e), this.#indexOf(e)];
+    const [owner, index] = [ownerOf(e), this.indexOf(e)];
     const isOptional = e.kind === "field" && e.isOptional;
     if (!isOptional) this.require(owner);
     if (index !== undefined)
@@ -155,9 +177,12 @@ export class CellWriter extends CodeWriter {
       : this.row(e);
   }
 
+  protected places(e: Expression): string {
+    return this.cell(e, "places", (it) => (itemsOf(it) ?? (it as TextColumn)).places);
+  }
+
   #place(e: Expression, offset: number): string {
-    const places = this.cell(e, "places", (it) => (itemsOf(it) ?? (it as TextColumn)).places);
-    return `${places}[2 * ${this.code(e)} + ${offset}]`;
+    return `${this.places(e)}[2 * ${this.code(e)} + ${offset}]`;
   }
 
   /** Of a text's bytes, or of a list's items. */
@@ -201,7 +226,7 @@ export class CellWriter extends CodeWriter {
   /** It is taken from its list or record, in which other code may find the same object. */
   #partOf(e: Expression): string {
     const owner = ownerOf(e);
-    const isField = e.kind === "field" && this.#indexOf(e) === undefined;
+    const isField = e.kind === "field" && this.indexOf(e) === undefined;
     const key = isField ? JSON.stringify(e.name) : `${this.row(e)} - ${this.start(owner)}`;
     return this.unlessOrphan(e, "undefined", `${this.value(owner)}[${key}]`);
   }

@@ -17,30 +17,24 @@ import {
   operator,
 } from "../../../expressions/expression.ts";
 import { fixedNumber } from "../../../expressions/quick/fixed-string.ts";
+import { quickInteger } from "../../../expressions/quick/parsers.ts";
 import { isPrimitive, mayBeNull, NUMBER, type ValueType } from "../../../expressions/value-type.ts";
-import { childrenOf, isMissing, sharedObjects } from "../../../expressions/walk.ts";
+import { childrenOf, isMissing, nodesOf, sharedObjects } from "../../../expressions/walk.ts";
 import { isAbsent } from "../layout.ts";
+import { isChosenRecord } from "../rewrites/chosen-records.ts";
 import { splitOf, splitPart } from "../runtime/split-part.ts";
 import {
   compareTexts,
   decimalAt,
   MATCHES,
   memberOf,
-  SLICE_CHARS_MAX,
-  Slicer,
-  unitsAt,
+  searchFor,
 } from "../runtime/text-functions.ts";
 import { clockOf, zoneOfGetter } from "../runtime/time-functions.ts";
+import { asciiMatcher } from "../substrings/ascii-matcher.ts";
 import { BLAME, type Bound } from "./cell-writer.ts";
 import { DecimalWriter } from "./decimal-writer.ts";
-import {
-  type Dependency,
-  dependenciesOf,
-  EntryMemo,
-  isLookup,
-  PERIODS,
-  PeriodMemo,
-} from "./memos.ts";
+import { type Dependency, EntryMemo, isLookup, PERIODS, PeriodMemo } from "./memos.ts";
 
 /** A list of up to so many constants is searched by comparing with each. */
 const COMPARED_MAX = 8;
@@ -49,12 +43,10 @@ export class ColumnWriter extends DecimalWriter {
   /** For each, `counts` has the number of calls, and the sum. */
   readonly counters: string[] = [];
   readonly #sharedObjects: ReadonlySet<Expression>;
-  readonly #dependencies: ReadonlyMap<Expression, Dependency>;
 
   constructor(bound: Bound) {
     super(bound);
     this.#sharedObjects = sharedObjects(bound.e);
-    this.#dependencies = dependenciesOf(bound.e, bound.input);
   }
 
   /** A new date that follows from a day, such as the first of its month, is made once a day. */
@@ -63,19 +55,19 @@ export class ColumnWriter extends DecimalWriter {
   }
 
   protected override time(e: Expression): string {
-    const dependency = this.#dependencies.get(e);
+    const dependency = this.dependencies.get(e);
     return dependency
       ? this.once(dependency, () => this.#byMemo(call("getTime", e), NUMBER, dependency))
       : super.time(e);
   }
 
   protected hasMemo(e: Expression): boolean {
-    return this.#dependencies.has(e);
+    return this.dependencies.has(e);
   }
 
   /** The code of the entry, or the period, on which alone `e` depends. */
   keyOf(e: Expression): string | undefined {
-    const dependency = this.#dependencies.get(e);
+    const dependency = this.dependencies.get(e);
     return dependency && this.#keyOf(dependency);
   }
 
@@ -87,6 +79,8 @@ export class ColumnWriter extends DecimalWriter {
   override step(e: Expression): void {
     if (this.slot(e)) this.isOrphan(e);
     else if (this.hasTime(e) && !this.#sharedObjects.has(e)) this.time(e);
+    else if (isChosenRecord(e) && !nodesOf(e).some((it) => this.#sharedObjects.has(it)))
+      this.check(e);
     else if ((e.kind === "array" || e.kind === "object") && !this.#sharedObjects.has(e))
       for (const each of childrenOf(e)) this.step(each);
     else if (!this.stepDecimal(e)) this.value(e);
@@ -120,7 +114,7 @@ export class ColumnWriter extends DecimalWriter {
       this.isOrphan(e);
       return "undefined";
     }
-    const dependency = this.#dependencies.get(e);
+    const dependency = this.dependencies.get(e);
     if (dependency && (isPrimitive(this.type(e)) || isLookup(e)))
       return this.#byMemo(e, this.type(e), dependency);
     if (e.kind === "check" && this.slot(e.args[0]!)) return this.require(e.args[0]!);
@@ -129,11 +123,14 @@ export class ColumnWriter extends DecimalWriter {
     if (rounded)
       return this.shared(`${this.constant(fixedNumber)}(${rounded.map((it) => this.value(it))})`);
     if (e.kind === "field")
-      return this.#lengthOrCharacter(e) ?? this.#splitPart(e.of, e.name) ?? super.write(e);
+      return this.#lengthOf(e) ?? this.#splitPart(e.of, e.name) ?? super.write(e);
     if (e.kind === "check" && this.#splitPart(e.args[0]!, "0")) return "undefined";
     return (
-      (e.kind === "operator" ? this.#operator(e) : e.kind === "call" ? this.#call(e) : undefined) ??
-      super.write(e)
+      (e.kind === "operator"
+        ? (this.ofMatch(e) ?? this.#operator(e))
+        : e.kind === "call"
+          ? this.#call(e)
+          : undefined) ?? super.write(e)
     );
   }
 
@@ -187,6 +184,8 @@ export class ColumnWriter extends DecimalWriter {
       return this.shared(args.map((it) => this.numeric(it)).join(" + "));
     if (name === "in") return this.hasField(args[1]!, args[0]!);
     const first = this.slot(args[0]!);
+    if (name === "+" && args.length === 1 && first?.kind === "text")
+      return this.#ofText("Number", args[0]!, []);
     if (name === "&&" && first?.kind === "record" && !mayBeNull(first.type))
       return this.value(operator("?:", args[0]!, args[1]!, constant(undefined)));
     if (
@@ -232,7 +231,10 @@ export class ColumnWriter extends DecimalWriter {
 
   /** Only a text with one of the pattern's literals becomes a string. */
   #test(pattern: RegExp, e: Expression): string | undefined {
-    const texts = this.slot(e)?.kind === "text" ? requiredTexts(pattern) : undefined;
+    if (this.slot(e)?.kind !== "text") return undefined;
+    if (this.bound.stopCutting && asciiMatcher(pattern)?.isAnchored)
+      return this.matches(pattern, e);
+    const texts = requiredTexts(pattern);
     const found = texts?.map((text) => this.#match("includes", e, text));
     if (found === undefined || found.includes(undefined)) return undefined;
     const test = (text: string) => `${this.constant(pattern)}.test(${text})`;
@@ -277,40 +279,40 @@ export class ColumnWriter extends DecimalWriter {
     return this.shared(kind ? part : `${time} === ${time} ? ${part} : NaN`);
   }
 
-  /** The length of a column's list or text, or one of a text's first characters. */
-  #lengthOrCharacter({ of, name, isOptional }: ExpressionOf<"field">): string | undefined {
+  /** That of a column's list or text. */
+  #lengthOf({ of, name, isOptional }: ExpressionOf<"field">): string | undefined {
     const { kind, item } = this.slot(of) ?? {};
-    if (item ? name !== "length" : kind !== "text" || !/^(length|\d)$/.test(name)) return undefined;
+    if (name !== "length" || !(item || kind === "text")) return undefined;
     if (!isOptional) this.require(of);
-    const code = item
-      ? this.length(of)
-      : name === "length"
-        ? `${this.constant(unitsAt)}(${this.bytes(of)})`
-        : `${this.#slice(of, +name, +name + 1)} || undefined`;
+    const length = this.length(of);
+    const code = item ? length : `${this.textBytes(of)}.units(${this.start(of)}, ${length})`;
     return this.shared(`${this.isMissing(of)} ? undefined : ${code}`);
   }
 
-  #slice(e: Expression, from: number, to: number): string {
-    return `${this.constant(new Slicer(from, to))}.at(${this.bytes(e)}, ${this.column(e)}, ${this.row(e)})`;
-  }
-
   #ofText(name: string, e: Expression, values: readonly unknown[]): string | undefined {
+    const [first] = values;
     if (name === "Date.parse") return this.timeOfText(e);
-    if (name === "Number" || name === "parseFloat") {
+    if (/^(Number|parseFloat|parseInt)$/.test(name) && (first === undefined || first === 10)) {
       const number = this.shared(`${this.constant(decimalAt)}(${this.bytes(e)})`);
       const text = `${this.isMissing(e)} ? undefined : ${this.at(e)}`;
-      return this.shared(`${number} === ${number} ? ${number} : ${name}(${text})`);
+      const [own, parse] =
+        name === "parseInt"
+          ? [`Math.trunc(${number})`, this.constant(quickInteger)]
+          : [number, name];
+      return this.shared(`${number} === ${number} ? ${own} : ${parse}(${text}, ${first})`);
     }
-    if (Object.hasOwn(MATCHES, name) && values.length === 1) {
-      this.require(e);
-      return this.#match(name, e, values[0]);
-    }
-    const [from, to] = values as [number, number];
-    const isShort =
-      [from, to].every(Number.isInteger) && from >= 0 && from < to && to - from <= SLICE_CHARS_MAX;
-    if ((name !== "slice" && name !== "substring") || !isShort) return undefined;
+    if (values.length !== 1 || !(name === "indexOf" || Object.hasOwn(MATCHES, name))) return;
     this.require(e);
-    return this.variable(this.#slice(e, from, to));
+    if (name !== "indexOf") return this.#match(name, e, first);
+    const part = bytesOfConstant(constant(first));
+    if (!part?.length) return undefined;
+    const [text, start, search] = [
+      this.textBytes(e),
+      this.start(e),
+      this.constant(searchFor(part)),
+    ];
+    const found = this.variable(`${search}(${text}.bytes, ${start}, ${start} + ${this.length(e)})`);
+    return this.variable(`${found} < 0 ? -1 : ${text}.units(${start}, ${found} - ${start})`);
   }
 
   #search(name: string, list: unknown, e: Expression): string | undefined {

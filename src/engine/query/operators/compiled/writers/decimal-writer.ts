@@ -16,7 +16,7 @@ import {
 } from "../../../expressions/expression.ts";
 import { allSourcesOf, childrenOf, comparesIdentity, nodesOf } from "../../../expressions/walk.ts";
 import { type DecimalForm, DecimalForms } from "./decimal-forms.ts";
-import { ItemWriter } from "./item-writer.ts";
+import { SubstringWriter } from "./substring-writer.ts";
 
 const DIGITS_END = 10 ** EXACT_DIGITS;
 
@@ -31,7 +31,7 @@ function quotient(dividend: number, divisor: number): number {
   return checked(Math.trunc((doubled + (doubled < 0 ? -1 : 1)) / 2));
 }
 
-export class DecimalWriter extends ItemWriter {
+export class DecimalWriter extends SubstringWriter {
   readonly #forms = new DecimalForms(this.bound);
 
   /** Undefined unless it is a decimal of one scale that `storedDigits` takes. */

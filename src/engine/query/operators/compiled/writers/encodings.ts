@@ -35,8 +35,7 @@ export function encodingOf(
   if (type.kind !== "string") return isLast || isNewDate(e) ? "dates" : "any";
   const isBuilt = writer.isBuilt(e);
   const tried: Encoding[] = isBuilt ? ["texts"] : [];
-  // Slices are mostly prefixes, of which few differ.
-  if (!isBuilt || (e.kind === "call" && e.name === "slice")) tried.unshift("dictionary");
+  if (!isBuilt || writer.isSubstring(e)) tried.unshift("dictionary");
   if (writer.labelsOf(e)) tried.unshift("labels");
   return tried[misses] ?? "any";
 }

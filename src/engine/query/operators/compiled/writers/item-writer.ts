@@ -3,7 +3,7 @@
  * neither the list nor its items.
  */
 
-import type { Turns } from "../../../expressions/code-writer.ts";
+import { type Turns, UNFIT } from "../../../expressions/code-writer.ts";
 import type { Expression } from "../../../expressions/expression.ts";
 import {
   isEndless,
@@ -13,7 +13,9 @@ import {
   partsOf,
   rangeOf,
 } from "../../../expressions/loops.ts";
+import { isCostlyCall } from "../../../expressions/standard.ts";
 import { formOf, isPrimitive } from "../../../expressions/value-type.ts";
+import { nodesOf } from "../../../expressions/walk.ts";
 import { isIndexed, ownerOf } from "../layout.ts";
 import { CellWriter } from "./cell-writer.ts";
 
@@ -27,6 +29,13 @@ export class ItemWriter extends CellWriter {
   /** Whether the values of a record decide how many turns a loop has. */
   get mayTakeLong(): boolean {
     return mayNotEnd(this.bound.e);
+  }
+
+  /** Whether it may fail for a row for which the function goes on, as after a `catch`. */
+  get mayBailOut(): boolean {
+    return nodesOf(this.bound.e).some(
+      (it) => it.kind === "throw" || (it.kind === "call" && isCostlyCall(it.name)),
+    );
   }
 
   /** Each read of a column's text makes a string, and its `length` counts the characters. */
@@ -104,12 +113,12 @@ export class ItemWriter extends CellWriter {
     if (rangeOf(list) || formOf(this.type(list)) !== "array") return undefined;
     const all = length || isEndless(list) ? undefined : this.value(list);
     const [at, most] = [this.newName(), length && this.shared(`Math.trunc(${this.value(length)})`)];
-    if (most) this.line(`if (${most} > ${TURNS_MAX}) throw row;`);
+    if (most) this.line(`if (${most} > ${TURNS_MAX}) throw ${this.constant(UNFIT)};`);
     const goesOn = all ? `${at} < ${all}.length` : most ? `${at} < ${most}` : "";
     const enter = () => {
       const each = all ? this.variable(`${all}[${at}]`) : "undefined";
       const isOdd = all ? `${each} === undefined && !(${at} in ${all})` : `${at} > ${TURNS_MAX}`;
-      this.line(`if (${isOdd}) throw row;`);
+      this.line(`if (${isOdd}) throw ${this.constant(UNFIT)};`);
       this.once(item, () => each);
       this.once(index, () => at);
     };

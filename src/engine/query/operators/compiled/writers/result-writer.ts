@@ -63,6 +63,17 @@ export class ResultWriter extends ColumnWriter {
     store();
   }
 
+  /** Goes on only with the rows that pass the test. The operands of `e` are a test and a record. */
+  select(e: Expression, checksOthers: boolean): void {
+    const [test, record] = childrenOf(e) as [Expression, Expression];
+    const isRejected = `!${this.truth(test)}`;
+    this.block(`if (${isRejected})`, isRejected, () => {
+      if (checksOthers) this.check(record);
+      this.line("kept++; continue;");
+    });
+    this.line("passed.rows[passed.count++] = row;");
+  }
+
   /** Stores the row of an item's value in its column. */
   storeRow(e: Expression, out: string): void {
     this.line(`${out}[${this.place}] = ${this.row(e)};`);
@@ -70,6 +81,11 @@ export class ResultWriter extends ColumnWriter {
 
   override step(e: Expression): void {
     super.step(isBySite(e) ? e.args[this.#site]! : e);
+  }
+
+  override check(e: Expression): void {
+    if (isBySite(e)) this.check(e.args[this.#site]!);
+    else super.check(e);
   }
 
   override value(e: Expression): string {
@@ -137,6 +153,10 @@ export class ResultWriter extends ColumnWriter {
   /** Stores the code of a text in `dictionary`. Each outcome has places of its own there. */
   storeCode(whole: Expression, dictionary: string, out: string): void {
     this.#choose(whole, (e) => {
+      if (this.isCut(e)) {
+        const bytes = this.bytes(e, this.textBytes(e));
+        return this.line(`${out}[${this.place}] = ${dictionary}.codeOfBytes(${bytes});`);
+      }
       const value = this.value(e);
       if (e.kind === "constant") {
         const known = this.newName();
@@ -169,6 +189,13 @@ export class ResultWriter extends ColumnWriter {
       if (slot) return slot.kind === "text" && slot.dictionary !== "small";
       return this.#isJoined(e) || this.#isEdit(e);
     });
+  }
+
+  /** Whether it may be a part of a text. Mostly few of these differ. */
+  isSubstring(whole: Expression): boolean {
+    return this.#outcomes(whole).some(
+      (e) => this.isCut(e) || (e.kind === "call" && e.name === "slice"),
+    );
   }
 
   #isJoined(e: Expression): boolean {
@@ -261,7 +288,7 @@ export class ResultWriter extends ColumnWriter {
       // Within a text, null is spelt out or fails.
       this.#nulls = undefined;
       if (this.#isJoined(e)) for (const part of childrenOf(e)) this.#append(part, "part", names);
-      else if (e.kind === "call" && this.#isEdit(e)) {
+      else if (e.kind === "call" && !this.isCut(e) && this.#isEdit(e)) {
         const start = this.variable(`${texts}.to.position`);
         this.#append(e.args[0]!, "receiver", names);
         this.line(

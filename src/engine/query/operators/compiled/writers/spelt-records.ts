@@ -207,9 +207,16 @@ export class SpeltRecords {
     const first = values[0]!;
     if (values.every((it) => it === first)) return first;
     const isLeaf = first.kind === "constant" || pathOf(first) !== undefined;
-    return isLeaf && values.every((it) => isSame(it, first))
-      ? this.#chosen({ ...first }, values)
-      : undefined;
+    if (!isLeaf || !values.every((it) => isSame(it, first))) return undefined;
+    const [common, { failing, causes }] = [
+      this.#chosen({ ...first }, values),
+      this.#bound.inference,
+    ];
+    if (values.some((it) => failing.has(it))) {
+      failing.add(common);
+      causes.set(common, "other");
+    }
+    return common;
   }
 
   /** Whether any row may read it, whatever the tests around it have shown. */

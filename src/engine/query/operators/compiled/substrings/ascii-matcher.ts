@@ -1,0 +1,240 @@
+/**
+ * Compiles a regular expression into a backtracking matcher for the bytes of an ASCII text. It is
+ * about as fast as V8's, but makes no string and no array, which cost several times the match.
+ *
+ * The code of a term contains that of all later ones. It returns true if they match, and otherwise
+ * falls through with the captures as they were.
+ */
+
+import { compiled } from "../../../../../base/compiled.ts";
+import {
+  type Alternatives,
+  type Group,
+  syntaxOf,
+  type Term,
+} from "../../../../../formats/text/lines/pattern-syntax.ts";
+
+export interface AsciiMatcher {
+  /** For each capture, from the whole match on. */
+  readonly names: readonly (string | undefined)[];
+  /** Whether a match can only begin where the text does. */
+  readonly isAnchored: boolean;
+  /** Whether it has no capture, matches no empty text, and does not look at what precedes. */
+  readonly isSeparator: boolean;
+  /** After a match, `places` has the start and the length of each capture, as a column has them. */
+  readonly matches: (bytes: DataView, start: number, end: number, places: Int32Array) => boolean;
+}
+
+/** What follows a term. */
+interface Rest {
+  /** The code that matches it from this position on. */
+  readonly from: (at: string) => string;
+  /** False if it cannot match before this byte. */
+  readonly mayBegin: (byte: number) => boolean;
+}
+
+const ASCII = Array.from({ length: 128 }, (_, byte) => byte);
+/** V8 does not optimize a much longer function. */
+const TERMS_MAX = 250;
+const SKIPPED_RANGES_MAX = 3;
+const PARAMETERS = "bytes, start, end, places";
+const UNSUPPORTED = Symbol("unsupported");
+
+const matchers = new WeakMap<RegExp, AsciiMatcher | undefined>();
+
+/** Undefined for lookarounds, groups that may repeat an empty match, and flags other than `isu`. */
+export function asciiMatcher(pattern: RegExp): AsciiMatcher | undefined {
+  if (!matchers.has(pattern)) matchers.set(pattern, compile(pattern));
+  return matchers.get(pattern);
+}
+
+function compile(pattern: RegExp): AsciiMatcher | undefined {
+  const syntax = /^[isu]*$/.test(pattern.flags) ? syntaxOf(pattern) : undefined;
+  // In some places V8 lets such a letter match a byte of ASCII, as "ſ" does 0x7f.
+  if (syntax === undefined || (pattern.ignoreCase && /[^\0-\xff]/.test(pattern.source)))
+    return undefined;
+  const [{ body, names }, writer] = [syntax, new MatcherWriter(pattern.flags)];
+  const isAnchored = body.every(([it]) => it?.atom.kind === "assertion" && it.atom.source === "^");
+  let attempt: string;
+  try {
+    const end: Rest = {
+      from: (at) => `places[0] = first; places[1] = ${at} - first; return true;`,
+      mayBegin: () => true,
+    };
+    const whole = writer.alternatives(body, end);
+    const hopeless = Uint8Array.from(ASCII, (it) => Number(!whole.mayBegin(it)));
+    attempt = `${isAnchored ? "" : skipping(hopeless, "first")} ${whole.from("first")}`;
+  } catch (error) {
+    if (error === UNSUPPORTED) return undefined;
+    throw error;
+  }
+  const make = compiled<(...tables: Uint8Array[]) => AsciiMatcher["matches"]>(
+    writer.tables.map((_, at) => `table${at}`),
+    `${writer.functions.join("\n")}
+    return function matches(${PARAMETERS}) {
+      start |= 0; end |= 0;
+      ${names.map((_, at) => `places[${2 * at + 1}] = -1;`).join(" ")}
+      for (let first = start; first <= ${isAnchored ? "start" : "end"}; first++) { ${attempt} }
+      return false;
+    };`,
+  );
+  const isSeparator = names.length === 1 && !mayBeEmpty(body) && !writer.hasAssertion;
+  return make && { names, isAnchored, isSeparator, matches: make(...writer.tables) };
+}
+
+class MatcherWriter {
+  readonly tables: Uint8Array[] = [];
+  readonly functions: string[] = [];
+  hasAssertion = false;
+  readonly #sources: string[] = [];
+  readonly #flags: string;
+  #names = 0;
+  #terms = 0;
+
+  constructor(flags: string) {
+    this.#flags = flags;
+  }
+
+  alternatives(body: Alternatives, given: Rest): Rest {
+    const rest = body.length > 1 ? this.#called(given) : given;
+    return either(body.map((terms) => terms.reduceRight((it, term) => this.#term(term, it), rest)));
+  }
+
+  /** The same as a function, for what several branches go on with. */
+  #called(rest: Rest, name = this.#newName()): Rest {
+    const code = rest.from("at");
+    this.functions.push(`function ${name}(${PARAMETERS}, first, at) { ${code} return false; }`);
+    const begins = ASCII.map(rest.mayBegin);
+    return { from: calling(name), mayBegin: (byte) => begins[byte]! };
+  }
+
+  #term(term: Term, rest: Rest): Rest {
+    const { atom } = term;
+    if (atom.kind === "lookaround" || ++this.#terms > TERMS_MAX) throw UNSUPPORTED;
+    if (atom.kind === "group") return this.#repeated(atom, term, rest);
+    if (atom.kind === "character") return this.#run(atom.source, term, rest);
+    return {
+      from: (at) => `if (${this.#assertion(atom.source, at)}) { ${rest.from(at)} }`,
+      mayBegin: (byte) => atom.source !== "$" && rest.mayBegin(byte),
+    };
+  }
+
+  #assertion(source: string, at: string): string {
+    this.hasAssertion = true;
+    if (source === "^" || source === "$") return `${at} === ${source === "^" ? "start" : "end"}`;
+    const before = `${at} > start && ${this.#test("\\w", `${at} - 1`)}`;
+    const after = `${at} < end && ${this.#test("\\w", at)}`;
+    return `(${before}) ${source === "\\b" ? "!==" : "==="} (${after})`;
+  }
+
+  #run(source: string, { min, max, isLazy }: Term, rest: Rest): Rest {
+    const table = this.#tableOf(source);
+    // Then a shorter run cannot match either.
+    const isPossessive = min === max || !ASCII.some((it) => table[it] && rest.mayBegin(it));
+    const from = (at: string): string => {
+      const to = this.#newName();
+      const then = rest.from(to);
+      if (min === 1 && max === 1)
+        return `if (${at} < end && ${this.#test(source, at)}) { const ${to} = ${at} + 1; ${then} }`;
+      const hasRoom = max === Infinity ? "" : ` && ${to} - ${at} < ${max}`;
+      const goesOn = `${to} < end${hasRoom} && ${this.#test(source, to)}`;
+      const isEnough = `${to} - ${at} >= ${min}`;
+      if (isLazy && !isPossessive)
+        return `for (let ${to} = ${at}; ; ${to}++) { if (${isEnough}) { ${then} } if (!(${goesOn})) break; }`;
+      const head = isPossessive ? `if (${isEnough})` : `for (; ${isEnough}; ${to}--)`;
+      return `let ${to} = ${at} | 0; ${max === Infinity ? skipping(table, to) : ""} while (${goesOn}) ${to}++; ${head} { ${then} }`;
+    };
+    return { from, mayBegin: (byte) => table[byte] === 1 || (min === 0 && rest.mayBegin(byte)) };
+  }
+
+  #repeated(group: Group, term: Term, given: Rest): Rest {
+    const { min, max, isLazy } = term;
+    if (max === 0) return given;
+    const others = (rest: Rest) =>
+      max === 1 ? rest : this.#term({ ...term, min: Math.max(0, min - 1), max: max - 1 }, rest);
+    if (min > 0) return this.#group(group, others(given));
+    if (mayBeEmpty(group.body)) throw UNSUPPORTED;
+    const [rest, name] = [this.#called(given), this.#newName()];
+    const again = max === Infinity ? { from: calling(name), mayBegin: () => true } : others(rest);
+    const turn = this.#group(group, again);
+    return this.#called(either(isLazy ? [rest, turn] : [turn, rest]), name);
+  }
+
+  /** One turn of it, which forgets the captures of the one before. */
+  #group({ body, isCapturing, captures }: Group, rest: Rest): Rest {
+    const [start, length] = [`places[${2 * captures[0]!}]`, `places[${2 * captures[0]! + 1}]`];
+    const closing = (at: string) => this.#with([[length, `${at} - ${start}`]], rest.from(at));
+    const inner = this.alternatives(body, isCapturing ? { ...rest, from: closing } : rest);
+    const cleared = captures
+      .slice(Number(isCapturing))
+      .map((it) => [`places[${2 * it + 1}]`, "-1"]);
+    return {
+      ...inner,
+      from: (at) => this.#with(isCapturing ? [[start, at], ...cleared] : cleared, inner.from(at)),
+    };
+  }
+
+  /** Assigns these values, and undoes that if `code` falls through. */
+  #with(assignments: readonly (readonly string[])[], code: string): string {
+    return assignments.reduce((inner, [target, value]) => {
+      const old = this.#newName();
+      return `const ${old} = ${target}; ${target} = ${value}; ${inner} ${target} = ${old};`;
+    }, code);
+  }
+
+  #test(source: string, at: string): string {
+    const table = this.#tableOf(source);
+    for (const bit of [1, 0])
+      if (table.includes(bit) && table.indexOf(bit) === table.lastIndexOf(bit))
+        return `bytes.getUint8(${at}) ${bit ? "===" : "!=="} ${table.indexOf(bit)}`;
+    return `table${this.tables.indexOf(table)}[bytes.getUint8(${at})] === 1`;
+  }
+
+  /** 1 for each byte that this character or class matches. */
+  #tableOf(source: string): Uint8Array {
+    if (!this.#sources.includes(source)) {
+      const pattern = new RegExp(source, this.#flags);
+      this.#sources.push(source);
+      this.tables.push(Uint8Array.from(ASCII, (it) => +pattern.test(String.fromCharCode(it))));
+    }
+    return this.tables[this.#sources.indexOf(source)]!;
+  }
+
+  #newName(): string {
+    return `t${this.#names++}`;
+  }
+}
+
+/**
+ * Moves past the widest ranges of a class, four bytes at a time. A byte of ASCII plus `128 - limit`
+ * has its highest bit set if it is at least the limit, and carries nothing into the next.
+ */
+function skipping(table: Uint8Array, at: string): string {
+  const ranges = [...table.join("").matchAll(/1+/g)].sort((a, b) => b[0].length - a[0].length);
+  const atLeast = (limit: number) => `(word + ${((128 - limit) * 0x01010101) | 0} | 0)`;
+  const within = ranges
+    .slice(0, SKIPPED_RANGES_MAX)
+    .map((it) => `${atLeast(it.index)} & ~${atLeast(it.index + it[0].length)}`);
+  return `while (${at} < end - 3) {
+    const word = bytes.getInt32(${at}, true), others = ~(${[0, ...within].join(" | ")}) & 0x80808080;
+    if (others !== 0) { ${at} += (31 - Math.clz32(others & (0 - others | 0))) >> 3; break; }
+    ${at} += 4;
+  }`;
+}
+
+function calling(name: string): Rest["from"] {
+  return (at) => `if (${name}(${PARAMETERS}, first, ${at})) return true;`;
+}
+
+function either(all: readonly Rest[]): Rest {
+  return {
+    from: (at) => all.map((it) => it.from(at)).join("\n"),
+    mayBegin: (byte) => all.some((it) => it.mayBegin(byte)),
+  };
+}
+
+function mayBeEmpty(body: Alternatives): boolean {
+  const isOptional = ({ atom, min }: Term) =>
+    min === 0 || (atom.kind === "group" ? mayBeEmpty(atom.body) : atom.kind !== "character");
+  return body.some((terms) => terms.every(isOptional));
+}

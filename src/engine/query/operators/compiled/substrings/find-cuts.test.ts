@@ -1,0 +1,96 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { onFastPath } from "../../../../../../test/support/fast-paths.ts";
+import { lifted } from "../../../../../../test/support/lifted.ts";
+import { rowRange, valueAt } from "../../../../../api/batch.ts";
+import { ProgressCells } from "../../../../task/progress.ts";
+import { asBatch, asColumn } from "../../batches/columns.ts";
+import { compiledMap } from "../compiled-map.ts";
+import { ResultTexts } from "../runtime/result-texts.ts";
+
+let cuts = 0;
+onFastPath("substrings", () => cuts++);
+onFastPath("matched bytes", () => cuts++);
+
+const PIECES = [..."aab1207 =,,.-é€\u00a0\ufeff", "a=1", "0x", "2024-02-29", "x".repeat(210)];
+const textsOf = (pieces: string[]) =>
+  fc.sample(fc.array(fc.constantFrom(...pieces), { maxLength: 8 }), 300).map((it) => it.join(""));
+
+function columnOf(texts: (string | undefined)[]) {
+  const all = new ResultTexts();
+  for (const [row, text] of texts.entries()) {
+    all.places.set([all.to.position, text === undefined ? -1 : Buffer.byteLength(text)], 2 * row);
+    all.addValue(text ?? "");
+  }
+  return all.take();
+}
+
+/** Gives the results for some texts, or undefined if the loop leaves them to the function. */
+async function compile(body: string) {
+  const { functions, e } = await lifted("var PAIR = /(?<k>\\S+)=(?<v>\\d)?/;", `(s) => ${body}`);
+  const map = compiledMap(e, { progress: new ProgressCells(), scope: {} }, { isLast: true });
+  const run = (texts: (string | undefined)[]) => {
+    const batch = map(asBatch(columnOf(texts), rowRange(0, texts.length)), 0);
+    return batch && Array.from(batch.rows, (row) => valueAt(asColumn(batch), row));
+  };
+  return { f: (text: unknown) => functions[0]!(text, {}), run };
+}
+
+function fails(f: (text: unknown) => unknown, text: unknown) {
+  try {
+    f(text);
+    return false;
+  } catch {
+    return true;
+  }
+}
+
+async function expectResults(body: string, isCut: boolean) {
+  const [{ f, run }, before] = [await compile(body), cuts];
+  const texts = [...textsOf(PIECES), undefined];
+  const good = texts.filter((it) => !fails(f, it));
+  expect(run(good)).toStrictEqual(good.map((it) => f(it)));
+  for (const text of texts.filter((it) => fails(f, it))) expect(run([text])).toBeUndefined();
+  expect(cuts > before).toBe(isCut);
+  // Half of a pair has no bytes, so the loop may give up once.
+  const paired = textsOf([...PIECES, ..."😀😀😀"]).filter((it) => !fails(f, it));
+  for (const text of paired) expect(run([text]) ?? run([text])).toStrictEqual([f(text)]);
+}
+
+test.each([
+  "[s.slice(1, 4), s.slice(-3), s.slice(2, -1), s.slice(-2.5, NaN), s.slice(), s.slice(3, 1)]",
+  "[s.substring(4, 1), s.substring(-2), s.substring(NaN, s.length - 1), s.substring(1, Infinity)]",
+  "[s.slice(s.indexOf('=') + 1).trim(), s.indexOf('€a'), s.trim().length, s.includes('')]",
+  "[s?.[0], (s ?? '').slice(1)[1], (s || '').split(',')[0]]",
+  "[s.split(',')[1], s.split(',')[0].split('a').at(-1), s.split('aa').length, s.split('é')[2]]",
+  "{ const [a, b = 'none', , d] = s.split(','); return [a === b, b, d + '!', a < 'b']; }",
+  "{ const p = s.split(' '); return [p[p.length - 2], p[1].toUpperCase()]; }",
+  "{ const p = s.split(',')[1]; return [+p, Number(p), parseInt(p), parseInt(p, 10), parseFloat(p)]; }",
+  "[new Date(s.slice(0, 10)).getTime(), ['a', '1'].includes(s.split(',')[1])]",
+  "s.split(',').map((it, at) => it.split('=')[at] ?? it.trim()).join('|')",
+  "[s.split(',').find((it) => it.startsWith('a'))?.slice(1), s.split(',').some((it) => !it)]",
+  "{ let n = 0; for (const it of s.split(',')) for (const p of it.split(' ')) n += p.length; return n; }",
+  "{ const m = s.match(PAIR); return m ? { k: m[1], v: m[2], n: m.length, x: m[3] } : null; }",
+  "{ const m = PAIR.exec(s); return [m === null, m !== null, m == null, m && m[0], m?.[2]]; }",
+  "{ const [, k = '', v] = PAIR.exec(s) ?? []; return [k, v]; }",
+  "{ const { k, v } = s.match(PAIR)?.groups ?? {}; return [k, v]; }",
+  "{ const { k, v } = s.match(PAIR).groups; return [k.slice(1), Number(v)]; }",
+  "[s.match(/^(.)(.*)$/)?.[2], s.match(/\\s(\\S*)/u)?.[1]]",
+  "[s.trim().split(/\\s+/)[1], s.split(/[,=] ?|aa/).length, s.split(/\\W/).at(-1)]",
+  "[/^\\w+$/.test(s), /^a/i.test(s?.split(',')[1])]",
+])("substrings are cut from bytes in %s", (body) => expectResults(body, true));
+
+test.each([
+  "[s.split(',')]",
+  "[s.split('')[1], s.split(/(,)/)[1], s.split(/,*/)[1], s.split(/^a/)[1], s.split(',', 1)[1], s.slice('1')]",
+  "{ const m = s.match(PAIR); return [m?.index, m?.[1]]; }",
+  "[s.match(PAIR)?.groups.length, s.match(PAIR)?.groups[1], s.match(/(a)/)?.groups]",
+  "[s.match(PAIR) === undefined, s.match(/a./g)?.[1]]",
+])("strings are made in %s", (body) => expectResults(body, false));
+
+test("a pattern goes back to strings if most texts are beyond ASCII", async () => {
+  const [{ run }, texts] = [await compile("[s.match(PAIR)[1]]"), Array(3000).fill("é=1")];
+  expect(run(texts)!.length).toBeLessThan(3000);
+  const before = cuts;
+  expect([run(texts), cuts]).toEqual([Array(3000).fill(["é"]), before]);
+});

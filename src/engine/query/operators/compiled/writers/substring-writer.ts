@@ -1,0 +1,165 @@
+/**
+ * Writes the code that finds the bytes of cuts (`substrings/find-cuts.ts`), for `column-writer.ts`.
+ * A cut becomes a string only where one is needed, and a list of them is never made.
+ */
+
+import type { TextColumn } from "../../../../../api/batch.ts";
+import { noteFastPath } from "../../../../../base/fast-paths.ts";
+import {
+  constant,
+  type Expression,
+  type ExpressionOf,
+  operator,
+} from "../../../expressions/expression.ts";
+import { RecentTexts } from "../../encoding/recent-texts.ts";
+import type { Slot } from "../layout.ts";
+import { Captures, Parts, PartsByPattern, PartsByText, Range } from "../substrings/cutters.ts";
+import { type Cut, Cuts } from "../substrings/find-cuts.ts";
+import { TextBytes } from "../substrings/text-bytes.ts";
+import type { Bound } from "./cell-writer.ts";
+import { ItemWriter } from "./item-writer.ts";
+import { type Dependency, dependenciesOf } from "./memos.ts";
+
+/** Short substrings are mostly labels, which V8 hashes only once if they are the same string. */
+const LABEL_BYTES_MAX = 12;
+
+/** The names of a text's start and length in bytes, or those of a list's places and length. */
+type Found = readonly [start: string, length: string];
+
+export class SubstringWriter extends ItemWriter {
+  protected readonly dependencies: ReadonlyMap<Expression, Dependency>;
+  readonly #cuts: Cuts;
+  /** The name of the cutter for each call. */
+  readonly #cutters = new Map<string, string>();
+
+  constructor(bound: Bound) {
+    super(bound);
+    this.dependencies = dependenciesOf(bound.e, bound.input);
+    this.#cuts = new Cuts(bound, (e) => this.dependencies.has(e));
+  }
+
+  override get mayTakeLong(): boolean {
+    return (
+      super.mayTakeLong ||
+      this.constants.some((it) => it instanceof Captures || it instanceof Parts)
+    );
+  }
+
+  protected isCut(e: Expression): boolean {
+    return this.#cuts.get(e) !== undefined;
+  }
+
+  protected override slot(e: Expression): Slot | undefined {
+    return this.#cuts.get(e)?.slot ?? super.slot(e);
+  }
+
+  /** The name of the `TextBytes` that has a text. */
+  protected textBytes(e: Expression): string {
+    return this.cell<TextColumn>(e, "text", (it) => new TextBytes(it.bytes));
+  }
+
+  protected override indexOf(e: Expression): number | undefined {
+    const cut = this.#cuts.get(e);
+    return (cut?.kind === "item" && cut.index) || super.indexOf(e);
+  }
+
+  protected override isOrphan(e: Expression): string {
+    return this.#found(e) ? "false" : super.isOrphan(e);
+  }
+
+  protected override start(e: Expression): string {
+    return this.#cuts.get(e)?.slot.item ? "0" : (this.#found(e)?.[0] ?? super.start(e));
+  }
+
+  protected override length(e: Expression): string {
+    return this.#found(e)?.[1] ?? super.length(e);
+  }
+
+  protected override places(e: Expression): string {
+    const cut = this.#cuts.get(e);
+    return cut ? this.#found(cut.of)![0] : super.places(e);
+  }
+
+  protected override at(e: Expression): string {
+    if (!this.isCut(e)) return super.at(e);
+    const [text, start, length] = [this.textBytes(e), this.start(e), this.length(e)];
+    const recent = this.#cutter(`read ${start} ${length}`, () => new RecentTexts());
+    const label = `${recent}.read(${text}.bytes, ${start}, ${start} + ${length})`;
+    return `(${length} >>> 0 <= ${LABEL_BYTES_MAX} ? ${label} : ${text}.read(${start}, ${length}))`;
+  }
+
+  /** For `match && value` and `match === null`. */
+  protected ofMatch({ name, args: [match, other] }: ExpressionOf<"operator">): string | undefined {
+    if (this.#cuts.get(match!)?.kind !== "match") return undefined;
+    if (name === "&&") return this.value(operator("?:", match!, other!, constant(null)));
+    return name === "==="
+      ? this.isMissing(match!)
+      : name === "!=="
+        ? this.truth(match!)
+        : undefined;
+  }
+
+  /** `pattern.test(text)`, for one that has an `asciiMatcher`. */
+  protected matches(pattern: RegExp, text: Expression): string {
+    const cutter = this.constant(new Captures(pattern, this.bound.stopCutting!));
+    return this.variable(`${cutter}.test(${this.bytes(text, this.textBytes(text))})`);
+  }
+
+  /** Undefined for a column, and for an item, which is read as one of a column is. */
+  #found(e: Expression): Found | undefined {
+    const cut = this.#cuts.get(e);
+    if (cut === undefined || cut.kind === "item") return undefined;
+    return this.once(cut, () => this.#find(e, cut).join()).split(",") as [string, string];
+  }
+
+  #find(e: Expression, cut: Exclude<Cut, { kind: "item" }>): Found {
+    const [{ of }, stop] = [cut, this.bound.stopCutting!];
+    noteFastPath("substrings", 1);
+    if (e.kind === "field" ? !e.isOptional : e.kind === "call" && e.name !== "exec")
+      this.require(of);
+    switch (cut.kind) {
+      case "match":
+        return this.#list(of, `${cut.pattern}`, () => new Captures(cut.pattern, stop));
+      case "split": {
+        const [count, by] = [this.#cuts.partsRead(e), cut.separator];
+        return this.#list(of, `${count} ${typeof by} ${by}`, () =>
+          typeof by === "string" ? new PartsByText(by, count) : new PartsByPattern(by, count, stop),
+        );
+      }
+      case "groups":
+        return this.#found(this.#cuts.sourceOf(e))!;
+      case "orEmpty": {
+        const start = cut.slot.item ? this.#found(of)![0] : this.start(of);
+        return [start, this.shared(`Math.max(0, ${this.length(of)})`)];
+      }
+      case "character": {
+        const [start, length] = this.#range(of, "slice", [`${cut.index}`, `${cut.index + 1}`]);
+        return [start, this.shared(`${length} || -1`)];
+      }
+      case "range":
+        return this.#range(
+          of,
+          cut.call.name,
+          cut.call.args.slice(1).map((it) => this.value(it)),
+        );
+    }
+  }
+
+  #list(text: Expression, by: string, make: () => Captures | Parts): Found {
+    const bytes = this.bytes(text, this.textBytes(text));
+    const cutter = this.#cutter(`${bytes} ${by}`, make);
+    return [`${cutter}.places`, this.shared(`${cutter}.find(${bytes})`)];
+  }
+
+  #range(text: Expression, method: string, args: readonly string[]): Found {
+    const call = `${method}(${[this.bytes(text, this.textBytes(text)), ...args]})`;
+    const cutter = this.#cutter(call, () => new Range(this.bound.stopCutting!));
+    const length = this.shared(`${this.length(text)} > 0 ? ${cutter}.${call} : 0`);
+    return [this.shared(`${length} > 0 ? ${cutter}.start : 0`), length];
+  }
+
+  #cutter(call: string, make: () => object): string {
+    if (!this.#cutters.has(call)) this.#cutters.set(call, this.constant(make()));
+    return this.#cutters.get(call)!;
+  }
+}

@@ -142,6 +142,8 @@ export interface RecordReader<K, V> {
   content(bytesMax: number): Uint8Array | undefined;
   /** Input bytes read so far, for progress; of a compressed file, the compressed bytes. */
   readonly bytesRead: number;
+  /** Set if the offsets of `position` are not bytes. */
+  readonly countsRows?: boolean | undefined;
   /**
    * Set if this reader only wraps another reader. A loop may then call the inner reader directly,
    * until the next call of `fill`, which may change it. @internal

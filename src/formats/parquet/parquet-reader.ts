@@ -37,6 +37,7 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
   readonly batches: BatchReader = this;
   readonly key = new MovingPosition();
   readonly position = this.key;
+  readonly countsRows = true;
   value: Row = {};
   span: Int32Array | undefined;
   readonly #segments: readonly Segment[];

@@ -31,6 +31,7 @@ export class LazyReader implements RecordReader<Position, unknown>, BatchReader 
   readonly key = new MovingPosition();
   readonly position = this.key;
   readonly warnings: string[] = [];
+  readonly countsRows = true;
   value: unknown;
   bytesRead = 0;
   readonly #blocks: Blocks;

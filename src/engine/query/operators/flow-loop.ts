@@ -146,6 +146,9 @@ function pausing(reader: Reader, units: RecordUnits, flow: Flow, rowsMax: () => 
     get position() {
       return reader.position;
     },
+    get countsRows() {
+      return reader.countsRows;
+    },
     get bytesRead() {
       return reader.bytesRead;
     },

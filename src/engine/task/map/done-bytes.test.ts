@@ -1,9 +1,10 @@
 import { gzipSync } from "node:zlib";
+import { parquetWriteBuffer } from "hyparquet-writer";
 import { expect, test } from "vitest";
 import { cutAt } from "../../../../test/support/input-bytes.ts";
 import { InputFolder } from "../../../../test/support/input-folder.ts";
 import type { InputFormat, RecordReader, Split } from "../../../api/input.ts";
-import { fixedRecords, ndjson, text } from "../../../index.ts";
+import { fixedRecords, ndjson, parquet, text } from "../../../index.ts";
 import { DoneBytes } from "./done-bytes.ts";
 
 const RECORD = `{"line":"${"x".repeat(88)}"}\n`;
@@ -50,4 +51,13 @@ test("of compressed files, the compressed bytes count", async () => {
     if (done !== bytesRead) throw new Error(`${done} of ${bytesRead}`);
   });
   expect(all).toBe(split.sizeBytes);
+});
+
+test("of Parquet, half of the rows are half of the bytes", async () => {
+  const data = Array.from({ length: 1000 }, (_, row) => Math.sin(row));
+  const columnData = [{ name: "x", data, type: "DOUBLE" as const }];
+  using folder = new InputFolder({ table: Buffer.from(parquetWriteBuffer({ columnData })) });
+  const [split, done] = [folder.split("table"), [] as number[]];
+  await readAll(parquet(), split, (bytes) => done.push(bytes));
+  expect(done[499]! / split.sizeBytes).toBeCloseTo(0.5);
 });

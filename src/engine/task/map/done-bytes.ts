@@ -1,8 +1,8 @@
 /**
  * Counts the input bytes that a map attempt has processed. The bytes that were read are a poor
  * measure: a reader reads megabytes at once, and a slow map may need an hour to process them. So
- * the position of the current record is used, if it is a byte offset in the file. Compressed files
- * and the output of another step have no such offsets, so there the bytes that were read are used.
+ * the position of the current record is used, if it is a byte offset in the file. Compressed files,
+ * Parquet and the output of another step have none, so there the bytes that were read are used.
  */
 
 import { mayBeCut, type RecordReader, type Split } from "../../../api/input.ts";
@@ -31,9 +31,9 @@ export class DoneBytes {
   }
 
   get count(): number {
-    const { bytesRead, position } = this.#reader;
+    const { bytesRead, position, countsRows } = this.#reader;
     const before = this.#before.get(position.fileIndex);
-    if (this.#isOver || before === undefined) return bytesRead;
+    if (this.#isOver || countsRows || before === undefined) return bytesRead;
     // Before the first record, the reader has no position.
     return Math.min(bytesRead, Math.max(0, before + position.offset));
   }

@@ -94,6 +94,10 @@ export class ContentReader implements Reader {
     return this.#reader?.value;
   }
 
+  get countsRows(): boolean | undefined {
+    return this.#reader?.countsRows;
+  }
+
   get bytesRead(): number {
     return this.#bytesBefore + this.#currentBytesRead();
   }

@@ -64,3 +64,12 @@ test("a row that bails out after some of its results gives them once, in its pla
     lines.flatMap(segmentsOf),
   );
 });
+
+test("a guard keeps a text from a pattern that would not end, also if a filter reads that", async () => {
+  const checked = log.map((line) => {
+    const padded = `${line.padStart(60, "a")}!`;
+    if (padded.length > 20) throw new Error("too long");
+    return { isPlain: /^(\w+\s?)*$/.test(padded), name: line.toUpperCase() };
+  });
+  await expect(resultsOf(checked.filter((it) => it.isPlain))).rejects.toThrow("too long");
+});

@@ -61,6 +61,17 @@ test("a filter skips partitions, and a function that is opaque gets all records"
   expect(stderr).toMatch(/scan a +2 .*scan b +3 .*job.js:5 +3 [^\n]*opaque: [^\n]*random/s);
 });
 
+test("a map that drops rows for the next filter still counts them as its results", async () => {
+  using folder = new RunFolder({
+    "a.txt": `x 1\n${"y 2\n".repeat(899)}`,
+    "job.js": `import { from, text } from "sheaf";
+      export default from(text(), { path: "a.txt" })
+        .map((line) => ({ name: line.split(" ")[0], size: line.split(" ")[1].trim() }))
+        .filter((row) => row.name === "x");`,
+  });
+  expect((await analyzed(folder)).stderr).toMatch(/job.js:3 +900 .*job.js:4 +1 /s);
+});
+
 test("a scan drops rows by their dictionary codes and by the keys of a join", async () => {
   const job = (result: string) => `import { from, parquet } from "sheaf";
     const columns = { id: "int", tag: "string?", size: "int?", weight: "int" };

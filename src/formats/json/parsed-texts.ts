@@ -21,7 +21,7 @@ const COLUMNS = CELLS + 4 * MIB;
 /** Leaves room for an empty object in each row, and for readers that look ahead. */
 const LINES_END = STARTS - 4 * BATCH_ROWS_MAX;
 const ROWS_MIN = 1024;
-const [NEWLINE, OPEN, CLOSE] = [0x0a, 0x7b, 0x7d];
+const [NEWLINE, BLANK, OPEN, CLOSE] = [0x0a, 0x20, 0x7b, 0x7d];
 
 export class ParsedTexts {
   readonly #lookedAt: LookedAt;
@@ -94,7 +94,9 @@ export class ParsedTexts {
       const row = rows[count]!;
       const at = 2 * (codes === undefined ? row : codes[row]!);
       const length = places[at + 1]!;
-      if (length === 0 || (length < 0 && !mayLack) || to + length > LINES_END) break;
+      const mayBeBlank =
+        length === 0 || (bytes[places[at]!]! <= BLANK && bytes[places[at]! + length - 1]! <= BLANK);
+      if ((length < 0 ? !mayLack : mayBeBlank) || to + length > LINES_END) break;
       for (; next < row + Number(length < 0); next++) {
         starts[next] = to;
         target[to++] = OPEN;
@@ -111,7 +113,7 @@ export class ParsedTexts {
   }
 }
 
-/** A text may be blank, or have several lines. The kernel leaves `{}` to its caller. */
+/** A text may have several lines. The kernel leaves `{}` to its caller. */
 function firstOddRow(
   cells: JsonCells,
   starts: Int32Array,

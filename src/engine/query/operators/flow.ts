@@ -264,7 +264,8 @@ export class Flow {
       return ways.add(push, uses && asRecords);
     const mayPay = operator.kind === "filter" || ways.takerOf(next) !== undefined;
     const change =
-      mayPay && narrowBatches(task, operator, scope, laterFunctions(this.#parts, operator));
+      mayPay &&
+      narrowBatches(task, operator, scope, laterFunctions(this.#parts, operator), this.profile);
     const taker = change ? ways.changing(operator, change, next, asRecords) : uses && asRecords;
     return ways.add(push, taker);
   }

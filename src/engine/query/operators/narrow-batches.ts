@@ -34,6 +34,7 @@ import { comparesObjects } from "./compiled/writers/identities.ts";
 import type { FlowTask } from "./flow-task.ts";
 import { withSideLookups } from "./join/side-lookups.ts";
 import { settled } from "./narrow.ts";
+import type { Profile } from "./profile.ts";
 
 type Narrow = OperatorOf<"map" | "flatMap" | "filter">;
 
@@ -42,8 +43,9 @@ export function narrowBatches(
   operator: Narrow,
   scope: object,
   later: LaterFunctions,
+  profile: Profile,
 ): ChangeBatch | undefined {
-  const [{ graph, progress }, { isLast }] = [task, later];
+  const [{ graph, progress }, { isLast, predicates }] = [task, later];
   const asWritten = callingBatches(task, operator, scope, isLast);
   const e = expressionOf(graph, operator);
   const functions = functionsAt(operator);
@@ -54,14 +56,15 @@ export function narrowBatches(
     return asWritten;
   const host = { progress, scope };
   const used = operator.pickers ? "all" : projectionOf(graph.used[operator.id]!);
-  const conjuncts = later.predicates;
+  const onDropped = (rows: number) => profile.countDropped(operator.id, rows);
   const compile = (it: Expression): ChangeBatch | undefined => {
     if (isObserved(it)) return undefined;
     if (operator.kind === "flatMap")
       return compiledFlatMap(it, host, followersOf(graph, later), used);
     if (operator.kind === "filter") return compiledFilter(it, host);
     return firstOf([
-      conjuncts.length > 0 && backingOff(filteringMap(it, host, { isLast, used, conjuncts })),
+      predicates.length > 0 &&
+        backingOff(filteringMap(it, host, { isLast, used, predicates }, onDropped)),
       compiledMap(it, host, { isLast, used }),
     ]);
   };

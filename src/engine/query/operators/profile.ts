@@ -66,6 +66,11 @@ export class Profile {
     return this.#edges[this.#edges.push(new Edge(from, to)) - 1]!;
   }
 
+  /** Counts rows that an operator has dropped for the filter after it. */
+  countDropped(from: number, rows: number): void {
+    this.#edges.findLast((it) => it.from === from)!.rows += rows;
+  }
+
   pushing(edge: Edge, push: Push): Push {
     return ownCopy(`${edge.from} ${edge.to}`, counting)(this, edge, push);
   }

@@ -45,11 +45,11 @@ export interface MapOptions {
   readonly used?: Projection;
   readonly gives?: Results;
   /** For "filtered": those of the filters that alone get the results. */
-  readonly conjuncts?: readonly Expression[];
+  readonly predicates?: readonly Expression[];
 }
 
 export function compiledMap(e: Expression, host: LoopHost, options: MapOptions): ChangeBatch {
-  const { isLast, used = "all", gives = "one", conjuncts } = options;
+  const { isLast, used = "all", gives = "one", predicates } = options;
   const plans = plansByExpression.get(e) ?? [];
   plansByExpression.set(e, plans);
   const held: HeldResults = { bytes: 0, hasChangeable: false };
@@ -72,10 +72,10 @@ export function compiledMap(e: Expression, host: LoopHost, options: MapOptions):
       varied.length,
       uncut.has(e),
       usedAsText,
-      ...(conjuncts ?? []),
+      ...(predicates ?? []),
     );
     const plan = layout.planIn(plans, (input) => {
-      const whole = conjuncts ? fusedFilter(e, conjuncts, input.type) : e;
+      const whole = predicates ? fusedFilter(e, predicates, input.type) : e;
       const bound = whole && bind(whole, input, e);
       return bound && new MapPlan(bound, { isLast, gives, varied, used });
     });
@@ -139,15 +139,22 @@ export function compiledMap(e: Expression, host: LoopHost, options: MapOptions):
 }
 
 /** A map that drops rows which later filters would drop. It refuses batches once most rows pass. */
-export function filteringMap(e: Expression, host: LoopHost, options: MapOptions): ChangeBatch {
+export function filteringMap(
+  e: Expression,
+  host: LoopHost,
+  options: MapOptions,
+  onDropped?: (rows: number) => void,
+): ChangeBatch {
   const map = compiledMap(e, host, { ...options, gives: "filtered" });
   let [given, passed] = [0, 0];
   return (batch, base) => {
     const result = given < TRIED_ROWS || 2 * passed < given ? map(batch, base) : undefined;
     if (result === undefined) return undefined;
-    given += batch.rows.length - (result.left?.length ?? 0);
+    const count = batch.rows.length - (result.left?.length ?? 0);
+    onDropped?.(count - result.rows.length);
+    given += count;
     passed += result.rows.length;
-    noteFastPath("fused filters", batch.rows.length);
+    noteFastPath("fused filters", count);
     return result;
   };
 }

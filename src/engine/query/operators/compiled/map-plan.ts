@@ -54,7 +54,7 @@ export interface Made {
 }
 
 type Assemble = (made: Made) => Column;
-/** What an expression gives for a row. A "filtered" record may also fail where its test is false. */
+/** What an expression gives for a row. For "filtered", see `rewrites/fused-filter.ts`. */
 export type Results = "one" | "filtered" | FlatMapParts["gives"];
 
 /** No further row begins after so many results, so that most have room for all of theirs. */
@@ -115,7 +115,12 @@ export class MapPlan {
       )
         this.isPossible = false;
     };
-    if (gives === "guarded" || gives === "filtered") writer.select(bound.e, gives === "filtered");
+    // The guards of the record come before its test, as in the functions.
+    if (gives === "filtered") writer.check(childrenOf(bound.e)[1]!);
+    if (gives === "guarded" || gives === "filtered") {
+      writer.line(`if (!${writer.truth(childrenOf(bound.e)[0]!)}) { kept++; continue; }`);
+      writer.line("passed.rows[passed.count++] = row;");
+    }
     if (gives === "listed") {
       const record = this.#records.ofSites(sitesOf(bound.e).map(resultOf));
       writer.storeItems(bound.e, () => storeRecord(record));

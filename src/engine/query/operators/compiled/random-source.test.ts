@@ -254,8 +254,8 @@ function checkSkipped(f: UserFunction, e: Expression, records: Column, good: Int
   const host = { progress: new ProgressCells(), scope: { count() {} } };
   const [unused, none, some] = [
     compiledMap(record, host, { ...PURE, used: [] }),
-    filteringMap(record, host, { ...PURE, conjuncts: [constant(false)] }),
-    filteringMap(record, host, { ...PURE, conjuncts: [field(INPUT, "n")] }),
+    filteringMap(record, host, { ...PURE, predicates: [constant(false)] }),
+    filteringMap(record, host, { ...PURE, predicates: [field(INPUT, "n")] }),
   ];
   for (const row of ROWS.filter((it) => !good.includes(it)))
     for (const map of [unused, none])

@@ -21,16 +21,16 @@ import { outcomesOf, withOutcomes } from "./chosen-records.ts";
 const TRUE = constant(true);
 
 /**
- * `[test, record]`, whose test rejects only rows that the first of these conjuncts
+ * `[test, record]`, whose test rejects only rows that these predicates
  * reject without an error. Undefined if that would spare no call.
  */
 export function fusedFilter(
   record: Expression,
-  conjuncts: readonly Expression[],
+  predicates: readonly Expression[],
   inputType: ValueType,
 ): Expression | undefined {
   if (has(record, "count") || mayNotEnd(record)) return undefined;
-  const test = withOutcomes(record, (it) => testOf(it, conjuncts.flatMap(conjunctsOf), inputType));
+  const test = withOutcomes(record, (it) => testOf(it, predicates.flatMap(conjunctsOf), inputType));
   const isSpared = (e: Expression) => /^(call|loop)$/.test(e.kind) && !nodesOf(test).includes(e);
   if (outcomesOf(test).every((it) => it === TRUE) || !nodesOf(record).some(isSpared))
     return undefined;

@@ -21,6 +21,8 @@ export interface AsciiMatcher {
   readonly isAnchored: boolean;
   /** Whether it has no capture, matches no empty text, and does not look at what precedes. */
   readonly isSeparator: boolean;
+  /** V8 is faster for a longer text. */
+  readonly bytesMax: number;
   /** After a match, `places` has the start and the length of each capture, as a column has them. */
   readonly matches: (bytes: DataView, start: number, end: number, places: Int32Array) => boolean;
 }
@@ -79,13 +81,16 @@ function compile(pattern: RegExp): AsciiMatcher | undefined {
     };`,
   );
   const isSeparator = names.length === 1 && !mayBeEmpty(body) && !writer.hasAssertion;
-  return make && { names, isAnchored, isSeparator, matches: make(...writer.tables) };
+  const bytesMax = writer.isRecursive ? 256 : 1024;
+  return make && { names, bytesMax, isAnchored, isSeparator, matches: make(...writer.tables) };
 }
 
 class MatcherWriter {
   readonly tables: Uint8Array[] = [];
   readonly functions: string[] = [];
   hasAssertion = false;
+  /** Set if each turn of a group is a call. */
+  isRecursive = false;
   readonly #sources: string[] = [];
   readonly #flags: string;
   #names = 0;
@@ -155,6 +160,7 @@ class MatcherWriter {
     if (min > 0) return this.#group(group, others(given));
     if (mayBeEmpty(group.body)) throw UNSUPPORTED;
     const [rest, name] = [this.#called(given), this.#newName()];
+    this.isRecursive ||= max === Infinity;
     const again = max === Infinity ? { from: calling(name), mayBegin: () => true } : others(rest);
     const turn = this.#group(group, again);
     return this.#called(either(isLazy ? [rest, turn] : [turn, rest]), name);

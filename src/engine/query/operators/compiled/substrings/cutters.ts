@@ -12,35 +12,49 @@ import type { TextBytes } from "./text-bytes.ts";
 
 type Stop = () => never;
 
-/** V8 skips through a longer text faster, and a repeated group would take much of the stack. */
-const MATCHED_BYTES_MAX = 1024;
-/** A match with indices costs what so many matches on bytes save. */
-const SLOW_MATCH_COST = 8;
-const DEBT_MAX = 2048 * SLOW_MATCH_COST;
+/** V8 finds a place that is further into a text faster. */
+const NEAR_BYTES = 128;
+/** A slow text costs what so many others save. */
+const SLOW_COST = 8;
+const DEBT_MAX = 2048 * SLOW_COST;
 
-export class Captures {
+abstract class Cutter {
+  protected readonly stop: Stop;
+  #debt = 0;
+
+  constructor(stop: Stop) {
+    this.stop = stop;
+  }
+
+  protected charge(isSlow: boolean): void {
+    if (isSlow) this.#debt += SLOW_COST;
+    else if (this.#debt > 0) this.#debt--;
+    if (this.#debt > DEBT_MAX) this.stop();
+  }
+}
+
+export class Captures extends Cutter {
   readonly places: Int32Array;
   readonly matches: AsciiMatcher["matches"];
   readonly #pattern: RegExp;
   readonly #withIndices: RegExp;
-  readonly #stop: Stop;
-  #debt = 0;
+  readonly #matcher: AsciiMatcher;
 
   constructor(pattern: RegExp, stop: Stop) {
-    const { names, matches } = asciiMatcher(pattern)!;
+    super(stop);
+    this.#matcher = asciiMatcher(pattern)!;
+    const { names, matches } = this.#matcher;
     this.places = new Int32Array(2 * names.length);
     this.matches = matches;
     this.#pattern = pattern;
     this.#withIndices = new RegExp(pattern.source, `${pattern.flags}d`);
-    this.#stop = stop;
     noteFastPath("matched bytes", 1);
   }
 
   /** Whether the matcher takes this text. */
   takes(text: TextBytes, start: number, length: number): boolean {
-    const isFit = length <= MATCHED_BYTES_MAX && text.isAscii(start, start + length);
-    this.#debt = isFit ? Math.max(0, this.#debt - 1) : this.#debt + SLOW_MATCH_COST;
-    if (this.#debt > DEBT_MAX) this.#stop();
+    const isFit = length <= this.#matcher.bytesMax && text.isAscii(start, start + length);
+    this.charge(!isFit);
     return isFit && length >= 0;
   }
 
@@ -55,6 +69,8 @@ export class Captures {
     const isFound = this.takes(text, start, length)
       ? this.matches(text.view, start, start + length, this.places)
       : this.#findInString(text.read(start, length), start);
+    if (!this.#matcher.isAnchored && (isFound ? this.places[0]! - start : length) > NEAR_BYTES)
+      this.charge(true);
     return isFound ? this.places.length >> 1 : -1;
   }
 
@@ -62,7 +78,7 @@ export class Captures {
     const match = this.#withIndices.exec(text!);
     for (const [at, range] of match?.indices?.entries() ?? []) {
       const [before, own] = [text?.slice(0, range?.[0] ?? 0), match![at] ?? ""];
-      if (before === undefined || !isWellFormed.call(own)) return this.#stop();
+      if (before === undefined || !isWellFormed.call(own)) return this.stop();
       this.places[2 * at] = start + Buffer.byteLength(before);
       this.places[2 * at + 1] = range ? Buffer.byteLength(own) : -1;
     }
@@ -71,11 +87,12 @@ export class Captures {
 }
 
 /** `find` returns the number of parts, up to `countMax`. */
-export abstract class Parts {
+export abstract class Parts extends Cutter {
   places: Int32Array = new Int32Array(64);
   readonly #countMax: number;
 
-  constructor(countMax: number) {
+  constructor(countMax: number, stop: Stop) {
+    super(stop);
     this.#countMax = Math.min(countMax, 2 ** 29);
   }
 
@@ -94,13 +111,16 @@ export class PartsByText extends Parts {
   readonly #search: Search;
   readonly #separatorBytes: number;
 
-  constructor(separator: string, countMax: number) {
-    super(countMax);
+  constructor(separator: string, countMax: number, stop: Stop) {
+    super(countMax, stop);
     this.#search = searchFor(Buffer.from(separator));
     this.#separatorBytes = Buffer.byteLength(separator);
   }
 
-  find({ bytes }: TextBytes, start: number, length: number): number {
+  find(text: TextBytes, start: number, length: number): number {
+    // Each part beyond ASCII would be decoded alone.
+    this.charge(!text.isAscii(start, start + Math.min(length, NEAR_BYTES / 4)));
+    const { bytes } = text;
     const end = start + length;
     for (let from = start, count = 0; ; ) {
       const found = this.#search(bytes, from, end);
@@ -114,13 +134,11 @@ export class PartsByPattern extends Parts {
   readonly #separator: Captures;
   /** With it, `split` also gives the separators. */
   readonly #capturing: RegExp;
-  readonly #stop: Stop;
 
   constructor(separator: RegExp, countMax: number, stop: Stop) {
-    super(countMax);
+    super(countMax, stop);
     this.#separator = new Captures(separator, stop);
     this.#capturing = new RegExp(`(${separator.source})`, separator.flags);
-    this.#stop = stop;
   }
 
   find(text: TextBytes, start: number, length: number): number {
@@ -137,7 +155,7 @@ export class PartsByPattern extends Parts {
   #findInString(text: string, start: number): number {
     let [from, count] = [start, 0];
     for (const [at, part] of text.split(this.#capturing).entries()) {
-      if (!isWellFormed.call(part)) this.#stop();
+      if (!isWellFormed.call(part)) this.stop();
       const end = from + Buffer.byteLength(part);
       if (at % 2 === 0 && !this.note(count++, from, end)) break;
       from = end;
@@ -147,19 +165,15 @@ export class PartsByPattern extends Parts {
 }
 
 /** The methods of strings with these names. Each returns the length. */
-export class Range {
+export class Range extends Cutter {
   start = 0;
-  readonly #stop: Stop;
-
-  constructor(stop: Stop) {
-    this.#stop = stop;
-  }
 
   slice(text: TextBytes, start: number, length: number, from = 0, to?: number): number {
     const end = start + length;
     const first = text.offsetOf(start, end, Math.trunc(from) || 0);
     const last = to === undefined ? end : text.offsetOf(start, end, Math.trunc(to) || 0);
-    if (first < 0 || last < 0) this.#stop();
+    if (first < 0 || last < 0) this.stop();
+    this.charge(Math.min(length, Math.abs(from) + Math.abs(to ?? 0)) > NEAR_BYTES);
     this.start = first;
     return Math.max(0, last - first);
   }
@@ -178,7 +192,9 @@ export class Range {
     while (first < end && isSpace(bytes[first]!)) first++;
     while (first < end && isSpace(bytes[end - 1]!)) end--;
     this.start = first;
-    if (first === end || (bytes[first]! | bytes[end - 1]!) < 0x80) return end - first;
+    const isDone = first === end || (bytes[first]! | bytes[end - 1]!) < 0x80;
+    this.charge(!isDone);
+    if (isDone) return end - first;
     const whole = text.read(first, end - first)!;
     const trimmed = whole.trim();
     if (trimmed.length === whole.length) return end - first;

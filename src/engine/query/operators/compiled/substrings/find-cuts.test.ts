@@ -88,9 +88,15 @@ test.each([
   "[s.match(PAIR) === undefined, s.match(/a./g)?.[1]]",
 ])("strings are made in %s", (body) => expectResults(body, false));
 
-test("a pattern goes back to strings if most texts are beyond ASCII", async () => {
-  const [{ run }, texts] = [await compile("[s.match(PAIR)[1]]"), Array(3000).fill("é=1")];
-  expect(run(texts)!.length).toBeLessThan(3000);
+test.each([
+  ["s.match(PAIR)[1]", "é=1"],
+  ["s.match(/b$/)[0]", "b".padStart(200)],
+  ["s.slice(150, 153)", "b".padStart(200)],
+  ["s.split(',')[1]", "é,é"],
+  ["s.trim()", "é "],
+])("%s goes back to strings if they are faster for its texts", async (body, text) => {
+  const [{ f, run }, texts] = [await compile(`[${body}]`), Array(3000).fill(text)];
+  expect(run(texts)?.length).not.toBe(3000);
   const before = cuts;
-  expect([run(texts), cuts]).toEqual([Array(3000).fill(["é"]), before]);
+  expect([run(texts), cuts]).toEqual([texts.map(f), before]);
 });

@@ -305,7 +305,7 @@ export class ColumnWriter extends DecimalWriter {
     this.require(e);
     if (name !== "indexOf") return this.#match(name, e, first);
     const part = bytesOfConstant(constant(first));
-    if (!part?.length) return undefined;
+    if (!part?.length || !this.bound.stopCutting) return undefined;
     const [text, start, search] = [
       this.textBytes(e),
       this.start(e),

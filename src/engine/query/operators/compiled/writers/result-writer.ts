@@ -63,17 +63,6 @@ export class ResultWriter extends ColumnWriter {
     store();
   }
 
-  /** Goes on only with the rows that pass the test. The operands of `e` are a test and a record. */
-  select(e: Expression, checksOthers: boolean): void {
-    const [test, record] = childrenOf(e) as [Expression, Expression];
-    const isRejected = `!${this.truth(test)}`;
-    this.block(`if (${isRejected})`, isRejected, () => {
-      if (checksOthers) this.check(record);
-      this.line("kept++; continue;");
-    });
-    this.line("passed.rows[passed.count++] = row;");
-  }
-
   /** Stores the row of an item's value in its column. */
   storeRow(e: Expression, out: string): void {
     this.line(`${out}[${this.place}] = ${this.row(e)};`);

@@ -123,7 +123,9 @@ export class SubstringWriter extends ItemWriter {
       case "split": {
         const [count, by] = [this.#cuts.partsRead(e), cut.separator];
         return this.#list(of, `${count} ${typeof by} ${by}`, () =>
-          typeof by === "string" ? new PartsByText(by, count) : new PartsByPattern(by, count, stop),
+          typeof by === "string"
+            ? new PartsByText(by, count, stop)
+            : new PartsByPattern(by, count, stop),
         );
       }
       case "groups":

@@ -1,18 +1,26 @@
-/** Turns what a function reads of a `new URL(text)` into calls on the text. */
+/** Turns what a function reads of a `new URL(text, base)` into calls on the text. */
 
 import { call, constant, type Expression, operator } from "../expression.ts";
 import { URL_PARTS } from "../quick/urls.ts";
 import { childrenOf, nodesOf, transform } from "../walk.ts";
 
+/** The text, and perhaps the base. */
+type Given = readonly Expression[];
+
 /** Undefined unless `e` is such an object. */
-function textOf(e: Expression): Expression | undefined {
-  return e.kind === "call" && e.name === "new URL" && e.args.length === 1 ? e.args[0] : undefined;
+function textOf(e: Expression): Given | undefined {
+  const args = e.kind === "call" && e.name === "new URL" ? e.args : [];
+  return args.length === 1 || args.length === 2 ? args : undefined;
+}
+
+function reading(name: string, [text, ...base]: Given, part: Expression): Expression {
+  return call(name, text!, part, ...base);
 }
 
 /** `of[name]`, if that is a part of a URL. */
 export function urlPartOf(of: Expression, name: string): Expression | undefined {
   const text = textOf(of);
-  return text && URL_PARTS.test(name) ? call("urlPart", text, constant(name)) : undefined;
+  return text && URL_PARTS.test(name) ? reading("urlPart", text, constant(name)) : undefined;
 }
 
 /** `receiver[method](...args)`, if that reads a parameter of a URL. */
@@ -23,11 +31,11 @@ export function urlParameterOf(
 ): Expression | undefined {
   const text = parametersOf(receiver);
   if (text === undefined || args.length !== 1 || !/^(get|has)$/.test(method)) return undefined;
-  const value = call("urlParameter", text, args[0]!);
+  const value = reading("urlParameter", text, args[0]!);
   return method === "get" ? value : operator("!==", value, constant(null));
 }
 
-function parametersOf(e: Expression): Expression | undefined {
+function parametersOf(e: Expression): Given | undefined {
   return e.kind === "field" && e.name === "searchParams" ? textOf(e.of) : undefined;
 }
 
@@ -37,7 +45,7 @@ export function withoutUrls(root: Expression): Expression {
   const checked = (step: Expression): Expression => {
     const of = step.kind === "check" && step.name !== "array" ? step.args[0]! : step;
     const text = textOf(of) ?? parametersOf(of);
-    return text ? call("urlPart", text, constant("protocol")) : step;
+    return text ? reading("urlPart", text, constant("protocol")) : step;
   };
   const result = transform(root, (e) => {
     if (e.kind !== "sequence") return e;

@@ -16,6 +16,7 @@ const PARTS = [
   "hash",
   "href",
 ] as const;
+const BASES = ["http://a", "https://a.b/", "http://a/b/", "http://1", "no URL"];
 const joined = (...all: string[]) =>
   fc.array(fc.constantFrom(...all), { maxLength: 6 }).map((it) => it.join(""));
 const ODD = [..."AZ\\ \t'\"^|`{<é[_~:@+%", "%2e", "%2E", "%41", "xn--", "0x1", ":80", ":443"];
@@ -23,7 +24,17 @@ const mostly = (...usual: string[]) =>
   fc.oneof({ arbitrary: joined(...usual), weight: 4 }, joined(...usual, ...ODD));
 const url = fc
   .tuple(
-    fc.constantFrom("http://", "https://", "https://a.", "HTTP://", "ftp://", "http:/"),
+    fc.constantFrom(
+      "http://",
+      "https://",
+      "https://a.",
+      "HTTP://",
+      "ftp://",
+      "http:/",
+      "/",
+      "/",
+      "",
+    ),
     mostly("a", "b-", "c.", "d1", "1", "."),
     mostly("/a", "/", "/b", "b.", ".", ";"),
     mostly("?a=1", "?", "&", "&b", "a", "=", "/"),
@@ -41,14 +52,14 @@ function outcomeOf(read: () => unknown): unknown {
 
 test("the parts and the parameters are those of a URL object", () => {
   fc.assert(
-    fc.property(fc.noBias(url), (text) => {
+    fc.property(fc.noBias(url), fc.constantFrom(undefined, undefined, ...BASES), (text, base) => {
       const names = ["a", "b", "", "?a", "a=1", "A"];
       const own = () => [
-        PARTS.map((it) => urlPart(text, it)),
-        names.map((it) => urlParameter(text, it)),
+        PARTS.map((it) => urlPart(text, it, base)),
+        names.map((it) => urlParameter(text, it, base)),
       ];
       const standard = () => {
-        const whole = new URL(text);
+        const whole = new URL(text, base);
         return [PARTS.map((it) => whole[it]), names.map((it) => whole.searchParams.get(it))];
       };
       expect(outcomeOf(own)).toEqual(outcomeOf(standard));
@@ -61,6 +72,7 @@ test("a plain URL needs no object", () => {
   using made = vi.spyOn(globalThis, "URL");
   const text = "https://example.com/a/b.html?c=1&d=2#e";
   expect([urlPart(text, "pathname"), urlParameter(text, "d")]).toEqual(["/a/b.html", "2"]);
+  expect(urlParameter("/a?b=1", "b", "http://localhost")).toBe("1");
   expect(made).not.toHaveBeenCalled();
 });
 

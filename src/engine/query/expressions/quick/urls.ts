@@ -12,32 +12,43 @@ export const URL_PARTS = /^(protocol|origin|host|hostname|port|pathname|search|h
 type Part = "protocol" | "origin" | "host" | "hostname" | "port" | "pathname" | "search" | "hash";
 
 /** The latest URL, since a function mostly reads several of its parts. */
-let latest = "http://localhost";
+let latest: readonly [given: string, base: string | undefined] | undefined;
+/** The same with its base. */
+let text = "";
 let parsed: URL | undefined;
 /** Where the parts of a plain one begin. */
-let [host, path, query, fragment] = [7, 16, 16, 16];
+let [host, path, query, fragment] = [0, 0, 0, 0];
 
-function read(text: string): void {
-  if (text === latest) return;
-  const isPlain = typeof text === "string" && text.length <= PLAIN_CHARS_MAX && PLAIN.test(text);
-  parsed = isPlain ? undefined : new URL(text);
+function read(given: string, base: string | undefined): void {
+  if (latest !== undefined && given === latest[0] && base === latest[1]) return;
   // An object may give another text each time.
-  latest = typeof text === "string" ? text : parsed!.href;
+  const areTexts = typeof given === "string" && (base === undefined || typeof base === "string");
+  const whole = !areTexts ? "" : base === undefined ? given : withOrigin(given, base);
+  const isPlain = whole.length <= PLAIN_CHARS_MAX && PLAIN.test(whole);
+  parsed = isPlain ? undefined : new URL(given, base);
+  latest = areTexts ? [given, base] : undefined;
+  text = whole;
   if (!isPlain) return;
   host = text.charCodeAt(4) === 0x3a ? 7 : 8;
-  fragment = indexBefore(text, "#", host, text.length);
-  query = indexBefore(text, "?", host, fragment);
-  path = indexBefore(text, "/", host, query);
+  fragment = indexBefore("#", host, text.length);
+  query = indexBefore("?", host, fragment);
+  path = indexBefore("/", host, query);
 }
 
-function indexBefore(text: string, sign: string, start: number, end: number): number {
+/** "" unless these are the path of a request, and an origin alone. */
+function withOrigin(target: string, base: string): string {
+  if (!/^\/(?!\/)/.test(target) || !/^\w+:\/\/[a-z\d.-]+\/?$/.test(base)) return "";
+  return base.endsWith("/") ? base + target.slice(1) : base + target;
+}
+
+function indexBefore(sign: string, start: number, end: number): number {
   const at = text.indexOf(sign, start);
   return at < 0 || at > end ? end : at;
 }
 
-/** `new URL(text)[part]` */
-export function urlPart(text: string, part: Part | "href"): string {
-  read(text);
+/** `new URL(given, base)[part]` */
+export function urlPart(given: string, part: Part | "href", base?: string): string {
+  read(given, base);
   if (parsed !== undefined) return parsed[part];
   switch (part) {
     case "protocol":
@@ -60,18 +71,18 @@ export function urlPart(text: string, part: Part | "href"): string {
   }
 }
 
-/** `new URL(text).searchParams.get(name)` */
-export function urlParameter(text: string, name: string): string | null {
-  read(text);
+/** `new URL(given, base).searchParams.get(name)` */
+export function urlParameter(given: string, name: string, base?: string): string | null {
+  read(given, base);
   const isPlain =
     parsed === undefined &&
     typeof name === "string" &&
-    indexBefore(text, "%", query, fragment) === fragment &&
-    indexBefore(text, "+", query, fragment) === fragment;
+    indexBefore("%", query, fragment) === fragment &&
+    indexBefore("+", query, fragment) === fragment;
   if (!isPlain) return (parsed ?? new URL(text)).searchParams.get(name);
   for (let start = query + 1, end = 0; start < fragment; start = end + 1) {
-    end = indexBefore(text, "&", start, fragment);
-    const sign = indexBefore(text, "=", start, end);
+    end = indexBefore("&", start, fragment);
+    const sign = indexBefore("=", start, end);
     if (end > start && sign - start === name.length && text.startsWith(name, start))
       return text.slice(sign + 1, end);
   }

@@ -264,4 +264,4 @@ export type LookedAt = ReadonlyMap<string, LookedAt | string>;
 export const ITEMS = "items";
 
 /** In place of a field's name: each item of a list. Any other value is then needed whole. */
-export const EACH_ITEM = "[*]";
+export const EACH_ITEM = "\0[*]";

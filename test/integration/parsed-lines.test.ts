@@ -73,3 +73,8 @@ test("a guard keeps a text from a pattern that would not end, also if a filter r
   });
   await expect(resultsOf(checked.filter((it) => it.isPlain))).rejects.toThrow("too long");
 });
+
+test("a field may have the name that a list has in JSON", async () => {
+  const sorted = log.map((line) => ({ line, "[]": line.length })).sortBy("line");
+  expect((await resultsOf(sorted.map((it) => ({ size: it["[]"] }))))[0]).toEqual({ size: 10 });
+});

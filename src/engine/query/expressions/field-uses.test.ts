@@ -17,7 +17,7 @@ test.each([
   ["({ a, b: x, c: { d } }) => (a > 1 ? x : d)", { a: "number", b: "kept", c: { d: "kept" } }],
   [
     "([l, r], unused) => (r ? l.a * r.b.c : 0)",
-    { "[]": {}, 0: { a: "number" }, 1: { b: { c: "number" } } },
+    { "\0[]": {}, 0: { a: "number" }, 1: { b: { c: "number" } } },
   ],
   ["(r) => { const { a, b } = r; return (a ?? 0) * 2; }", { a: "looked at" }],
   ["(r) => r.a.b < r.a", { a: "kept" }],

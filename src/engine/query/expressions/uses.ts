@@ -16,10 +16,10 @@ export type FieldUses = ReadonlyMap<string, FieldUse>;
 /** What an opaque function uses of each record, if what it returns has the use `wanted`. */
 export type TracedUse = (wanted: FieldUse) => FieldUse;
 
-/** Is among the uses of a value that is read as a list. */
-export const AS_LIST = "[]";
+/** Is among the uses of a value that is read as a list. The NUL tells it from a field. */
+export const AS_LIST = "\0[]";
 /** Is among those of a list whose items may get other indices, also where it has another name. */
-export const REORDERED = "[~]";
+export const REORDERED = "\0[~]";
 export const NO_USES: FieldUses = new Map();
 
 /** The names that lead from a record to a value in it. */

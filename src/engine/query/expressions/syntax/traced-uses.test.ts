@@ -26,7 +26,7 @@ async function useOf(source: string, module = MODULE, wanted: FieldUse = "kept")
 test.each([
   ["return [key]", "{}"],
   ["for (const { a, b: { c } } of rows) f(a, c)", "{a* b{c*}}"],
-  ["for (const [left, right] of rows) f(left.a, right?.b)", "{0{a*} 1{b*} []{}}"],
+  ["for (const [left, right] of rows) f(left.a, right?.b)", "{\0[]{} 0{a*} 1{b*}}"],
   ["let last; for (const it of rows) { if (last && it.a > last.b) f(); last = it; }", "{a* b*}"],
   ["let one; for (const it of rows) f((one ??= it).a, one === it, it.b ? 1 : 0)", "{a* b{}}"],
   ["const [first, ...rest] = rows; f(first.a, rest.at(-1).b.getTime(), rest[n].c)", "{a* b* c*}"],
@@ -34,10 +34,10 @@ test.each([
   ["f(Array.from(rows).map((it, n, all) => it.a - all[n - 1].b))", "{a* b*}"],
   ["f(Array.from(rows, (it) => it.a), [...rows].reduce((sum, it) => sum + it.b, 0))", "{a* b*}"],
   ["for (const it of rows) { it.a.b = 1; f(it.c[n]); }", "{a* c*}"],
-  ["for (const it of rows) for (const { b } of it.a) f(b)", "{a{[*]{b*} []{}}}"],
+  ["for (const it of rows) for (const { b } of it.a) f(b)", "{a{\0[*]{b*} \0[]{}}}"],
   [
     "for (const it of rows) f(it.a.sort((x, y) => x.b - y.b).pop().c)",
-    "{a{[*]{b* c*} []{} [~]{}}}",
+    "{a{\0[*]{b* c*} \0[]{} \0[~]{}}}",
   ],
   ["for (const it of rows) f(it.a.sort(), it.b.slice(1), ...it.c)", "{a* b* c*}"],
   ["for (let it of rows) while (it) it = it.a", "{a{a{a{a*}}}}"],

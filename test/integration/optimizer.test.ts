@@ -183,3 +183,13 @@ export default outputs({
   expect(expected).not.toContain("");
   expect(await written()).toEqual(expected);
 });
+
+test("explain lists the user's opaque functions in a pivot, and none of its own", async () => {
+  using folder = new RunFolder({
+    "job.js": `import { from } from "sheaf";
+      export default from([{ a: 1, b: "x" }]).groupBy("a")
+        .pivot("b", ["x"], (of) => of.sum(() => Math.random()));`,
+  });
+  const { opaque } = JSON.parse((await sheaf(folder.path, "explain", "job.js", "--json")).stdout);
+  expect(opaque).toEqual([expect.objectContaining({ reason: expect.stringContaining("random") })]);
+});

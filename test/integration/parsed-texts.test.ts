@@ -139,5 +139,5 @@ test("a few bad texts go to the function's catch, and most others stay with the 
       return [{ size: -1 }];
     }
   });
-  expect(await parsedBy(parsed.map((it) => [it.size]))).toBeGreaterThan(6000);
+  expect(await parsedBy(parsed.map((it) => [it.size]))).toBeGreaterThan(4500);
 });

@@ -52,8 +52,8 @@ export class ParsedTexts {
   }
 
   /**
-   * For the first `count` of the rows. With `isNextOdd`, the kernel finds no object in the next one.
-   * With `mayLack`, a missing text stands for an empty object.
+   * For the first `count` of the rows. With `isNextOdd`, the kernel finds no object in the next
+   * one. With `mayLack`, a missing text stands for an empty object.
    */
   of(
     texts: TextColumn,

@@ -18,6 +18,8 @@ const time = orOther(
     ),
   ),
 );
+const year = orOther(fc.constantFrom(0, 99, 100, 1900, 2024, 2024.5, 10_000));
+const datePart = orOther(fc.constantFrom(-1, 0, 1, 1, 2, 11, 12, 29, 31, 61, 1.5));
 const text = fc.stringMatching(/^[a,é]{0,20}$/);
 const name = orOther(fc.constantFrom("a", "b", "1", "0", "__proto__", "toString"));
 const separator = orOther(fc.constantFrom(",", ",,", "a", "é"));
@@ -47,6 +49,8 @@ test.each([
   ["parseInt", [numeral, orOther(fc.constantFrom(10, 16))]],
   ["Object.fromEntries", [orOther(fc.array(orOther(fc.tuple(name, other)), { maxLength: 4 }))]],
   ["Date.parse", [time]],
+  ["Date.UTC", [year, datePart, datePart]],
+  ["Date.UTC", [year, ...Array(6).fill(datePart)]],
   ["new Date", [time]],
   ["toLocaleDateString", [orOther(fc.date()), locale, ofDates]],
   ["toLocaleTimeString", [orOther(fc.date()), locale, ofDates]],

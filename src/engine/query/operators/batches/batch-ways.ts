@@ -39,9 +39,22 @@ export function mappedOf(
   return count === rows.length ? result : { ...result, left: rows.subarray(count), refusesNext };
 }
 
-/** Whether so many first rows pay as a batch. Some operators also pass over the rows before. */
-export function isWorthBatch(rows: Int32Array, count: number): boolean {
-  return count >= 32 + rows[0]! / 32;
+/**
+ * A further batch costs what so many rows save. Some operators also pass over the rows before it.
+ */
+const BATCH_COST_ROWS = 32;
+const CREDIT_ROWS_MAX = 4096;
+
+/** Decides whether odd rows are rare enough to end a batch at each. */
+export class OddRows {
+  #credit = CREDIT_ROWS_MAX / 4;
+
+  /** For the first `count` of these rows. False if all rows should be refused instead. */
+  allows(rows: Int32Array, count: number, isNextOdd: boolean): boolean {
+    const cost = isNextOdd ? BATCH_COST_ROWS + rows[0]! / BATCH_COST_ROWS : 0;
+    this.#credit = Math.max(0, Math.min(CREDIT_ROWS_MAX, this.#credit + count - cost));
+    return !isNextOdd || (count > 0 && this.#credit > 0);
+  }
 }
 
 /** After so many refusals in a row, one batch in `RETRY_BATCHES` is tried. */
@@ -110,7 +123,9 @@ export class BatchWays {
     return push;
   }
 
-  /** Gives the rows of batches to `push` one by one. With `uses`, they may have only these fields. */
+  /**
+   * Gives the rows of batches to `push` one by one. With `uses`, they may have only these fields.
+   */
   asRecords(id: number, push: Push, uses?: FieldUses): Taker {
     const loop = recordsLoop(this.#progress, id, this.#eachOf?.(push) ?? push, uses);
     const collectors = this.collectors.get(id) ?? [];

@@ -10,7 +10,7 @@ import {
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { Expression } from "../../expressions/expression.ts";
 import type { Projection } from "../../physical/projections.ts";
-import { type ChangeBatch, isWorthBatch, mappedOf } from "../batches/batch-ways.ts";
+import { type ChangeBatch, mappedOf, OddRows } from "../batches/batch-ways.ts";
 import { asBatch } from "../batches/columns.ts";
 import { gathered } from "../batches/gathered.ts";
 import { type HeldResults, ResultColumn } from "../batches/result-column.ts";
@@ -54,7 +54,7 @@ export function compiledMap(e: Expression, host: LoopHost, options: MapOptions):
   plansByExpression.set(e, plans);
   const held: HeldResults = { bytes: 0, hasChangeable: false };
   const passed = gives === "one" ? undefined : { count: 0, rows: new Int32Array(BATCH_ROWS_MAX) };
-  const copies = new ReusingBudget();
+  const [copies, odd] = [new ReusingBudget(), new OddRows()];
   const buffers = new Map<number, Result>();
   const varied = variedByExpression.get(e) ?? [];
   variedByExpression.set(e, varied);
@@ -102,16 +102,16 @@ export function compiledMap(e: Expression, host: LoopHost, options: MapOptions):
     const hasFailed = count === undefined;
     if (count === undefined) {
       const full = results.findIndex((it) => "isFull" in it && it.isFull);
-      const failed = host.progress.read().ordinal - base;
-      count = full < 0 && plan.loop!.keepsEarlierRows ? batch.rows.indexOf(failed) : 0;
       if (full >= 0) {
         varied.push(full);
         buffers.clear();
         return change(batch, base);
       }
-      if (!isWorthBatch(batch.rows, count)) return void results.forEach(forgetRows);
+      const failed = host.progress.read().ordinal - base;
+      count = plan.loop!.keepsEarlierRows ? batch.rows.indexOf(failed) : 0;
       while (passed?.rows[passed.count - 1] === failed) passed.count--;
     }
+    if (!odd.allows(batch.rows, count, hasFailed)) return void results.forEach(forgetRows);
     const origins = passed?.rows.subarray(0, passed.count) ?? batch.rows.subarray(0, count);
     const rows = gives === "listed" ? rowRange(0, origins.length) : origins;
     const computed = results.map((it, at): Column => {

@@ -21,7 +21,7 @@ import {
 import type { WholeGraph } from "../../physical/add-writers.ts";
 import { functionsAt, type Operator } from "../../physical/operators.ts";
 import { resultUse } from "../../physical/used-fields.ts";
-import { type ChangeBatch, isWorthBatch, mappedOf } from "../batches/batch-ways.ts";
+import { type ChangeBatch, mappedOf, OddRows } from "../batches/batch-ways.ts";
 import { asBatch, asColumn, columnAt, columnOf, listOf } from "../batches/columns.ts";
 
 /** The kernel also passes over the rows that are not selected. */
@@ -51,6 +51,7 @@ export function withParsedJson(
   const parser = lookedAt && ParsedTexts.open(lookedAt);
   const change = parser && compile(e!);
   if (parser === undefined || change === undefined) return undefined;
+  const odd = new OddRows();
   return (batch, base) => {
     const [{ rows }, source] = [batch, columnAt(batch, path)];
     const texts = source && withoutNull(source);
@@ -59,7 +60,7 @@ export function withParsedJson(
     // A filter is evaluated once for each entry of a dictionary.
     if (isSparse || (texts.codes && operator.kind === "filter")) return undefined;
     const parsed = parser.of(texts, rows, mayLack);
-    if (parsed?.isNextOdd && !isWorthBatch(rows, parsed.count)) return undefined;
+    if (parsed && !odd.allows(rows, parsed.count, parsed.isNextOdd)) return undefined;
     const both = parsed && columnOf(listOf([asColumn(batch), parsed.column]));
     const result = both && change(asBatch(both, rows.subarray(0, parsed.count)), base);
     if (result === undefined) return undefined;

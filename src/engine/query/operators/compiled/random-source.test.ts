@@ -185,9 +185,12 @@ function check(f: UserFunction, e: Expression, records: Column, other: Column): 
       filtered.text,
       outcome((scope) => rows.filter((row) => f(valueAt(records, row), scope))).text,
     );
+    // A map may end before a row that fails.
+    let done = rows;
     const mapped = outcome((scope) => {
-      const column = asColumn(compiledMap(e, { progress, scope }, PURE)(batch, 0)!);
-      return Array.from(rows, (row) => withIdentities(valueAt(column, row)));
+      const result = compiledMap(e, { progress, scope }, PURE)(batch, 0)!;
+      done = result.rows;
+      return Array.from(done, (row) => withIdentities(valueAt(asColumn(result), row)));
     });
     if (!filtered.fails) seen.filtered++;
     // A map may leave a batch to the function.
@@ -196,7 +199,7 @@ function check(f: UserFunction, e: Expression, records: Column, other: Column): 
     same(
       "the map",
       mapped.text,
-      outcome((scope) => Array.from(rows, (row) => withIdentities(f(valueAt(records, row), scope))))
+      outcome((scope) => Array.from(done, (row) => withIdentities(f(valueAt(records, row), scope))))
         .text,
     );
   }
@@ -232,15 +235,17 @@ function checkSpeculation(f: UserFunction, e: Expression, records: Column, good:
 
 function checkFlatMap(f: UserFunction, e: Expression, records: Column, good: Int32Array): void {
   for (const rows of [good, ROWS]) {
+    let done = 0;
     const flattened = outcome((scope) => {
       const host = { progress: new ProgressCells(), scope };
       const batch = compiledFlatMap(e, host, PURE)!(asBatch(records, rows), 0)!;
+      done = rows.length - (batch.left?.length ?? 0);
       return Array.from(batch.rows, (row) => withIdentities(valueAt(asColumn(batch), row)));
     });
     if (flattened.fails) continue;
     seen.flattened++;
     const expected = outcome((scope) =>
-      [...rows]
+      [...rows.subarray(0, done)]
         .flatMap((row) => [...(f(valueAt(records, row), scope) as unknown[])])
         .map(withIdentities),
     );
@@ -261,7 +266,7 @@ function checkSkipped(f: UserFunction, e: Expression, records: Column, good: Int
     for (const map of [unused, none])
       expect(map(asBatch(records, Int32Array.of(row)), 0), `${f}`).toBeUndefined();
   const batch = some(asBatch(records, good), 0);
-  if (batch === undefined) return;
+  if (batch === undefined || batch.left) return;
   seen.fused++;
   const kept = Array.from(good, (row) => Object(valueAt(records, row))).filter((it) => it.n);
   const values = Array.from(batch.rows, (row) => Object(valueAt(asColumn(batch), row)).v);
@@ -304,7 +309,7 @@ function checkUnpivot(f: UserFunction, e: Expression, records: Column, good: Int
   const host = { progress: new ProgressCells(), scope: {} };
   const unpivot = compiledFlatMap({ kind: "array", args }, host, PURE);
   const batch = unpivot?.(asBatch(records, good), 0);
-  if (batch === undefined) return;
+  if (batch === undefined || batch.left) return;
   seen.unpivoted++;
   const expected = [...good].flatMap((row) => {
     const record = valueAt(records, row) as Record<string, unknown>;
@@ -313,7 +318,9 @@ function checkUnpivot(f: UserFunction, e: Expression, records: Column, good: Int
   expect(shown(Array.from(batch.rows, (row) => valueAt(asColumn(batch), row))), `${f}`).toBe(
     shown(expected),
   );
-  if (good.length < ROWS.length) expect(unpivot!(asBatch(records, ROWS), 0)).toBeUndefined();
+  const partial = unpivot!(asBatch(records, ROWS), 0);
+  const done = partial ? ROWS.length - (partial.left?.length ?? 0) : 0;
+  expect(good.subarray(0, done)).toEqual(ROWS.subarray(0, done));
 }
 
 test("expressions, types, used fields and compiled loops agree with the function", async () => {

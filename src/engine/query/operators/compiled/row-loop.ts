@@ -35,7 +35,10 @@ export interface LoopHost {
 /** The expressions whose substrings are strings, since their texts have not suited the cutters. */
 export const uncut: WeakSet<Expression> = new WeakSet();
 
-/** Undefined if the values of this layout may run code of the user's. `key` stands for it in `uncut`. */
+/**
+ * Undefined if the values of this layout may run code of the user's. `key` stands for it in
+ * `uncut`.
+ */
 export function bind(given: Expression, input: Slot, key: Expression = given): Bound | undefined {
   const simple = withoutChosenRecords(simplify(given, input.type, DATA), input.type);
   const fused = fusedLoops(withIndexedSearches(simple), input);

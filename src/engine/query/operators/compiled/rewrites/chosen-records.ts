@@ -1,6 +1,7 @@
 /**
- * A helper such as `parse(line)` gives one of several literals, or null. This moves the tests of such
- * a record, and the reads of its fields, into the branches of the choice, so that it is not made.
+ * A helper such as `parse(line)` gives one of several literals, or null. This moves the tests of
+ * such a record, and the reads of its fields, into the branches of the choice, so that it is not
+ * made.
  */
 
 import {

@@ -67,7 +67,9 @@ export function memberOf(all: ReadonlySet<unknown>): Match {
 /** From this byte on, characters may sort otherwise in UTF-8 than in JavaScript. */
 const REORDERED_LEAD = 0xee;
 
-/** Below, at or above 0, as the strings compare. NaN if one is missing, as `<` and `>` then fail. */
+/**
+ * Below, at or above 0, as the strings compare. NaN if one is missing, as `<` and `>` then fail.
+ */
 export function compareTexts(
   one: Uint8Array,
   start: number,

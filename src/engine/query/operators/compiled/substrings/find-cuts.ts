@@ -1,6 +1,6 @@
 /**
- * Finds the *cuts* of an expression: the values that are a range of a text column's bytes, or a list
- * of such. A cut has a slot as a column does, so all that works on bytes works on it too.
+ * Finds the *cuts* of an expression: the values that are a range of a text column's bytes, or a
+ * list of such. A cut has a slot as a column does, so all that works on bytes works on it too.
  */
 
 import { isWellFormed } from "../../../../../api/codec/wtf8.ts";

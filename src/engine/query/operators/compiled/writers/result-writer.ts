@@ -55,10 +55,10 @@ export class ResultWriter extends ColumnWriter {
   #storeItem(record: Expression, store: () => void): void {
     for (const step of stepsOf(record)) this.step(step);
     this.#site++;
-    this.place = this.variable("passed.count++");
     // A loop ends only between rows, so one with too many results goes to the user's function.
-    const isFull = `${this.place} === ${BATCH_ROWS_MAX} || held.bytes > ${4 * HELD_BYTES_MAX}`;
+    const isFull = `passed.count === ${BATCH_ROWS_MAX} || held.bytes > ${4 * HELD_BYTES_MAX}`;
     this.line(`if (${isFull}) throw row;`);
+    this.place = this.variable("passed.count++");
     this.line(`passed.rows[${this.place}] = row;`);
     store();
   }

@@ -7,7 +7,7 @@ import { readWtf8 } from "../../../../api/codec/wtf8.ts";
 import { ByteViews } from "../../../../base/bytes/byte-views.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 
-const SLOT_BITS = 9;
+const SLOT_BITS = 8;
 /** Comparing a longer text costs as much as making it. */
 const TEXT_BYTES_MAX = 40;
 const KEY_WORDS = 1 + TEXT_BYTES_MAX / 4;
@@ -16,10 +16,12 @@ const SPREAD = 0x9e3779b1 | 0;
 const MISSES_MAX = 512;
 const RESTING_READS = 64 * MISSES_MAX;
 
+/** All fields share it, since it keeps its buffers in memory. */
+const views = new ByteViews();
+
 export class RecentTexts {
   /** For each text: its length in bytes, its last word, and its other words. */
   readonly #keys = new Int32Array(KEY_WORDS << SLOT_BITS);
-  readonly #views = new ByteViews();
   readonly #texts: string[] = new Array<string>(1 << SLOT_BITS).fill("");
   #hits = 0;
   #misses = 0;
@@ -32,7 +34,7 @@ export class RecentTexts {
       if (this.#resting > 0) this.#resting--;
       return readWtf8(bytes, start, end);
     }
-    const view = this.#views.of(bytes);
+    const view = views.of(bytes);
     let last = 0;
     if (length >= 4) last = view.getInt32(end - 4, true);
     else for (let at = start; at < end; at++) last = (last << 8) | view.getUint8(at);

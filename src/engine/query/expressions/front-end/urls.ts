@@ -5,21 +5,21 @@ import { URL_PARTS } from "../quick/urls.ts";
 import { childrenOf, nodesOf, transform } from "../walk.ts";
 
 /** The text, and perhaps the base. */
-type Given = readonly Expression[];
+type UrlArguments = readonly Expression[];
 
 /** Undefined unless `e` is such an object. */
-function textOf(e: Expression): Given | undefined {
+function argumentsOf(e: Expression): UrlArguments | undefined {
   const args = e.kind === "call" && e.name === "new URL" ? e.args : [];
   return args.length === 1 || args.length === 2 ? args : undefined;
 }
 
-function reading(name: string, [text, ...base]: Given, part: Expression): Expression {
+function reading(name: string, [text, ...base]: UrlArguments, part: Expression): Expression {
   return call(name, text!, part, ...base);
 }
 
 /** `of[name]`, if that is a part of a URL. */
 export function urlPartOf(of: Expression, name: string): Expression | undefined {
-  const text = textOf(of);
+  const text = argumentsOf(of);
   return text && URL_PARTS.test(name) ? reading("urlPart", text, constant(name)) : undefined;
 }
 
@@ -35,21 +35,21 @@ export function urlParameterOf(
   return method === "get" ? value : operator("!==", value, constant(null));
 }
 
-function parametersOf(e: Expression): Given | undefined {
-  return e.kind === "field" && e.name === "searchParams" ? textOf(e.of) : undefined;
+function parametersOf(e: Expression): UrlArguments | undefined {
+  return e.kind === "field" && e.name === "searchParams" ? argumentsOf(e.of) : undefined;
 }
 
 /** Replaces the steps that make a URL by checks of its text, unless the object is needed. */
 export function withoutUrls(root: Expression): Expression {
-  if (!nodesOf(root).some(textOf)) return root;
+  if (!nodesOf(root).some(argumentsOf)) return root;
   const checked = (step: Expression): Expression => {
     const of = step.kind === "check" && step.name !== "array" ? step.args[0]! : step;
-    const text = textOf(of) ?? parametersOf(of);
+    const text = argumentsOf(of) ?? parametersOf(of);
     return text ? reading("urlPart", text, constant("protocol")) : step;
   };
   const result = transform(root, (e) => {
     if (e.kind !== "sequence") return e;
     return { ...e, args: [...childrenOf(e).slice(0, -1).map(checked), e.args.at(-1)!] };
   });
-  return nodesOf(result).some(textOf) ? root : result;
+  return nodesOf(result).some(argumentsOf) ? root : result;
 }

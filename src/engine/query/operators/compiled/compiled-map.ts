@@ -32,6 +32,7 @@ type Result =
   | ResultDecimals
   | ResultColumn;
 
+/** So many rows show whether the filters after a map are selective. */
 const TRIED_ROWS = 512;
 
 const plansByExpression = new WeakMap<Expression, Plans<MapPlan | undefined>>();

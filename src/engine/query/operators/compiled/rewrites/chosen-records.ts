@@ -58,17 +58,17 @@ export function withoutChosenRecords(root: Expression, inputType: ValueType): Ex
     }
     const name = "name" in e ? e.name : "";
     // Any truthy value answers these as a record does.
-    const stand = (it: Expression) => (it.kind === "object" ? constant(true) : it);
-    if (/^(!|\?:|present)$/.test(name)) return withChildren(e, [each(stand), ...others]);
+    const withTrue = (it: Expression) => (it.kind === "object" ? constant(true) : it);
+    if (/^(!|\?:|present)$/.test(name)) return withChildren(e, [each(withTrue), ...others]);
     if (name === "&&")
       return operator(
         "?:",
-        each(stand),
+        each(withTrue),
         others[0]!,
         each((it) => (isMissing(it) ? it : FAILURE)),
       );
     const asksIfMissing = /^[=!]==?$/.test(name) && isMissing(others[0]!);
-    return asksIfMissing ? withChildren(e, [each(stand), ...others]) : e;
+    return asksIfMissing ? withChildren(e, [each(withTrue), ...others]) : e;
   });
 }
 

@@ -30,7 +30,8 @@ export function fusedFilter(
   inputType: ValueType,
 ): Expression | undefined {
   if (has(record, "count") || mayNotEnd(record)) return undefined;
-  const test = withOutcomes(record, (it) => testOf(it, predicates.flatMap(conjunctsOf), inputType));
+  const conjuncts = predicates.flatMap(conjunctsOf).filter((it) => !holdsForObjects(it));
+  const test = withOutcomes(record, (it) => testOf(it, conjuncts, inputType));
   const isSpared = (e: Expression) => /^(call|loop)$/.test(e.kind) && !nodesOf(test).includes(e);
   if (outcomesOf(test).every((it) => it === TRUE) || !nodesOf(record).some(isSpared))
     return undefined;
@@ -42,7 +43,7 @@ export function fusedFilter(
 function testOf(e: Expression, conjuncts: readonly Expression[], type: ValueType): Expression {
   if (e.kind !== "object") return TRUE;
   const tests: Expression[] = [];
-  for (const conjunct of conjuncts.filter((it) => !holdsForObjects(it))) {
+  for (const conjunct of conjuncts) {
     let isKnown = true;
     const test = transform(conjunct, (it, original) => {
       // The record may have the same loop.

@@ -1,6 +1,6 @@
 /**
- * Find the bytes of substrings while a loop runs. Each leaves starts and lengths in its `places`.
- * It calls `stop` if strings would be faster, or if a substring has half of a surrogate pair.
+ * A cutter finds the bytes of substrings while a loop runs. It calls `stop` if strings would be
+ * faster, or if a substring has half of a surrogate pair.
  */
 
 import { isWellFormed } from "../../../../../api/codec/wtf8.ts";

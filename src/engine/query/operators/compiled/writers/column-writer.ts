@@ -125,13 +125,8 @@ export class ColumnWriter extends DecimalWriter {
     if (e.kind === "field")
       return this.#lengthOf(e) ?? this.#splitPart(e.of, e.name) ?? super.write(e);
     if (e.kind === "check" && this.#splitPart(e.args[0]!, "0")) return "undefined";
-    return (
-      (e.kind === "operator"
-        ? (this.ofMatch(e) ?? this.#operator(e))
-        : e.kind === "call"
-          ? this.#call(e)
-          : undefined) ?? super.write(e)
-    );
+    if (e.kind === "operator") return this.ofMatch(e) ?? this.#operator(e) ?? super.write(e);
+    return (e.kind === "call" && this.#call(e)) || super.write(e);
   }
 
   #byMemo(e: Expression, type: ValueType, dependency: Dependency): string {
@@ -229,7 +224,7 @@ export class ColumnWriter extends DecimalWriter {
     return this.shared(`${this.constant(match)}(${this.bytes(e)})`);
   }
 
-  /** Only a text with one of the pattern's literals becomes a string. */
+  /** Unless its bytes are matched, only a text with a literal of the pattern becomes a string. */
   #test(pattern: RegExp, e: Expression): string | undefined {
     if (this.slot(e)?.kind !== "text") return undefined;
     if (this.bound.stopCutting && asciiMatcher(pattern)?.isAnchored)

@@ -92,11 +92,8 @@ export class SubstringWriter extends ItemWriter {
   protected ofMatch({ name, args: [match, other] }: ExpressionOf<"operator">): string | undefined {
     if (this.#cuts.get(match!)?.kind !== "match") return undefined;
     if (name === "&&") return this.value(operator("?:", match!, other!, constant(null)));
-    return name === "==="
-      ? this.isMissing(match!)
-      : name === "!=="
-        ? this.truth(match!)
-        : undefined;
+    if (name === "===") return this.isMissing(match!);
+    return name === "!==" ? this.truth(match!) : undefined;
   }
 
   /** `pattern.test(text)`, for one that has an `asciiMatcher`. */

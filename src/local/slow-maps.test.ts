@@ -66,6 +66,17 @@ describe("a slow map", () => {
     expect(shares.of(1)).toMatchObject({ start: 55, end: ALL });
   });
 
+  it("is not divided once only its first record has turned out to be slow", () => {
+    const maps = new SlowMaps(new MapShares([splitOf(1_000_000)]));
+    const slot = new FakeSlot();
+    maps.began(0, slot);
+    for (let nowMs = 0; nowMs <= 2000; nowMs += 100) {
+      slot.ordinal = Math.max(0, 100 * (nowMs - 1000));
+      maps.observe(nowMs);
+    }
+    expect(maps.divide(2050)).toBe(false);
+  });
+
   it("is not divided if its time goes into reading, which a new task would repeat", () => {
     expect(watched((ms) => Math.floor(ms / 200), 2000, 1).maps.divide(2050)).toBe(false);
   });

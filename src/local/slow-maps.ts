@@ -58,6 +58,8 @@ export class SlowMaps {
   readonly #running = new Map<number, Running>();
   /** The average time of a record of this step. Undefined until a slow task is found. */
   #recordMs: number | undefined;
+  /** The task in which it was measured. */
+  #slowTask: number | undefined;
   /**
    * The average size of a record of this step. Undefined until a slow task has finished a record.
    */
@@ -101,8 +103,10 @@ export class SlowMaps {
       if (!reading) running.mappingMs += nowMs - (running.observedMs ?? nowMs);
       running.observedMs = nowMs;
       const recordMs = running.mappingMs / (ordinal - start + 1);
+      // The first record may have waited for something, such as a side that is loaded.
+      if (recordMs < RECORD_MS_MIN && task === this.#slowTask) this.#recordMs = undefined;
       if (running.mappingMs < AGE_MS_MIN || recordMs < RECORD_MS_MIN) continue;
-      this.#recordMs = recordMs;
+      [this.#recordMs, this.#slowTask] = [recordMs, task];
       if (ordinal > start && bytes > 0) this.#recordBytes = bytes / (ordinal - start);
     }
   }

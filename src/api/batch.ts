@@ -102,6 +102,8 @@ export interface ValueColumn {
   readonly decimals?: Decimals | undefined;
   /** Set if the values are these integers with so many more zeros, which no double holds. */
   readonly padded?: { readonly unscaled: NumberColumn; readonly zeros: number } | undefined;
+  /** Set if the values are the texts of these times, which end after the day at midnight. */
+  readonly days?: Float64Array | undefined;
   /** Set if the values are such bigints or dates. */
   readonly longs?: Longs | undefined;
 }

@@ -61,9 +61,10 @@ const KINDS = {
   decimal: 7,
   optionalBigint: 8,
   nanos: 9,
-  values: 10,
-  skip: 11,
-  raw: 12,
+  day: 10,
+  values: 11,
+  skip: 12,
+  raw: 13,
 } as const;
 const CELL_NUMBERS = 6;
 /** Lines are moved to the part when they have this size, so they stay in the processor's caches. */
@@ -184,7 +185,8 @@ export class BatchLines {
     const column = withoutNull(cell);
     if (column.kind === "text") return [KINDS.text, ...placed.placeTexts(column)];
     if (column.kind !== "values") return [KINDS[column.kind], placed.placeRows(column.values)];
-    const { decimals, longs } = column;
+    const { decimals, longs, days } = column;
+    if (days) return [KINDS.day, placed.placeRows(days)];
     if (longs)
       return [
         longs.kind === "date" ? KINDS.nanos : KINDS.optionalBigint,

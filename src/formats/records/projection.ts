@@ -3,7 +3,7 @@
  * verbatim column, or the text of a type that prints differently from its JavaScript value.
  */
 
-import { type Batch, type Column, valueAt } from "../../api/batch.ts";
+import { type Batch, type Column, valueAt, withoutNull } from "../../api/batch.ts";
 import { fieldNames, isScalar } from "../../types/data-type.ts";
 import { type Conversion, scalarOf } from "../../types/scalars.ts";
 import { type Row, rowMaker, rowValues } from "../rows/make-row.ts";
@@ -11,8 +11,6 @@ import { twinOf } from "../rows/twins.ts";
 import { plannedFields } from "./column-types.ts";
 import { type Destination, isTyped } from "./destination.ts";
 import type { RecordEncoder } from "./record-encoder.ts";
-
-const DAYS_MAX = 50_000;
 
 /** Without `usesTwins`, the twins are only left out. */
 export function projected<Encoded>(
@@ -70,8 +68,6 @@ function renamed(names: readonly string[], sources: readonly string[]): Change {
 }
 
 function printed(printers: ReadonlyMap<string, Conversion>): Change {
-  // Days are the only dates that have a printer, and they repeat.
-  const days = new Map<number, unknown>();
   return {
     record(row) {
       const copy = { ...row };
@@ -83,14 +79,12 @@ function printed(printers: ReadonlyMap<string, Conversion>): Change {
       const columns = batch.columns.map((column, index): Column => {
         const print = printers.get(batch.names[index]!);
         if (print === undefined) return column;
-        if (column.kind !== "date")
-          return { kind: "values", at: (row) => print(valueAt(column, row)) };
-        const at = (row: number): unknown => {
-          const time = column.values[row]!;
-          if (days.size > DAYS_MAX) days.clear();
-          return days.get(time) ?? days.set(time, print(valueAt(column, row))).get(time);
-        };
-        return { kind: "values", at, isPrimitive: true };
+        const at = (row: number) => print(valueAt(column, row));
+        const dates = withoutNull(column);
+        // Days are the only dates that have a printer.
+        return dates.kind === "date"
+          ? { kind: "values", at, isPrimitive: true, days: dates.values }
+          : { kind: "values", at };
       });
       return { ...batch, columns };
     },

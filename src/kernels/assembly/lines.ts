@@ -34,12 +34,17 @@ const DECIMAL = 7;
 /** In these two, the least integer stands for a missing value. */
 const OPTIONAL_BIGINT = 8;
 const NANOS = 9;
+/** Times at midnight, of which it writes the date. */
+const DAY = 10;
 /** It skips the next cell if the byte at `places` for the row's code at `values` is 1. */
-const SKIP = 11;
+const SKIP = 12;
 /** Texts that are written as they are. */
-const RAW = 12;
+const RAW = 13;
 const TRUE: u64 = 0x65757274;
 const FALSE: u64 = 0x65736c6166;
+
+const DAY_MS: f64 = 86_400_000;
+const DAY_BYTES: usize = 10;
 
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
@@ -163,6 +168,16 @@ export function write(
         store<u8>(at, QUOTE);
         end = writeNanos(at + u32(isJson), value);
         if (isJson) store<u8>(end++, QUOTE);
+      }
+    } else if (kind === DAY) {
+      const time = load<f64>(values + (row << 3));
+      if (Number.isNaN(time)) {
+        store<u32>(at, missing);
+        end = at + missingBytes;
+      } else if (floor(time / DAY_MS) * DAY_MS === time) {
+        store<u8>(at, QUOTE);
+        if (writeTime(at + u32(isJson), time) !== 0) end = at + u32(isJson) + DAY_BYTES;
+        if (isJson && end !== 0) store<u8>(end++, QUOTE);
       }
     } else if (kind === JSON_TEXT) {
       const from = load<u32>(values + row * load<u32>(cell, PLACES));

@@ -126,12 +126,13 @@ Object.defineProperty(Decimal.prototype, Symbol.for("nodejs.util.inspect.custom"
   },
 });
 
-/** Most operands that are no decimals are a few literals, and parsing one takes 250 ns. */
-const literals = new Map<DecimalLike, Decimal>();
+/** Most operands that are strings are a few literals, and parsing one takes 250 ns. */
+const literals = new Map<string, Decimal>();
 const LITERALS_MAX = 64;
 
 function operandOf(value: DecimalLike): Decimal {
-  const known = value instanceof Decimal ? value : literals.get(value);
+  if (typeof value !== "string") return Decimal.from(value);
+  const known = literals.get(value);
   if (known !== undefined) return known;
   if (literals.size === LITERALS_MAX) literals.clear();
   return literals.set(value, Decimal.from(value)).get(value)!;
@@ -154,6 +155,8 @@ export function decimalOf(value: unknown): Decimal | undefined {
   if (value instanceof Decimal) return value;
   if (typeof value === "bigint" || Number.isSafeInteger(value))
     return new Decimal(BigInt(value as number), 0);
+  const short = typeof value === "number" ? shortDecimal(value) : undefined;
+  if (short !== undefined) return short;
   const isSpelt = typeof value === "string" || typeof value === "number";
   const match = isSpelt ? DECIMAL.exec(String(value)) : null;
   if (match === null) return undefined;
@@ -162,6 +165,16 @@ export function decimalOf(value: unknown): Decimal | undefined {
   if (scale > SCALE_MAX) return undefined;
   const digits = BigInt(`${sign}${whole}${fraction}`);
   return scale < 0 ? new Decimal(digits * powerOfTen(-scale), 0) : new Decimal(digits, scale);
+}
+
+/** No other decimal of up to `EXACT_DIGITS` digits rounds to the same number, so it prints as this. */
+function shortDecimal(value: number): Decimal | undefined {
+  for (let scale = 1; scale <= EXACT_DIGITS; scale++) {
+    const digits = Math.round(value * EXACT_POWERS[scale]!);
+    if (!(Math.abs(digits) < 10 ** EXACT_DIGITS)) break;
+    if (digits / EXACT_POWERS[scale]! === value) return new Decimal(BigInt(digits), scale);
+  }
+  return undefined;
 }
 
 /** The digits of a decimal at another scale; undefined if it would have to be rounded. */

@@ -116,7 +116,15 @@ export class SizeGuesses {
     }, 1);
   }
 
-  choose({ how, parents, isRuntimeFilter }: OperatorOf<"join">): JoinChoice {
+  /** Whether a runtime filter would have many keys, and is expected to drop few rows. */
+  #filtersInVain(join: Operator, keys: StoredSize, probing: StoredSize): boolean {
+    const hasManyKeys = 4 * keys.records > probing.records;
+    const isEstimated = this.#sizes.estimates?.has(join.id) === true;
+    return hasManyKeys && isEstimated && this.of(join).records > 0.8 * probing.records;
+  }
+
+  choose(join: OperatorOf<"join">): JoinChoice {
+    const { how, parents, isRuntimeFilter } = join;
     if (isRuntimeFilter) return { kind: "broadcast", side: 1 };
     if (how === "fullJoin") return { kind: "shuffle" };
     const [left, right] = ([0, 1] as const).map((side) => {
@@ -150,6 +158,7 @@ export class SizeGuesses {
       build === larger && !larger.followsShuffle && larger.weight > BROADCAST_RECORDS_MAX;
     if (build !== undefined && !(filters && isDoubtful))
       return { kind: "broadcast", side: build.side };
-    return filters ? { kind: "filtered", side: smaller.side } : { kind: "shuffle" };
+    if (!filters || this.#filtersInVain(join, smaller, larger)) return { kind: "shuffle" };
+    return { kind: "filtered", side: smaller.side };
   }
 }

@@ -5,7 +5,7 @@ import { MIB } from "../../../base/limits.ts";
 import { csv } from "../../../formats/csv/csv.ts";
 import { resolvePlan } from "../logical/resolve.ts";
 import { addWriters } from "./add-writers.ts";
-import type { StoredSize } from "./join-choice.ts";
+import { SizeGuesses, type StoredSize } from "./join-choice.ts";
 import { lower } from "./lower.ts";
 import type { Operator } from "./operators.ts";
 import { planGraph } from "./plan-graph.ts";
@@ -169,4 +169,21 @@ describe("addWriters", () => {
     expect(await fieldsOf(big.filter((row) => row.id > 0).select("key"))).toEqual([["id", "key"]]);
     expect(await fieldsOf(big.filter((row) => "id" in row).select("key"))).toEqual([undefined]);
   });
+});
+
+test("a shuffle join has no runtime filter of many keys that most rows would pass", async () => {
+  const graph = await graphOf(big.join(other, "key", "id"));
+  const join = graph.operators.find((it) => it.kind === "join")!;
+  const [left, right] = join.parents as [Operator, Operator];
+  const choiceFor = (matches: number) => {
+    const estimates = new Map([
+      [left.id, 9e6],
+      [join.id, matches],
+    ]);
+    const stored = new Map([[right, { records: 3e6, bytes: GIB }]]);
+    return new SizeGuesses([left, join], stored, { sourceBytes: [GIB, GIB], estimates }).choose(
+      join,
+    ).kind;
+  };
+  expect([choiceFor(3e6), choiceFor(9e6)]).toEqual(["filtered", "shuffle"]);
 });

@@ -42,6 +42,8 @@ export type FastPath =
   | "refused rows"
   | "scanned keys"
   | "side columns"
+  | "blanked columns"
+  | "computed decimals"
   | "side lookups"
   | "sort ranges"
   | "spread columns"

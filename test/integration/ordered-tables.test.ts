@@ -74,7 +74,7 @@ test.each(KEYS)("a broadcast side is searched by %s", async (_, hasBatches, key,
     const expected = `${output},`.repeat(COPIES);
     expect(`${await ids(table).toArray(OPTIONS)},` === expected).toBe(true);
   }
-  if (hasBatches) expect(found).toBeGreaterThan(COPIES * rows.length);
+  if (hasBatches) expect(found).toBeGreaterThan((joins.length - 1) * COPIES * rows.length);
 });
 
 test("a broadcast side refuses keys and bounds of different types", async () => {

@@ -29,6 +29,7 @@ const [PLAIN_TOTAL_MAX, PLAIN_FACTOR_MAX] = [1e15, 1e22];
 
 /** In the place of a state's count: a scale and digits follow, and nothing else. */
 const DIGITS = -2;
+const NO_PARTS: readonly number[] = [];
 
 class Sum extends Moments {
   /** By group: the sum of its bigints and decimals. A state that has one has a negative count. */
@@ -93,9 +94,12 @@ class Sum extends Moments {
 
   #addDigits(): void {
     if (this.#scale === undefined) return;
-    const digits = BigInt(this.#digits);
-    this.add(0, this.#scale < 0 ? digits : new Decimal(digits, this.#scale));
+    this.add(0, this.#exactDigits(this.#scale));
     this.#scale = undefined;
+  }
+
+  #exactDigits(scale: number): Exact {
+    return scale < 0 ? BigInt(this.#digits) : new Decimal(BigInt(this.#digits), scale);
   }
 
   override merge(from: StateReader): void {
@@ -117,6 +121,8 @@ class Sum extends Moments {
   }
 
   finish(): unknown {
+    if (this.#scale !== undefined && this.counts[0] === 0 && this.#exact.size === 0)
+      return totalOf(NO_PARTS, this.#exactDigits(this.#scale), this.measure, this.#onRounded);
     this.#addDigits();
     if (this.measure.isNullable && this.counts[0] === 0 && this.#exact.size === 0) return undefined;
     const { total } = this.sums;

@@ -14,7 +14,7 @@ import {
 import { mayNotEnd } from "./loops.ts";
 import { SELECTS } from "./standard.ts";
 import { type Inference, infer, typeOf } from "./typing.ts";
-import { ANY, isSureField, type ValueType } from "./value-type.ts";
+import { ANY, isPrimitive, isSureField, type ValueType } from "./value-type.ts";
 import {
   childrenOf,
   field,
@@ -132,6 +132,7 @@ export function simplify(root: Expression, inputType: ValueType, scopeType = ANY
     }
     const typeTest = hasOpaque || failing.has(original) ? undefined : typeTestOf(original, types);
     if (typeTest) return typeTest;
+    if (e.kind === "operator" && e.name === "&&" && is(e.args[0]!, false)) return e.args[0]!;
     const test = e.kind === "operator" && e.name === "?:" ? e.args[0]! : undefined;
     if (test && (is(test, true) || is(test, false))) return childrenOf(e)[is(test, true) ? 1 : 2]!;
     if (test && e.kind === "operator" && !has(e, "count")) return asLogical(e, isBoolean);
@@ -145,8 +146,12 @@ export function simplify(root: Expression, inputType: ValueType, scopeType = ANY
   });
 }
 
-/** For `typeof field === "name"`, if the field has one type where it is not missing. */
+/** For `typeof field === "name"` and `instanceof Date`, if a present field has one type. */
 function typeTestOf(e: Expression, types: Inference["types"]): Expression | undefined {
+  if (e.kind === "call" && e.name === "isDate" && pathOf(e.args[0]!)) {
+    const type = types.get(e.args[0]!);
+    return type && isPrimitive(type.nonNull ?? type) ? constant(false) : undefined;
+  }
   if (e.kind !== "operator" || !/^[=!]==?$/.test(e.name)) return undefined;
   const [asked, name] = e.args as [Expression, Expression];
   const value = asked.kind === "operator" && asked.name === "typeof" ? asked.args[0]! : undefined;

@@ -262,7 +262,8 @@ export class Flow {
     const asRecords = ways.asRecords(operator.id, push, uses);
     if (this.#isCareful && !leavesNoTrace(task.graph, operator))
       return ways.add(push, uses && asRecords);
-    const mayPay = operator.kind === "filter" || ways.takerOf(next) !== undefined;
+    const looksUp = operator.sides.some(({ node }) => node.kind === "map");
+    const mayPay = operator.kind === "filter" || looksUp || ways.takerOf(next) !== undefined;
     const change =
       mayPay &&
       narrowBatches(task, operator, scope, laterFunctions(this.#parts, operator), this.profile);

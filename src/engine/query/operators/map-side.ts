@@ -21,30 +21,31 @@ import { Vector } from "./vectors/vector.ts";
 
 type MapNode = SideNode & { readonly kind: "map" };
 
-interface KeyedRows {
-  readonly keys: Column;
-  readonly records: Column;
-  readonly rows: Int32Array;
+/** Finds the position of a record. */
+interface SideIndex {
+  readonly index: KeyIndex;
+  readonly keyKind: "text" | "number";
 }
 
 export class MapSide {
   readonly size: number;
   readonly #node: MapNode;
   readonly #open: OpenValues;
-  /** The columns, with the field that has the keys, until the `Map` takes their place. */
-  #held: { readonly records: Vector; readonly field: string } | ReadonlyMap<unknown, unknown>;
+  /** The columns, until the `Map` takes their place. */
+  #held: Vector | ReadonlyMap<unknown, unknown>;
+  #index: SideIndex | undefined;
 
   /** `field` is set if the key is known to be that field of a record. */
   constructor(node: MapNode, field: string | undefined, records: Vector, open: OpenValues) {
     this.size = records.length;
     this.#node = node;
     this.#open = open;
-    const hasColumn = field !== undefined && isUniqueColumn(records, field);
-    this.#held = hasColumn ? { records, field } : this.#mapOf(records);
+    if (field !== undefined) this.#index = indexOf(records, (it) => fieldOf(it, field));
+    this.#held = this.#index ? records : this.#mapOf(records);
   }
 
   asMap(): ReadonlyMap<unknown, unknown> {
-    if ("records" in this.#held) this.#held = this.#mapOf(this.#held.records);
+    if (this.#held instanceof Vector) this.#held = this.#mapOf(this.#held);
     return this.#held;
   }
 
@@ -54,34 +55,34 @@ export class MapSide {
   }
 
   /** Undefined unless the keys are all strings or all numbers. */
-  get keyKind(): "text" | "number" | undefined {
-    const held = this.#held;
-    if ("records" in held)
-      return fieldOf(held.records.slice(0, 1), held.field)!.kind as "text" | "number";
-    const keys = [...held.keys()];
-    if (keys.every((it) => typeof it === "string")) return "text";
-    return keys.every((it) => typeof it === "number" && !Number.isNaN(it)) ? "number" : undefined;
+  get index(): SideIndex | undefined {
+    if (this.#index) return this.#index;
+    const keys = [...this.asMap().keys()];
+    if (keys.every((it) => typeof it === "string" || typeof it === "number"))
+      this.#index = indexOf(this.#vectorOf(keys), (it) => it);
+    return this.#index;
   }
 
-  *batches(): Generator<KeyedRows> {
-    const held = this.#held;
-    if ("records" in held) {
-      noteFastPath("side columns", this.size);
-      for (const [records, rows] of slicesOf(held.records))
-        yield { keys: fieldOf(records, held.field)!, records, rows };
-      return;
-    }
-    const [keys, all] = [[...held.keys()], new Vector(new Budget(this.size))];
-    for (const record of held.values()) all.add(record);
-    for (const [records, rows, first] of slicesOf(all))
-      yield { keys: { kind: "values", at: (row) => keys[first + row] }, records, rows };
+  /** The records, in the order of their positions. */
+  batches(): Iterable<Slice> {
+    if (!(this.#held instanceof Vector)) return slicesOf(this.#vectorOf(this.#held.values()));
+    noteFastPath("side columns", this.size);
+    return slicesOf(this.#held);
+  }
+
+  #vectorOf(values: Iterable<unknown>): Vector {
+    const all = new Vector(new Budget(this.size));
+    for (const value of values) all.add(value);
+    return all;
   }
 }
 
-function* slicesOf(all: Vector): Generator<[values: Column, rows: Int32Array, first: number]> {
+type Slice = [values: Column, rows: Int32Array];
+
+function* slicesOf(all: Vector): Generator<Slice> {
   for (let first = 0; first < all.length; first += BATCH_ROWS_USUAL) {
     const end = Math.min(all.length, first + BATCH_ROWS_USUAL);
-    yield [all.slice(first, end), rowRange(0, end - first), first];
+    yield [all.slice(first, end), rowRange(0, end - first)];
   }
 }
 
@@ -91,20 +92,22 @@ function fieldOf(records: Column, name: string): Column | undefined {
   return fields && !fields.present && !fields.isList ? columnNamed(fields, name) : undefined;
 }
 
-/** Whether each record has another string, or each another number, in this field. */
-function isUniqueColumn(all: Vector, name: string): boolean {
+/** Undefined unless each value has another string as its key, or each another number. */
+function indexOf(
+  all: Vector,
+  keysOf: (values: Column) => Column | undefined,
+): SideIndex | undefined {
   const index = new KeyIndex(new Budget(all.length));
-  let kind: Column["kind"] | undefined;
-  for (const [records, rows] of slicesOf(all)) {
-    const keys = fieldOf(records, name);
-    kind ??= keys?.kind;
-    if (keys === undefined || keys.kind !== kind || (kind !== "text" && kind !== "number"))
-      return false;
-    if (presentRows(keys, rows).length < rows.length) return false;
+  let keyKind: SideIndex["keyKind"] | undefined;
+  for (const [values, rows] of slicesOf(all)) {
+    const keys = keysOf(values);
+    if (keys?.kind !== "text" && keys?.kind !== "number") return undefined;
+    keyKind ??= keys.kind;
+    if (keys.kind !== keyKind || presentRows(keys, rows).length < rows.length) return undefined;
     index.add(joinKeys.ofColumn(keys, rows), rows);
   }
   index.finish();
-  return kind !== undefined && index.nexts === undefined;
+  return keyKind && !index.nexts ? { index, keyKind } : undefined;
 }
 
 /** @throws SheafError `VALUE_INVALID` if two records have one key. */

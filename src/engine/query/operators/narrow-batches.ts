@@ -5,7 +5,6 @@ import { type Batch, type Column, NO_COLUMN } from "../../../api/batch.ts";
 import type { Picker } from "../../../api/dataset/nodes.ts";
 import { type Expression, INPUT, UNDEFINED } from "../expressions/expression.ts";
 import type { FieldsAt } from "../expressions/front-end/machine.ts";
-import { infer } from "../expressions/typing.ts";
 import {
   bothUses,
   type FieldUse,
@@ -14,7 +13,6 @@ import {
   type Path,
   useAt,
 } from "../expressions/uses.ts";
-import { DATA } from "../expressions/value-type.ts";
 import { has, nodesOf, pathOf, transform } from "../expressions/walk.ts";
 import { compilableAt } from "../physical/function-facts.ts";
 import { functionsAt, type Graph, type Operator, type OperatorOf } from "../physical/operators.ts";
@@ -30,7 +28,7 @@ import { compiledFlatMap, type Followers } from "./compiled/compiled-flat-map.ts
 import { compiledMap, filteringMap } from "./compiled/compiled-map.ts";
 import { withListedFields } from "./compiled/listed-fields.ts";
 import { withParsedJson } from "./compiled/parsed-json.ts";
-import { comparesObjects } from "./compiled/writers/identities.ts";
+import { mayCompareObjects } from "./compiled/writers/identities.ts";
 import type { FlowTask } from "./flow-task.ts";
 import { withSideLookups } from "./join/side-lookups.ts";
 import { settled } from "./narrow.ts";
@@ -57,15 +55,17 @@ export function narrowBatches(
   const host = { progress, scope };
   const used = operator.pickers ? "all" : projectionOf(graph.used[operator.id]!);
   const onDropped = (rows: number) => profile.countDropped(operator.id, rows);
+  const followers = followersOf(graph, later);
+  // No function gets the keys that are picked.
+  const mayCopy = followers.mayCopy || operator.pickers !== undefined;
   const compile = (it: Expression): ChangeBatch | undefined => {
     if (isObserved(it)) return undefined;
-    if (operator.kind === "flatMap")
-      return compiledFlatMap(it, host, followersOf(graph, later), used);
+    if (operator.kind === "flatMap") return compiledFlatMap(it, host, followers, used);
     if (operator.kind === "filter") return compiledFilter(it, host);
     return firstOf([
       predicates.length > 0 &&
-        backingOff(filteringMap(it, host, { isLast, used, predicates }, onDropped)),
-      compiledMap(it, host, { isLast, used }),
+        backingOff(filteringMap(it, host, { mayCopy, used, predicates }, onDropped)),
+      compiledMap(it, host, { mayCopy, used }),
     ]);
   };
   const listsFields = operator.field === undefined && functions.some((f) => graph.byFields.has(f));
@@ -75,11 +75,14 @@ export function narrowBatches(
     const split = isLast ? splitPickers(graph, operator) : undefined;
     const called = split && callingBatches(task, split.opaque, scope, isLast);
     const both =
-      called && bothParts(split, backingOff(compiledMap(split.e, host, { isLast })), called);
+      called && bothParts(split, backingOff(compiledMap(split.e, host, { mayCopy })), called);
     return firstOf([listing && backingOff(listing), both, asWritten]);
   }
-  const [joining, compiled] = [withSideLookups(e, operator, task, host, compile), compile(e)];
+  const compiled = compile(e);
   if (compiled === undefined) return undefined;
+  // A filter passes on nothing that it has looked up.
+  const copiesSides = mayCopy || operator.kind === "filter";
+  const joining = withSideLookups(e, operator, task, host, copiesSides, compile);
   const parsing = withParsedJson(e, operator, graph, compile);
   return firstOf([
     ...[listing, parsing, joining, compiled].map((it) => it && backingOff(it)),
@@ -88,12 +91,10 @@ export function narrowBatches(
 }
 
 function followersOf(graph: Graph, { isLast, functions }: LaterFunctions): Followers {
-  const compares = (e: Expression | undefined) => !e || comparesObjects(e, infer(e, DATA, DATA));
-  return {
-    isLast,
-    arePure: effectsIn(graph, functions).every((it) => it.isPure && !it.reads),
-    mayCompare: functions.some((f) => compares(graph.expressions.get(f))),
-  };
+  const compares = (e: Expression | undefined) => !e || mayCompareObjects(e);
+  const arePure = effectsIn(graph, functions).every((it) => it.isPure && !it.reads);
+  const mayCopy = isLast || (arePure && !functions.some((f) => compares(graph.expressions.get(f))));
+  return { arePure, mayCopy };
 }
 
 /** Gives each batch to the first way that takes it. */

@@ -12,6 +12,7 @@ import {
   usesEachItem,
   withItemsOf,
 } from "../expressions/uses.ts";
+import { has } from "../expressions/walk.ts";
 import {
   functionsAt,
   type Graph,
@@ -103,8 +104,12 @@ function plainDataIds(
     if (it.kind === "groups") return typeof it.each === "number";
     // Their records have been bytes.
     if (it.kind === "aggregate" || it.kind === "sort") return true;
-    const isTransparent = (f: object) =>
-      isOfData(yieldedBy(expressions.get(f)!) ?? expressions.get(f)!);
+    const hasResource = "sides" in it && it.sides.some(({ node }) => node.kind === "resource");
+    const isTransparent = (f: object) => {
+      const e = yieldedBy(expressions.get(f)!) ?? expressions.get(f)!;
+      // The other sides have been bytes.
+      return hasResource ? isOfData(e) : !has(e, "opaque");
+    };
     const isKnown = /^(map|flatMap|filter|join|concat|distinct|window)$/.test(it.kind);
     return (
       isKnown && it.parents.every(({ id }) => plain.has(id)) && functionsAt(it).every(isTransparent)
@@ -116,6 +121,7 @@ function plainDataIds(
 
 /** What later operators use of the value of this one's function. */
 export function resultUse(used: readonly FieldUse[], operator: Operator): FieldUse {
+  if (operator.kind === "flatMap") return listUse(used[operator.id]);
   return operator.kind === "map" && !operator.pickers ? used[operator.id]! : "kept";
 }
 

@@ -29,7 +29,8 @@ export function totalOf(
   { scale, mayWiden }: SumTyping,
   onRounded: () => void,
 ): unknown {
-  if (exact !== undefined && scale === undefined && parts.every((it) => it === 0)) return exact;
+  const hasScale = scale === undefined || (exact instanceof Decimal && exact.scale >= scale);
+  if (exact !== undefined && hasScale && parts.every((it) => it === 0)) return exact;
   // The parts depend on the order of the addends, but their sum and its remainder do not.
   const sum = new ExactSum();
   for (const part of parts) sum.add(part);

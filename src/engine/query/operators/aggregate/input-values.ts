@@ -13,9 +13,9 @@ import {
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { copyDate, FineDate } from "../../../../base/fine-date.ts";
 import { lacksLong, nearestLong, wordsOf } from "../../../../base/longs.ts";
-import { Decimal, EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import { isUnchanged } from "../batches/cast-column.ts";
+import { decimalsAmong } from "../batches/column-values.ts";
 import {
   columnOf,
   fieldsOf,
@@ -179,19 +179,7 @@ export function decimalsOf(column: Column, rows: Int32Array): Decimals | undefin
   if (column.decimals !== undefined) return column.decimals;
   const { padded } = column;
   if (padded !== undefined) return { unscaled: padded.unscaled, scale: BIGINTS - padded.zeros };
-  let scale: number | undefined;
-  for (let i = 0; i < rows.length; i++) {
-    const value = column.at(rows[i]!);
-    scratch[rows[i]!] = Number.NaN;
-    if (value === undefined || value === null) continue;
-    if (!(value instanceof Decimal) || value.scale !== (scale ?? value.scale)) return undefined;
-    const digits = Number(value.unscaled);
-    if (Math.abs(digits) >= 10 ** EXACT_DIGITS) return undefined;
-    scratch[rows[i]!] = digits;
-    scale = value.scale;
-  }
-  if (scale === undefined || scale >= EXACT_POWERS.length) return undefined;
-  return { unscaled: { kind: "number", values: scratch, mayLack: true }, scale };
+  return decimalsAmong(column.at, rows, scratch);
 }
 
 /** `words` are the halves of bigints. False if one has more than 53 bits. */

@@ -1,7 +1,9 @@
 /** The values that columns of numbers can hold, so that they give equal values back. */
 
+import type { Decimals } from "../../../../api/batch.ts";
 import { FineDate, nanosOf, restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { clearLong, NO_LONG, setNanos } from "../../../../base/longs.ts";
+import { Decimal, EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { isOfDate } from "../frozen-values.ts";
 
 /** NaN unless the value is a date that one number holds. */
@@ -28,4 +30,24 @@ export function isNanos(value: unknown): boolean {
 /** Whether it is a bigint that `Longs` can hold. */
 export function isLong(value: unknown): value is bigint {
   return typeof value === "bigint" && BigInt.asIntN(64, value) === value && value !== NO_LONG;
+}
+
+/** Undefined unless the values are decimals that one column holds, or are missing. */
+export function decimalsAmong(
+  at: (row: number) => unknown,
+  rows: Int32Array,
+  digits: Float64Array,
+): Decimals | undefined {
+  let scale: number | undefined;
+  for (let i = 0; i < rows.length; i++) {
+    const value = at(rows[i]!);
+    digits[rows[i]!] = Number.NaN;
+    if (value === undefined || value === null) continue;
+    if (!(value instanceof Decimal) || value.scale !== (scale ?? value.scale)) return undefined;
+    digits[rows[i]!] = Number(value.unscaled);
+    if (Math.abs(digits[rows[i]!]!) >= 10 ** EXACT_DIGITS) return undefined;
+    scale = value.scale;
+  }
+  if (scale === undefined || scale >= EXACT_POWERS.length) return undefined;
+  return { unscaled: { kind: "number", values: digits, mayLack: true }, scale };
 }

@@ -183,7 +183,7 @@ export function asColumn(batch: Batch): Column {
   return plainColumns.get(batch.recordAt!) ?? { kind: "values", at: batch.recordAt! };
 }
 
-/** By the `recordAt` of a batch whose records are texts or numbers, or may be missing. */
+/** By the `recordAt` of a batch whose records are scalars, or may be missing. */
 const plainColumns = new WeakMap<object, Column>();
 
 const NO_FIELDS: InnerColumns = { names: [], columns: [] };
@@ -195,8 +195,7 @@ export function asBatch(column: Column, rows: Int32Array): Batch {
     return { names: some.names, columns: some.columns, rows, recordAt: (column as ValueColumn).at };
   const { names, columns, isList }: Fields = fields ?? NO_FIELDS;
   const recordAt = fields && !isList ? undefined : (row: number) => valueAt(column, row);
-  if (column.kind !== "values" || knownFieldsOf(column)?.present)
-    plainColumns.set(recordAt!, column);
+  if (hasScalarKeys(column) || knownFieldsOf(column)?.present) plainColumns.set(recordAt!, column);
   return { names, columns, isList, rows, recordAt };
 }
 

@@ -89,7 +89,10 @@ export function copyTexts(texts: Texts, rows: Int32Array, to: Uint8Array, start:
   }
 }
 
-/** Returns the index of the first text from `first` on that is long, or near the source's end. */
+/**
+ * Returns the index of the first text from `first` on that it leaves to the caller. Doubles take half
+ * the time of integers, but the bits of a NaN might change.
+ */
 function copyShort(
   source: DataView,
   places: Int32Array,
@@ -108,10 +111,11 @@ function copyShort(
     if (length > SHORT_BYTES_MAX || from + length > limit) break;
     const to = copied.end;
     for (let done = 0; done < length; done += 16) {
-      target.setInt32(to + done, source.getInt32(from + done, true), true);
-      target.setInt32(to + done + 4, source.getInt32(from + done + 4, true), true);
-      target.setInt32(to + done + 8, source.getInt32(from + done + 8, true), true);
-      target.setInt32(to + done + 12, source.getInt32(from + done + 12, true), true);
+      const low = source.getFloat64(from + done, true);
+      const high = source.getFloat64(from + done + 8, true);
+      if (Number.isNaN(low) || Number.isNaN(high)) return i;
+      target.setFloat64(to + done, low, true);
+      target.setFloat64(to + done + 8, high, true);
     }
     copied.end = to + length;
   }

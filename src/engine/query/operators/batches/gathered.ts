@@ -18,11 +18,11 @@ import { columnOf, isData, someOf } from "./columns.ts";
 import { gatherDoubles, gatherInts, gatherPlaces } from "./gather.ts";
 
 /** Gives at least so many bytes, which may hold anything. */
-interface Buffers {
+export interface Buffers {
   takeBuffer(bytes: number): ArrayBuffer;
 }
 
-const NEW_BUFFERS: Buffers = { takeBuffer: (bytes) => new ArrayBuffer(bytes) };
+export const NEW_BUFFERS: Buffers = { takeBuffer: (bytes) => new ArrayBuffer(bytes) };
 
 /** The column whose row `i` is the row `from[i]` of this one. It shares the objects of `at`. */
 export function gathered(column: Column, from: Int32Array, buffers: Buffers = NEW_BUFFERS): Column {

@@ -7,6 +7,7 @@ import {
   BATCH_ROWS_MAX,
   type Column,
   columnOfBigints,
+  columnOfDecimals,
   columnOfFlags,
   columnOfLongs,
   type TextColumn,
@@ -17,10 +18,11 @@ import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { copyDate } from "../../../../base/fine-date.ts";
 import { NO_LONG, wordsOf } from "../../../../base/longs.ts";
-import { isLong, isNanos, putNanos, timeOf } from "./column-values.ts";
+import { Decimal } from "../../../../types/decimal.ts";
+import { decimalsAmong, isLong, isNanos, putNanos, timeOf } from "./column-values.ts";
 
 const [MISSING, NULL, TEXT, DATE, FLAG] = [1, 2, 4, 8, 16];
-const [LONG, NANOS, PRIMITIVE, OBJECT] = [32, 64, 128, 256];
+const [LONG, NANOS, DECIMAL, PRIMITIVE, OBJECT] = [32, 64, 128, 256, 512];
 
 /** About the size of a small object, and of a value in a list. */
 const VALUE_BYTES = 32;
@@ -39,7 +41,7 @@ export class ResultColumn {
   readonly #others: unknown[] = [];
   readonly #held: HeldResults | undefined;
   readonly #hasEffects: boolean;
-  readonly #takesDates: boolean;
+  readonly #mayCopy: boolean;
   /** The kinds of the other values as bits. */
   #kinds = 0;
   #wide: BigInt64Array | undefined;
@@ -47,9 +49,9 @@ export class ResultColumn {
   #bytes: ByteWriter | undefined;
   #places: Int32Array | undefined;
 
-  /** With `takesDates`, only the time of a date matters. */
-  constructor(takesDates: boolean, held?: HeldResults, hasEffects = false) {
-    this.#takesDates = takesDates;
+  /** With `mayCopy`, a date or a decimal may be replaced by a copy. */
+  constructor(mayCopy: boolean, held?: HeldResults, hasEffects = false) {
+    this.#mayCopy = mayCopy;
     this.#held = held;
     this.#hasEffects = hasEffects;
   }
@@ -81,14 +83,15 @@ export class ResultColumn {
 
   #keepObject(row: number, value: object): void {
     let kind = OBJECT;
-    if (this.#takesDates && value instanceof Date)
+    if (this.#mayCopy && value instanceof Date)
       kind = !Number.isNaN(timeOf(value)) ? DATE : isNanos(value) ? NANOS : OBJECT;
+    else if (this.#mayCopy && Object.getPrototypeOf(value) === Decimal.prototype) kind = DECIMAL;
     this.#kinds |= kind;
     const held = this.#held;
     if (held === undefined) return;
     if (!this.#hasEffects) held.bytes += VALUE_BYTES * (Array.isArray(value) ? value.length : 1);
     else if (kind === OBJECT) Object.assign(held, { bytes: Infinity, hasChangeable: true });
-    else this.#others[row] = copyDate(value as Date);
+    else if (kind !== DECIMAL) this.#others[row] = copyDate(value as Date);
   }
 
   /** The column of these rows. It begins the next batch. */
@@ -97,12 +100,13 @@ export class ResultColumn {
     const hasNumbers = kinds > (MISSING | NULL) && hasNumber(values, rows);
     this.begin();
     const typed = hasNumbers ? undefined : this.#typed(rows, kinds);
-    const isPrimitive = (kinds & (DATE | NANOS | OBJECT)) === 0;
+    const isPrimitive = (kinds & (DATE | NANOS | DECIMAL | OBJECT)) === 0;
     if (typed === undefined) {
       const at = hasNumbers
         ? (row: number) => (Number.isNaN(values[row]) ? others[row] : values[row])
         : (row: number) => others[row];
-      return { kind: "values", at, isPrimitive };
+      // A decimal never changes, so it is as good as a new one.
+      return { kind: "values", at, isPrimitive, isData: (kinds & ~(MISSING | NULL)) === DECIMAL };
     }
     if ((kinds & NULL) === 0) return typed;
     noteFastPath("computed nulls", rows.length);
@@ -122,8 +126,15 @@ export class ResultColumn {
       for (const row of rows) values[row] = timeOf(others[row]);
       return { kind: "date", values, mayLack };
     }
+    if ((all & ~MISSING) === DECIMAL) return this.#decimals(rows);
     const mayBeLongs = (all & NULL) === 0 && (kinds === LONG || (kinds & ~DATE) === NANOS);
     return mayBeLongs ? this.#longs(rows, kinds === LONG, mayLack) : undefined;
+  }
+
+  #decimals(rows: Int32Array): Column | undefined {
+    const found = decimalsAmong((row) => this.#others[row], rows, this.numbers);
+    if (found) noteFastPath("computed decimals", rows.length);
+    return found && columnOfDecimals(found.unscaled, found.scale);
   }
 
   #flagsOf(rows: Int32Array): Column {

@@ -10,11 +10,9 @@ import type { LoopHost } from "./row-loop.ts";
 
 /** The functions that follow in the task, and could see what this one has done. */
 export interface Followers {
-  /** Set if there are none. */
-  readonly isLast: boolean;
   readonly arePure: boolean;
-  /** Set if one may ask whether two objects are the same one. */
-  readonly mayCompare: boolean;
+  /** Set if none of them could tell an object from a copy. */
+  readonly mayCopy: boolean;
 }
 
 /** Compiled loops are kept by expression, so all tasks of a thread must get the same one. */
@@ -27,17 +25,13 @@ const known = new WeakMap<Expression, FlatMapParts | undefined>();
 export function compiledFlatMap(
   e: Expression,
   host: LoopHost,
-  { isLast, arePure, mayCompare }: Followers,
+  { arePure, mayCopy }: Followers,
   used: Projection = "all",
 ): ChangeBatch | undefined {
   if (!known.has(e)) known.set(e, flatMapParts(e));
   const parts = known.get(e);
   if (parts === undefined || (parts.gives === "listed" && !arePure)) return undefined;
-  const map = compiledMap(parts.e, host, {
-    isLast: isLast || (arePure && !mayCompare),
-    used,
-    gives: parts.gives,
-  });
+  const map = compiledMap(parts.e, host, { mayCopy, used, gives: parts.gives });
   if (parts.gives === "guarded") return map;
   return (batch, base) => {
     const result = map(batch, base);

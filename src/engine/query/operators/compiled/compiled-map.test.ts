@@ -3,13 +3,11 @@ import { onFastPath } from "../../../../../test/support/fast-paths.ts";
 import { lifted } from "../../../../../test/support/lifted.ts";
 import { rowRange, valueAt } from "../../../../api/batch.ts";
 import { ProgressCells } from "../../../task/progress.ts";
-import { infer } from "../../expressions/typing.ts";
-import { DATA } from "../../expressions/value-type.ts";
 import { asBatch, asColumn } from "../batches/columns.ts";
 import { Vector } from "../vectors/vector.ts";
 import { compiledFlatMap } from "./compiled-flat-map.ts";
 import { compiledMap } from "./compiled-map.ts";
-import { comparesObjects } from "./writers/identities.ts";
+import { mayCompareObjects } from "./writers/identities.ts";
 
 const host = { progress: new ProgressCells(), scope: {} };
 afterEach(() => vi.unstubAllEnvs());
@@ -23,7 +21,7 @@ function batchOf(records: readonly unknown[]) {
 /** One map gets all batches, as in a task. Returns its last result. */
 async function expectResults(module: string, source: string, ...batches: unknown[][]) {
   const { functions, e } = await lifted(module, source);
-  const map = compiledMap(e, host, { isLast: true });
+  const map = compiledMap(e, host, { mayCopy: true });
   return batches
     .map((records) => {
       const result = map(batchOf(records), 0)!;
@@ -66,7 +64,7 @@ test.each([
 
 test("a flatMap gets the batches for whose types it has no results", async () => {
   const { e } = await lifted("", "(r) => (typeof r.tags === 'string' ? r.tags.split(',') : [])");
-  const flatMap = compiledFlatMap(e, host, { isLast: true, arePure: true, mayCompare: false })!;
+  const flatMap = compiledFlatMap(e, host, { arePure: true, mayCopy: true })!;
   expect(flatMap(batchOf([{ tags: 1 }]), 0)).toBeUndefined();
   expect(flatMap(batchOf([{ tags: "a,b" }]), 0)?.rows).toHaveLength(2);
 });
@@ -79,7 +77,7 @@ test.each([
   ["(r, { prices }) => prices.get(r.item.sku)", false],
 ])("%s may compare objects: %s", async (source, expected) => {
   const { e } = await lifted("var SKUS = new Set(['a']);", source);
-  expect(comparesObjects(e, infer(e, DATA, DATA))).toBe(expected);
+  expect(mayCompareObjects(e)).toBe(expected);
 });
 
 test("an item and its list are columns only if no later function compares objects", async () => {
@@ -89,7 +87,7 @@ test("an item and its list are columns only if no later function compares object
     listed += rows;
   });
   const resultWith = (mayCompare: boolean) =>
-    compiledFlatMap(e, host, { isLast: false, arePure: true, mayCompare })!(
+    compiledFlatMap(e, host, { arePure: true, mayCopy: !mayCompare })!(
       batchOf([{ all: [{ n: 1 }, { n: 2 }] }]),
       0,
     );

@@ -11,7 +11,7 @@ import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { Expression } from "../../expressions/expression.ts";
 import type { Projection } from "../../physical/projections.ts";
 import { type ChangeBatch, mappedOf, OddRows } from "../batches/batch-ways.ts";
-import { asBatch } from "../batches/columns.ts";
+import { asBatch, narrowedTo } from "../batches/columns.ts";
 import { gathered } from "../batches/gathered.ts";
 import { type HeldResults, ResultColumn } from "../batches/result-column.ts";
 import { ReusingBudget } from "../vectors/store.ts";
@@ -41,7 +41,7 @@ const variedByExpression = new WeakMap<Expression, number[]>();
 
 export interface MapOptions {
   /** Set if no later function of this task could tell objects from copies. */
-  readonly isLast: boolean;
+  readonly mayCopy: boolean;
   /** Other fields may be undefined. */
   readonly used?: Projection;
   readonly gives?: Results;
@@ -50,7 +50,7 @@ export interface MapOptions {
 }
 
 export function compiledMap(e: Expression, host: LoopHost, options: MapOptions): ChangeBatch {
-  const { isLast, used = "all", gives = "one", predicates } = options;
+  const { mayCopy, used = "all", gives = "one", predicates } = options;
   const plans = plansByExpression.get(e) ?? [];
   plansByExpression.set(e, plans);
   const held: HeldResults = { bytes: 0, hasChangeable: false };
@@ -69,7 +69,7 @@ export function compiledMap(e: Expression, host: LoopHost, options: MapOptions):
     const layout = new Layout(
       batch,
       gives,
-      isLast,
+      mayCopy,
       varied.length,
       uncut.has(e),
       usedAsText,
@@ -78,11 +78,11 @@ export function compiledMap(e: Expression, host: LoopHost, options: MapOptions):
     const plan = layout.planIn(plans, (input) => {
       const whole = predicates ? fusedFilter(e, predicates, input.type) : e;
       const bound = whole && bind(whole, input, e);
-      return bound && new MapPlan(bound, { isLast, gives, varied, used });
+      return bound && new MapPlan(bound, { mayCopy, gives, varied, used });
     });
     if (!plan?.isPossible) return undefined;
     const { columns } = layout;
-    if (!plan.takes(columns) || (!isLast && plan.repeatsObjectOf(columns))) return undefined;
+    if (!plan.takes(columns) || (!mayCopy && plan.repeatsObjectOf(columns))) return undefined;
     const results = plan.encodings.map(resultAt);
     if (held.bytes > 0)
       for (const it of buffers.values()) if (it instanceof ResultColumn) it.clear();
@@ -129,10 +129,8 @@ export function compiledMap(e: Expression, host: LoopHost, options: MapOptions):
       return gathered(columns[index]!, from, copies);
     };
     copies.release();
-    const result = asBatch(
-      plan.assemble({ rows, copy, integers, computed: (at) => computed[at]! }),
-      rows,
-    );
+    const made = { rows, buffers: copies, copy, integers, computed: (at: number) => computed[at]! };
+    const result = narrowedTo(asBatch(plan.assemble(made), rows), rows);
     const mapped = mappedOf(result, batch.rows, count, hasFailed);
     return gives === "listed" ? { ...mapped, origins } : mapped;
   };

@@ -27,14 +27,18 @@ import { isPrimitive } from "../../expressions/value-type.ts";
 import { childrenOf, has, isSame, makesList, nodesOf, sourcesOf } from "../../expressions/walk.ts";
 import type { Projection } from "../../physical/projections.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
+import { blanked } from "../batches/blanked.ts";
 import {
   columnOf,
   columnOfShapes,
+  knownFieldsOf,
   listOf,
   someOf,
   withNested,
   withNullsAt,
 } from "../batches/columns.ts";
+import type { Buffers } from "../batches/gathered.ts";
+import { copiedSlot, optionalText } from "./copied-values.ts";
 import { isAbsent, isOfRow, type Slot, slotOf } from "./layout.ts";
 import { type FlatMapParts, sitesOf } from "./rewrites/flat-map-parts.ts";
 import { RowLoop } from "./row-loop.ts";
@@ -42,11 +46,12 @@ import { ChosenSpread, Spread } from "./runtime/spread-columns.ts";
 import type { Bound } from "./writers/cell-writer.ts";
 import { type Encoding, encodingOf, isNewDate, store } from "./writers/encodings.ts";
 import { ResultWriter } from "./writers/result-writer.ts";
-import { type Place, type Spelt, SpeltRecords } from "./writers/spelt-records.ts";
+import { type Place, type Spelt, SpeltRecords, spliced } from "./writers/spelt-records.ts";
 
 /** What the columns of the result are made of. */
 export interface Made {
   readonly rows: Int32Array;
+  readonly buffers: Buffers;
   /** A flattened column of the input; for an item's, at the rows that the loop has stored. */
   copy(index: number, rows?: number): Column;
   computed(at: number): Column;
@@ -61,7 +66,7 @@ export type Results = "one" | "filtered" | FlatMapParts["gives"];
 const LISTED_MAX = BATCH_ROWS_MAX / 2;
 
 interface PlanOptions {
-  readonly isLast: boolean;
+  readonly mayCopy: boolean;
   readonly gives: Results;
   readonly varied: readonly number[];
   readonly used: Projection;
@@ -79,7 +84,7 @@ export class MapPlan {
   readonly #bound: Bound;
   readonly #writer: ResultWriter;
   readonly #records: SpeltRecords;
-  readonly #isLast: boolean;
+  readonly #mayCopy: boolean;
   readonly #copiesItems: boolean;
   readonly #varied: readonly number[];
   /** For each encoding: its value, or for "integers" none. */
@@ -90,12 +95,12 @@ export class MapPlan {
   /** The new objects that are in the result. */
   readonly #placed = new Set<Expression>();
 
-  constructor(bound: Bound, { isLast, gives, varied, used }: PlanOptions) {
+  constructor(bound: Bound, { mayCopy, gives, varied, used }: PlanOptions) {
     const writer = new ResultWriter(bound);
     this.#bound = bound;
     this.#writer = writer;
     this.#records = new SpeltRecords(bound, (e) => this.#copied(e));
-    this.#isLast = isLast;
+    this.#mayCopy = mayCopy;
     this.#copiesItems = gives === "listed";
     this.#varied = varied;
     // The types of a layout may rule out all results.
@@ -167,14 +172,15 @@ export class MapPlan {
     const spelt = this.#records.of(e, place);
     const isAround = spelt?.base && spelt.shapes.length === 1 && e.kind === "object";
     if (spelt?.fields.size && !isAround) return this.#placeFields(spelt, used);
-    return (e.kind === "object" && this.#around(e, used)) || this.#compute(e);
+    return (e.kind === "object" ? this.#around(e, used) : this.#blanked(e)) ?? this.#compute(e);
   }
 
   /** A computed field that nothing reads is evaluated only if it may fail. */
   #placeField(name: string, e: Expression, used: Projection): Assemble {
     const inner =
       used === "all" || used[0]?.[0] === EACH_ITEM ? "all" : used.find(([it]) => it === name)?.[1];
-    if (inner || this.#copied(e)) return this.#place(e, inner ?? "all");
+    if (inner) return this.#place(e, inner);
+    if (this.#copied(e)) return this.#copy(e, false);
     noteFastPath("unused fields", 1);
     this.#writer.check(e);
     return () => NO_COLUMN;
@@ -251,28 +257,23 @@ export class MapPlan {
       );
   }
 
-  /** The slot of a value that stays the column that it is. */
   #copied(e: Expression): Slot | undefined {
-    const { input } = this.#bound;
-    const slot = slotOf(input, e);
-    const isReached = slot && (this.#copiesItems || isOfRow(input, e));
-    return isReached && !this.#mayBeOrphan(e) ? slot : undefined;
+    return copiedSlot(this.#bound.input, e, this.#copiesItems);
   }
 
-  #mayBeOrphan(path: Expression): boolean {
-    if (path.kind !== "field") return path.kind !== "input" && path.kind !== "variable";
-    const owner = slotOf(this.#bound.input, path.of)!;
-    if (owner.item) return true;
-    return (
-      path.isOptional === true && (owner.type.isNullable === true || this.#mayBeOrphan(path.of))
-    );
+  #blanked(e: Expression): Assemble | undefined {
+    const found = this.#copiesItems ? undefined : optionalText(this.#bound.input, e);
+    if (found === undefined) return undefined;
+    const [{ index }, owner] = [found.text, this.#copy(found.owner, false)];
+    return (made) =>
+      blanked(made.copy(index), knownFieldsOf(owner(made))!.present!, made.rows, made.buffers);
   }
 
-  #copy(e: Expression): Assemble {
+  #copy(e: Expression, isUsed = true): Assemble {
     const { input } = this.#bound;
     const { index } = slotOf(input, e)!;
     this.#writer.step(e);
-    this.#passedOn.push(index);
+    if (isUsed) this.#passedOn.push(index);
     if (isOfRow(input, e)) return (made) => made.copy(index);
     let item = e;
     while (item.kind === "field" && !slotOf(input, item.of)!.item) item = item.of;
@@ -292,7 +293,7 @@ export class MapPlan {
 
   /** Each column makes objects of its own, so one object cannot be in two. */
   #noteObject(e: Expression): void {
-    if (this.#placed.has(e) && !this.#isLast) this.isPossible = false;
+    if (this.#placed.has(e) && !this.#mayCopy) this.isPossible = false;
     this.#placed.add(e);
   }
 
@@ -321,7 +322,7 @@ export class MapPlan {
   #store(e: Expression, at: number): Assemble {
     const [writer, type] = [this.#writer, this.#bound.inference.types.get(e)!];
     const misses = this.#varied.filter((it) => it === at).length;
-    const encoding = encodingOf(writer, e, type, { misses, isLast: this.#isLast });
+    const encoding = encodingOf(writer, e, type, { misses, mayCopy: this.#mayCopy });
     this.encodings.push(encoding);
     if ((encoding === "times" || encoding === "texts") && writer.choosesNull(e)) {
       const nulls = this.#addIntegers();
@@ -334,13 +335,4 @@ export class MapPlan {
     if (scale === undefined) return (made) => made.computed(at);
     return (made) => columnOfDecimals(made.computed(at) as NumberColumn, scale);
   }
-}
-
-/** The parts of a literal, with those of the literals that it spreads. */
-function spliced({ parts }: ExpressionOf<"object">): Property[] {
-  return parts.flatMap((it) =>
-    it.name === undefined && it.value.kind === "object" && !it.except?.length
-      ? spliced(it.value)
-      : it,
-  );
 }

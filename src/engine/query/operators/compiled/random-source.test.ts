@@ -37,7 +37,7 @@ import { withListedFields } from "./listed-fields.ts";
 
 const ROUNDS = Number(process.env.SHEAF_TEST_TABLES ?? 1) * 6;
 const FUNCTIONS = 50;
-const PURE = { isLast: false, arePure: true, mayCompare: true };
+const PURE = { arePure: true, mayCopy: false };
 vi.stubEnv("TZ", TIME_ZONE);
 afterAll(() => vi.unstubAllEnvs());
 
@@ -279,7 +279,7 @@ function checkLayouts(f: UserFunction, e: Expression, all: readonly Column[]): v
   const map = compiledMap(
     { kind: "array", args: [e, label("a"), label("b")] },
     { progress: new ProgressCells(), scope: { count() {} } },
-    { isLast: true },
+    { mayCopy: true },
   );
   for (const records of all) {
     const expected = new Map<number, string>();

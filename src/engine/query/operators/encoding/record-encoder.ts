@@ -280,12 +280,17 @@ function writeText(writer: ByteWriter, text: string): void {
   else bytes.writeUInt32LE(position - start, tag + 1);
 }
 
+/** `writeBigInt64LE` would make several bigints for each. */
+const long = new BigInt64Array(1);
+const longBytes = new Uint8Array(long.buffer);
+
 function writeBigint(writer: ByteWriter, value: bigint): void {
   const fits = BigInt.asIntN(64, value) === value;
   writer.writeByte(fits ? TAG.int64 : TAG.bigint);
   if (!fits) return writeText(writer, value.toString());
   writer.reserve(8);
-  writer.position = writer.bytes.writeBigInt64LE(value, writer.position);
+  long[0] = value;
+  for (let i = 0; i < 8; i++) writer.bytes[writer.position++] = longBytes[i]!;
 }
 
 function writeBytes(writer: ByteWriter, view: ArrayBufferView, prototype: unknown): void {

@@ -46,8 +46,7 @@ export class BroadcastJoin {
   /** Whether a row may give several results. */
   get repeats(): boolean {
     const table = this.#table;
-    if (table instanceof OrderedTable) return table.overlaps;
-    return !isFilter(this.#join.how) && (table instanceof DiskTable || !!table.index.nexts);
+    return !isFilter(this.#join.how) && (table instanceof DiskTable || table.repeats);
   }
 
   finish(): void {

@@ -47,8 +47,8 @@ export class JoinTable {
   readonly index: KeyIndex;
   readonly records: Vector;
 
-  constructor(records: Vector = new Vector()) {
-    this.index = new KeyIndex(records.budget);
+  constructor(records: Vector = new Vector(), index: KeyIndex = new KeyIndex(records.budget)) {
+    this.index = index;
     this.records = records;
   }
 
@@ -92,6 +92,16 @@ export class JoinTable {
     this.types |= keys.allTypes;
     this.index.add(keys, rows);
     this.records.append(records, rows);
+  }
+
+  /** Whether a key may have several matches. */
+  get repeats(): boolean {
+    return this.index.nexts !== undefined;
+  }
+
+  /** If it repeats: the first match of a probing row, for which `Probe.firsts` has `found`. */
+  firstOf(found: number, _row: number): number {
+    return found;
   }
 
   /** The next row with the same key, or -1. */
@@ -173,7 +183,6 @@ export class Probe {
 
   /** The results for the rows that `find` has returned. */
   *results(table: JoinTable, own: Column, rows: Int32Array): Generator<Batch> {
-    const { nexts } = table.index;
     if (rows.length === 0) return;
     if (isFilter(this.#how)) return yield asBatch(own, rows);
     const most = Math.min(
@@ -182,7 +191,7 @@ export class Probe {
     );
     const matchedOf = (all: Int32Array, matches: Int32Array) =>
       this.#how === "join" ? all : select(all, matches, true, this.#kept);
-    if (nexts === undefined) {
+    if (!table.repeats) {
       const kept = rows.length <= most ? this.#kept.subarray(0, this.#keptCount) : undefined;
       for (let first = 0; first < rows.length; first += most) {
         const some = rows.subarray(first, first + most);
@@ -191,7 +200,7 @@ export class Probe {
       return;
     }
     for (this.#next = 0, this.#nextMatch = -1; this.#next < rows.length; ) {
-      const all = rowRange(0, this.#expand(rows, nexts, most));
+      const all = rowRange(0, this.#expand(rows, table, most));
       const matched = matchedOf(all, this.#matches);
       this.#buffers.release();
       const repeated = gathered(own, this.origins.subarray(0, all.length), this.#buffers);
@@ -199,16 +208,16 @@ export class Probe {
     }
   }
 
-  #expand(rows: Int32Array, nexts: Int32Array, most: number): number {
+  #expand(rows: Int32Array, table: JoinTable, most: number): number {
     const { firsts, origins } = this;
     const matches = this.#matches;
     let count = 0;
     for (; count < most && this.#next < rows.length; count++) {
       const row = rows[this.#next]!;
-      const match = this.#nextMatch < 0 ? firsts[row]! : this.#nextMatch;
+      const match = this.#nextMatch < 0 ? table.firstOf(firsts[row]!, row) : this.#nextMatch;
       origins[count] = row;
       matches[count] = match;
-      this.#nextMatch = match < 0 ? -1 : nexts[match]!;
+      this.#nextMatch = match < 0 ? -1 : table.after(match);
       if (this.#nextMatch < 0) this.#next++;
     }
     return count;

@@ -7,12 +7,31 @@
  * numbers.
  */
 
-import { type Batch, type Column, NO_COLUMN, withRows } from "../../../../api/batch.ts";
+import {
+  type Batch,
+  type Column,
+  NO_COLUMN,
+  withoutNull,
+  withRows,
+} from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
-import { type Expression, INPUT, operator, UNDEFINED } from "../../expressions/expression.ts";
+import {
+  type Expression,
+  INPUT,
+  operator,
+  resultOf,
+  sequence,
+  UNDEFINED,
+} from "../../expressions/expression.ts";
 import { fieldUsesOf, inputUse } from "../../expressions/field-uses.ts";
 import { isOpen, mayNotEnd } from "../../expressions/loops.ts";
-import { type FieldUse, type FieldUses, NO_USES, usesEachItem } from "../../expressions/uses.ts";
+import {
+  bothUses,
+  type FieldUse,
+  type FieldUses,
+  NO_USES,
+  usesEachItem,
+} from "../../expressions/uses.ts";
 import { field, has, isSame, nodesOf, pathOf, transform } from "../../expressions/walk.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { resultUse } from "../../physical/used-fields.ts";
@@ -26,25 +45,27 @@ import {
   isWhole,
   knownFieldsOf,
   listOf,
+  presentRows,
   someOf,
 } from "../batches/columns.ts";
 import { compiledMap } from "../compiled/compiled-map.ts";
 import type { LoopHost } from "../compiled/row-loop.ts";
+import { mayCompareObjects } from "../compiled/writers/identities.ts";
 import type { FlowTask } from "../flow-task.ts";
 import type { MapSide } from "../map-side.ts";
 import { mapSideOf } from "../sides.ts";
 import { Budget } from "../vectors/store.ts";
 import { Vector } from "../vectors/vector.ts";
-import { joinKeys } from "./join-keys.ts";
 import { JoinTable, Probe } from "./join-table.ts";
 
 type Narrow = OperatorOf<"map" | "flatMap" | "filter">;
 
-/** The tables of one expression take at most this share of the slot's memory. */
+/** The columns of the tables of one expression take at most this share of the slot's memory. */
 const TABLES_SHARE = 1 / 4;
 
 interface Lookup {
   readonly name: string;
+  /** It reads the same list as the whole expression, up to the lookup before. */
   readonly key: Expression;
   /** Null for a side that cannot be one. */
   readonly tables: WeakMap<MapSide, SideTable | null>;
@@ -67,12 +88,16 @@ interface Rewritten {
 /** Compiled loops are kept by expression, so all tasks of a thread must get the same. */
 const rewritten = new WeakMap<Narrow, Rewritten | undefined>();
 
-/** Undefined if `given` has no such lookup. The result leaves other batches to the caller. */
+/**
+ * Undefined if `given` has no such lookup. The result leaves other batches to the caller. With
+ * `mayCopy`, no later function could tell an object from a copy.
+ */
 export function withSideLookups(
   given: Expression,
   operator: Narrow,
   task: FlowTask,
   host: LoopHost,
+  mayCopy: boolean,
   compile: (e: Expression) => ChangeBatch | undefined,
 ): ChangeBatch | undefined {
   const { kind, sides } = operator;
@@ -81,32 +106,51 @@ export function withSideLookups(
   if (!rewritten.has(operator))
     rewritten.set(operator, rewrite(given, resultUse(task.graph.used, operator), names));
   const { e, lookups = [], uses = NO_USES, seesShapes = false } = rewritten.get(operator) ?? {};
-  const change = e && compile(e);
-  if (change === undefined) return undefined;
+  const ofFound = new Map([...uses].filter(([name]) => name !== "0"));
+  const givesCopies = mayCopy && !mayCompareObjects(given);
+  const change = e && (givesCopies || [...ofFound.values()].every(namesIn)) && compile(e);
+  if (!change) return undefined;
   const bytesMax = (TABLES_SHARE * task.spec.memoryBytes) / lookups.length;
   const finders = lookups.map((it, at) => {
     const side = mapSideOf(task, sides.find(({ name }) => name === it.name)!.node);
-    const read = [...(uses.get(String(at + 1)) as FieldUses).keys()];
+    const read = namesIn(uses.get(String(at + 1))!);
     return finderOf(it.key, host, () => {
       if (!it.tables.has(side)) it.tables.set(side, tableOf(side, read, seesShapes, bytesMax));
       return it.tables.get(side)!;
     });
   });
   const own = uses.get("0") ?? NO_USES;
-  const ofFound = new Map([...uses].filter(([name]) => name !== "0"));
   let isRefused = false;
   return (batch, base) => {
     if (isRefused) return undefined;
-    const found = finders.map((find) => find(batch, base));
+    const [record, found] = [asColumn(batch), [] as Column[]];
+    for (const find of finders) {
+      const column = find(asBatch(columnOf(listOf([record, ...found])), batch.rows), base);
+      if (column === undefined) return undefined;
+      found.push(column);
+    }
     const asFields = !isWhole(batch) && typeof own === "object" && hasAll(batch, own);
-    const joined = listOf([asFields ? columnOf(batch) : asColumn(batch), ...(found as Column[])]);
-    if (found.includes(NO_COLUMN)) return undefined;
-    isRefused = found.includes(undefined) || changeableColumns(joined, ofFound).length > 0;
+    const joined = listOf([asFields ? columnOf(batch) : record, ...found]);
+    isRefused = !givesCopies && changeableColumns(joined, ofFound).length > 0;
     const result = isRefused ? undefined : change(asBatch(columnOf(joined), batch.rows), base);
     if (result === undefined) return undefined;
     noteFastPath("side lookups", batch.rows.length);
     return kind === "filter" ? withRows(batch, result.rows) : result;
   };
+}
+
+/** Undefined if records are needed whole. */
+function namesIn(use: FieldUse): string[] | undefined {
+  return typeof use === "object" && !usesEachItem(use) ? [...use.keys()] : undefined;
+}
+
+/** The key, or undefined where an earlier lookup has found no record. */
+function unlessMissed(key: Expression): Expression {
+  return transform(key, (it) => {
+    const path = pathOf(it);
+    const readsFound = it.kind === "field" && path?.length === 2 && path[0] !== "0";
+    return readsFound && !it.isOptional ? { ...it, isOptional: true } : it;
+  });
 }
 
 function rewrite(
@@ -116,31 +160,34 @@ function rewrite(
 ): Rewritten | undefined {
   const lookups: Lookup[] = [];
   const record = field(INPUT, "0");
-  const e = transform(given, (it, original) => {
+  const e = transform(given, (it) => {
     if (it.kind === "input") return record;
-    if (original.kind !== "call" || !/^(get|has)$/.test(original.name)) return it;
-    const [side, key, other] = original.args;
+    if (it.kind !== "call" || !/^(get|has)$/.test(it.name)) return it;
+    const [side, key, other] = it.args;
     if (side?.kind !== "field" || side.of.kind !== "scope" || !names.includes(side.name)) return it;
     if (key === undefined || other !== undefined || has(key, "scope", "count")) return it;
     // A key is computed for all rows, also for those that would not come to it.
     if (isOpen(key) || mayNotEnd(key)) return it;
-    let at = lookups.findIndex((each) => each.name === side.name && isSame(each.key, key));
-    if (at < 0) at = lookups.push({ name: side.name, key, tables: new WeakMap() }) - 1;
-    const found = field(INPUT, String(at + 1));
-    return original.name === "get" ? found : operator("!==", found, UNDEFINED);
+    const sure = unlessMissed(key);
+    let at = lookups.findIndex((each) => each.name === side.name && isSame(each.key, sure));
+    if (at < 0) at = lookups.push({ name: side.name, key: sure, tables: new WeakMap() }) - 1;
+    // The key still fails where the function would.
+    const found = sequence(sure === key ? [] : [key], field(INPUT, String(at + 1)));
+    return it.name === "get" ? found : operator("!==", found, UNDEFINED);
   });
-  const [whole, read] = [fieldUsesOf(e), inputUse(e, wanted)];
+  const whole = fieldUsesOf(e);
+  const read = lookups
+    .map(({ key }) => inputUse(key, "kept"))
+    .reduce(bothUses, inputUse(e, wanted));
   if (whole === undefined || typeof read !== "object" || lookups.length === 0) return undefined;
   const found = lookups.map((_, at) => String(at + 1));
   const uses = new Map([...whole, ...found.map((at) => [at, read.get(at) ?? NO_USES] as const)]);
-  if (found.some((at) => typeof uses.get(at) !== "object" || usesEachItem(uses.get(at))))
-    return undefined;
   // A spread tells a field that a record lacks from one that is undefined, and columns do not.
   const spread = nodesOf(e)
     .flatMap((it) => (it.kind === "object" ? it.parts : []))
     .flatMap(({ name, value }) => (name === undefined ? value : []))
     .filter((it) => it !== record || whole.get("0") !== "kept");
-  if (!spread.every((it) => pathOf(it)?.length === 1 && it !== record)) return undefined;
+  if (!spread.every((it) => pathOf(resultOf(it))?.length === 1 && it !== record)) return undefined;
   const seesShapes = spread.length > 0 || found.some((at) => whole.get(at) === "kept");
   return { e, lookups, uses, seesShapes };
 }
@@ -151,45 +198,48 @@ function finderOf(
   host: LoopHost,
   build: () => SideTable | null,
 ): (batch: Batch, base: number) => Column | undefined {
-  const [keysOf, probe] = [compiledMap(key, host, { isLast: false }), new Probe("leftJoin", 0)];
+  const [keysOf, probe] = [compiledMap(key, host, { mayCopy: false }), new Probe("leftJoin", 0)];
   return (batch, base) => {
     const result = keysOf(batch, base);
-    const keys = result && !result.left ? asColumn(result) : undefined;
+    const keys = result && !result.left ? withoutNull(asColumn(result)) : undefined;
     if (keys === undefined) return undefined;
     const { table, keyKind } = build() ?? {};
-    if (table === undefined || keys.kind !== keyKind) return undefined;
+    if (table === undefined) return undefined;
+    if (keys.kind !== keyKind)
+      return presentRows(keys, batch.rows).length === 0 ? NO_COLUMN : undefined;
     const rows = probe.find(table, keys, batch.rows)!;
     const [pairs] = probe.results(table, NO_COLUMN, rows);
     // The lists of a table may have more items for these rows than a batch holds.
     if (pairs && pairs.rows.length < rows.length) return undefined;
-    const found = pairs?.columns[1];
-    return found?.kind === "values" && found.inner ? found : NO_COLUMN;
+    if (rows.every((row) => probe.firsts[row]! < 0)) return NO_COLUMN;
+    const found = pairs!.columns[1]!;
+    return found.kind === "values" && found.inner ? found : undefined;
   };
 }
 
 /**
- * The table with these fields of the records. With `seesShapes`, each must be in all records or in
- * none.
+ * The table with these fields of the records, or with all. With `seesShapes`, each must be in all
+ * records or in none.
  */
 function tableOf(
   side: MapSide,
-  read: readonly string[],
+  read: readonly string[] | undefined,
   seesShapes: boolean,
   bytesMax: number,
 ): SideTable | null {
-  const { keyKind } = side;
-  if (keyKind === undefined || read.some((name) => name in Object.prototype)) return null;
-  const table = new JoinTable(new Vector(new Budget(side.size)));
-  for (const { keys, records, rows } of side.batches()) {
+  const keys = side.index;
+  if (keys === undefined || read?.some((name) => name in Object.prototype)) return null;
+  const table = new JoinTable(new Vector(new Budget(side.size)), keys.index);
+  for (const [records, rows] of side.batches()) {
     const [fields, some] = [knownFieldsOf(records), someOf(records)];
-    if (!fields || fields.present || fields.isList || (some && !some.areAll)) return null;
-    const names = seesShapes ? read.filter((name) => fields.names.includes(name)) : read;
+    if (!fields || fields.present || fields.isList || (some && !(some.areAll && read))) return null;
+    const names =
+      read?.filter((name) => !seesShapes || fields.names.includes(name)) ?? fields.names;
     const shapes = (seesShapes && some?.shapes()?.all) || [];
     if (!shapes.every((shape) => names.every((name) => shape.includes(name)))) return null;
     const columns = names.map((name) => columnNamed(fields, name) ?? NO_COLUMN);
-    table.add(joinKeys.ofColumn(keys, rows), columnOf({ names, columns }), rows);
-    if (table.sizeBytes > bytesMax) return null;
+    table.records.append(columnOf({ names, columns }), rows);
+    if (table.recordBytes > bytesMax) return null;
   }
-  table.index.finish();
-  return { table, keyKind };
+  return { table, keyKind: keys.keyKind };
 }

@@ -108,8 +108,21 @@ export function writeValues(
 ): void {
   const [values, rows] = [{ bytes, places, codes }, rowRange(0, count)];
   const total = findLengths(values, rows);
+  if (adjacent.start < 0 && codes === undefined) readAhead(bytes, places, count);
   writeArray(to, lengths, 4 * count);
   copyValues(values, rows, total, to);
+}
+
+/** V8 would drop reads whose values go nowhere. */
+const read = new Uint8Array(1);
+
+/** Brings scattered values into the processor's caches. In so short a loop, the misses overlap. */
+function readAhead(bytes: Buffer, places: Int32Array, count: number): void {
+  let bits = 0;
+  for (let at = 0; at < 2 * count; at += 2)
+    if (places[at + 1]! > 0)
+      bits |= bytes[places[at]!]! | bytes[places[at]! + places[at + 1]! - 1]!;
+  read[0] = bits;
 }
 
 /** Where the latest values begin, if each follows the one before; otherwise -1. */

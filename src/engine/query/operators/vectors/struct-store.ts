@@ -16,6 +16,7 @@ import {
   mayShareColumns,
   ShapeTable,
 } from "../../../../formats/rows/record-shapes.ts";
+import { blanked, canBlank } from "../batches/blanked.ts";
 import {
   columnNamed,
   columnOf,
@@ -145,10 +146,14 @@ export class StructStore<Field extends FieldVector = FieldVector> implements Sto
       names.length === this.#names.length &&
       names.every((name, index) => name === this.#names[index]);
     if (!isUsual && (this.isList || !this.#appendShapes(column, rows, length))) return false;
-    const columns = isUsual
+    let columns = isUsual
       ? given.columns
       : this.#names.map((name) => columnNamed(given, name) ?? NO_COLUMN);
-    const gaps = given.areBlank ? undefined : present;
+    let gaps = given.areBlank ? undefined : present;
+    if (gaps && columns.every(canBlank)) {
+      columns = columns.map((it) => blanked(it, present!, rows));
+      gaps = undefined;
+    }
     if (present && !gaps) this.#noteMissing(present, rows, length);
     for (let start = 0; start < rows.length; ) {
       let end = gaps ? start : rows.length;

@@ -27,6 +27,8 @@ import {
 const ENTRIES_MAX = 2048;
 /** A small chunk would never fill a dictionary, so it is judged when it has so many. */
 const TRIAL_ENTRIES = 512;
+/** With fewer, to build the dictionary of each chunk costs more than its codes save. */
+const ROWS_PER_ENTRY_MIN = 4;
 const DICTIONARY_BYTES_MAX = 64 * 1024;
 /** The entries of a larger dictionary of a batch are looked up for each row. */
 const TRANSLATED_ENTRIES_MAX = 65_536;
@@ -132,6 +134,8 @@ export class TextStore extends ByteStore implements Store {
     const { data } = this;
     if (code === ENTRIES_MAX || data.position + length > DICTIONARY_BYTES_MAX) return -1;
     if (code === TRIAL_ENTRIES && hasFewRepeats(this.#codes!.subarray(0, index))) return -1;
+    const { capacity } = this.budget;
+    if (code >= TRIAL_ENTRIES && capacity > 0 && ROWS_PER_ENTRY_MIN * code > capacity) return -1;
     this.places = grown(this.places, 2 * code + 2);
     this.places[2 * code] = data.position;
     this.places[2 * code + 1] = length;
@@ -150,7 +154,7 @@ export class TextStore extends ByteStore implements Store {
     const [codes, entries] = [this.#codes, this.places];
     if (codes === undefined) return this;
     this.budget.varied.add(this.#path);
-    this.places = this.budget.takeInts(2 * Math.max(length, this.budget.capacity));
+    this.places = this.budget.takeInts(2 * Math.max(length, this.budget.capacity) + 2);
     for (let first = 0; first < length; first += BATCH_ROWS_MAX) {
       const rows = rowRange(0, Math.min(BATCH_ROWS_MAX, length - first));
       gatherPlaces(entries, codes.subarray(first), rows, this.places.subarray(2 * first));
@@ -177,7 +181,7 @@ export class TextStore extends ByteStore implements Store {
   }
 
   override share(length: number): SharedBytes {
-    if (this.#codes === undefined) return super.share(length);
+    if (this.#codes === undefined) return super.share(this.#allAsEntries(length).length / 2);
     return { ...super.share(this.#entryCount), codes: sharedCopy(this.#codes.subarray(0, length)) };
   }
 
@@ -223,7 +227,7 @@ export class TextStore extends ByteStore implements Store {
   gather(indices: Int32Array, rows: Int32Array, length: number): Column {
     const [codes, { budget }] = [this.#codes, this];
     if (codes === undefined) {
-      this.#entries ??= this.places.subarray(0, 2 * length);
+      this.#entries ??= this.#allAsEntries(length);
       const [bytes, places] = [this.#bytes, this.#entries];
       const at = (row: number) => textAt(bytes, places, indices[row]!);
       return { kind: "text", bytes, places, codes: indices, at };
@@ -236,6 +240,13 @@ export class TextStore extends ByteStore implements Store {
     if (this.#narrowed) gatherShorts(this.#narrowed, indices, rows, this.#gathered);
     else gatherInts(codes, indices, rows, this.#gathered);
     return this.#codedColumn(this.#gathered);
+  }
+
+  /** A last, missing one follows, for `blanked`. */
+  #allAsEntries(length: number): Int32Array {
+    this.places = grown(this.places, 2 * length + 2);
+    this.places.set([0, -1], 2 * length);
+    return this.places.subarray(0, 2 * length + 2);
   }
 
   get #bytes(): Buffer {

@@ -242,3 +242,15 @@ it("a column that has outgrown a dictionary begins no other, whatever the batche
     { numRuns: 20 },
   );
 });
+
+it("scattered values keep bytes that spell a NaN", () => {
+  const nan = [1, 0, 0, 0, 0, 0, 0xf0, 0x7f];
+  const all = Array.from({ length: 64 }, (_, n) =>
+    Uint8Array.from([...Array(n % 16).fill(7), ...nan]),
+  );
+  const [vector, to] = [vectorOf(all), new ByteWriter()];
+  vector.scatter(Int32Array.from(all.keys()).reverse());
+  writeChunk(to, vector);
+  const chunk = new ChunkReader().read(to.bytes, 0);
+  expect(all.map((_, at) => chunk.at(at))).toEqual(all.toReversed());
+});

@@ -28,7 +28,7 @@ function columnOf(texts: (string | undefined)[]) {
 /** Gives the results for some texts, or undefined if the loop leaves them to the function. */
 async function compile(body: string) {
   const { functions, e } = await lifted("var PAIR = /(?<k>\\S+)=(?<v>\\d)?/;", `(s) => ${body}`);
-  const map = compiledMap(e, { progress: new ProgressCells(), scope: {} }, { isLast: true });
+  const map = compiledMap(e, { progress: new ProgressCells(), scope: {} }, { mayCopy: true });
   const run = (texts: (string | undefined)[]) => {
     const batch = map(asBatch(columnOf(texts), rowRange(0, texts.length)), 0);
     return batch && Array.from(batch.rows, (row) => valueAt(asColumn(batch), row));

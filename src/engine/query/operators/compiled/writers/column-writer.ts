@@ -209,6 +209,11 @@ export class ColumnWriter extends DecimalWriter {
       const order = `${this.constant(compareTexts)}(${this.bytes(e)}, ${this.bytes(other)})`;
       return this.shared(`${this.length(e)} === ${this.length(other)} && !${order}`);
     }
+    if (kind === "date" && this.slot(other)?.kind === "date") {
+      // To compare two objects may take their whole records.
+      const [isSame, areMissing] = [call("Object.is", e, other), operator("!", other)];
+      return this.value(operator("?:", e, isSame, areMissing));
+    }
     if (other.kind !== "constant" || !kind) return undefined;
     if (kind === "record" && isMissing(other)) return this.isMissingAs(e, other.value);
     if (mayBeNull(this.slot(e)!.type)) return undefined;

@@ -24,15 +24,15 @@ export function encodingOf(
   writer: ResultWriter,
   e: Expression,
   type: ValueType,
-  { misses, isLast }: { misses: number; isLast: boolean },
+  { misses, mayCopy }: { misses: number; mayCopy: boolean },
 ): Encoding {
   if (type.kind === "boolean" && !type.isNullable) return "flags";
   if (type.kind === "date" && writer.isTime(e)) return "times";
-  if (writer.scaleOf(e, isLast) !== undefined && misses === 0) return "decimals";
+  if (writer.scaleOf(e, mayCopy) !== undefined && misses === 0) return "decimals";
   // What is looked up in a side mostly is one of a few strings.
   const mayBeLabel = type.kind === DATA.kind && (has(e, "scope") || isLookup(e));
   if (mayBeLabel && misses === 0) return "dictionary";
-  if (type.kind !== "string") return isLast || isNewDate(e) ? "dates" : "any";
+  if (type.kind !== "string") return mayCopy || isNewDate(e) ? "dates" : "any";
   const isBuilt = writer.isBuilt(e);
   const tried: Encoding[] = isBuilt ? ["texts"] : [];
   if (!isBuilt || writer.isSubstring(e)) tried.unshift("dictionary");

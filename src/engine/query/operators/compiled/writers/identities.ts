@@ -5,8 +5,8 @@
 
 import type { Expression } from "../../../expressions/expression.ts";
 import { isFlat } from "../../../expressions/front-end/captured.ts";
-import type { Inference } from "../../../expressions/typing.ts";
-import { ANY, isPrimitive } from "../../../expressions/value-type.ts";
+import { type Inference, infer } from "../../../expressions/typing.ts";
+import { ANY, DATA, isPrimitive } from "../../../expressions/value-type.ts";
 import { childrenOf, nodesOf } from "../../../expressions/walk.ts";
 import { type Slot, slotOf } from "../layout.ts";
 
@@ -19,7 +19,7 @@ function searchesPrimitives(method: string, of: Expression | undefined): boolean
 }
 
 /** Whether it may ask if two objects are the same one. */
-export function comparesObjects(e: Expression, { types }: Inference): boolean {
+function comparesObjects(e: Expression, { types }: Inference): boolean {
   const isObject = (it: Expression) => !isPrimitive(types.get(it) ?? ANY);
   const compares = (it: Expression) =>
     (it.kind === "operator" && /^[=!]==?$/.test(it.name)) ||
@@ -27,6 +27,11 @@ export function comparesObjects(e: Expression, { types }: Inference): boolean {
   return nodesOf(e).some(
     (it) => it.kind === "opaque" || (compares(it) && childrenOf(it).slice(0, 2).every(isObject)),
   );
+}
+
+/** The same for any plain data as its record. */
+export function mayCompareObjects(e: Expression): boolean {
+  return comparesObjects(e, infer(e, DATA, DATA));
 }
 
 /** The slots whose objects must be taken from their record. Mostly there are none. */

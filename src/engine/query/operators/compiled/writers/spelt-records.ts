@@ -12,6 +12,7 @@ import {
   type Expression,
   type ExpressionOf,
   operator,
+  type Property,
   resultOf,
   sequence,
   stepsOf,
@@ -48,6 +49,15 @@ const EMPTY: Spelt = { shapes: [[]], code: ZERO, fields: new Map(), objects: [] 
 /** A choice that `ResultWriter` resolves: it has a value for each place that makes a record. */
 export function isBySite(e: Expression): e is ExpressionOf<"call"> & { name: "bySite" } {
   return e.kind === "call" && e.name === "bySite";
+}
+
+/** The parts of a literal, with those of the literals that it spreads. */
+export function spliced({ parts }: ExpressionOf<"object">): Property[] {
+  return parts.flatMap((it) =>
+    it.name === undefined && it.value.kind === "object" && !it.except?.length
+      ? spliced(it.value)
+      : it,
+  );
 }
 
 /** It adds the nodes that it makes to the inference. */
@@ -99,6 +109,10 @@ export class SpeltRecords {
       return { shapes: [[...fields.keys()]], code: ZERO, fields, isList: true, objects: [e] };
     }
     if (isBySite(e)) return this.#ofChoice(e.args, place, this.#bySite);
+    if (e.kind === "operator" && /^(\?\?|\|\|)$/.test(e.name) && e.args.length === 2) {
+      const isRecord = this.#copied(e.args[0]!)?.kind === "record";
+      if (isRecord) return this.#ofChoice(e.args, place, (it) => this.#branch(e.args[0]!, it));
+    }
     const isOptional = e.kind === "operator" && e.name === "&&" && place === "spread";
     if (isOptional || (e.kind === "operator" && e.name === "?:")) {
       const [test, yes, no = UNDEFINED] = e.args as [Expression, Expression, Expression?];
@@ -121,13 +135,13 @@ export class SpeltRecords {
 
   #ofColumn(e: Expression, place: Place): Spelt | undefined {
     const type = this.#copied(e)?.type;
-    if (type?.kind !== "object" || (type.isNullable && (type.isOpen || place !== "spread")))
-      return undefined;
+    if (type?.kind !== "object" || (type.isNullable && type.isOpen)) return undefined;
     if (type.isOpen) return { ...EMPTY, base: e };
     const names = [...type.fields.keys()];
     const fields = new Map(names.map((it) => [it, this.#noted(field(e, it), fieldType(type, it))]));
     const own = { shapes: [names], code: this.#after([e], ZERO), fields, objects: [] };
-    return type.isNullable ? this.#merged([own, EMPTY], (it) => this.#branch(e, it)) : own;
+    const none = place === "spread" ? EMPTY : { ...EMPTY, shapes: [undefined] };
+    return type.isNullable ? this.#merged([own, none], (it) => this.#branch(e, it)) : own;
   }
 
   #ofLiteral(e: ExpressionOf<"object">): Spelt | undefined {

@@ -5,7 +5,7 @@
  * What always holds: a key has the matches that `as-of-join.ts` gives it, in the same order.
  */
 
-import { type Column, valueAt } from "../../../../../api/batch.ts";
+import { type Column, NO_COLUMN, valueAt } from "../../../../../api/batch.ts";
 import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
 import { noteFastPath } from "../../../../../base/fast-paths.ts";
 import { dateAt } from "../../../../../base/fine-date.ts";
@@ -32,7 +32,9 @@ const encoded = new ByteWriter();
 
 export class OrderedTable extends JoinTable {
   /** Whether a key may lie in several ranges. */
-  overlaps = false;
+  #overlaps = false;
+  /** If so: the last parts of the keys that `findAll` has got. */
+  #probed: Float64Array | Column = NO_COLUMN;
   readonly #join: OperatorOf<"join">;
   /** By row: the type of its bounds, or 0 if a part of its key is missing. */
   readonly #types: number[] = [];
@@ -89,7 +91,7 @@ export class OrderedTable extends JoinTable {
       rows.sort((a, b) => (lows[a]! < lows[b]! ? -1 : Number(lows[a]! > lows[b]!)));
       for (const row of rows) {
         let wider = highs.length > 0 ? sorted.length - 1 : -1;
-        this.overlaps ||= wider >= start && highs[sorted[wider]!]! >= lows[row]!;
+        this.#overlaps ||= wider >= start && highs[sorted[wider]!]! >= lows[row]!;
         while (wider >= start && highs[sorted[wider]!]! <= highs[row]!) wider = this.#wider[wider]!;
         this.#wider.push(wider);
         sorted.push(row);
@@ -107,6 +109,18 @@ export class OrderedTable extends JoinTable {
     index.nexts = undefined;
   }
 
+  override get repeats(): boolean {
+    return this.#overlaps;
+  }
+
+  override firstOf(group: number, row: number): number {
+    const probed = this.#probed;
+    if (group < 0) return -1;
+    return probed instanceof Float64Array
+      ? this.#search(this.#doubles!, group, probed[row]!)
+      : this.#firstIn(group, valueAt(probed, row));
+  }
+
   /** The first match of a key, or -1. `after` gives the others. */
   first(probe: Probe, key: unknown): number {
     const [group, value] = this.#split(key);
@@ -122,7 +136,6 @@ export class OrderedTable extends JoinTable {
 
   /** As `Probe.find`. Undefined if the keys must come one by one. */
   findAll(probe: Probe, keys: Column, rows: Int32Array): Int32Array | undefined {
-    if (this.overlaps) return undefined;
     const list = fieldsOf(keys);
     const parts = (list?.isList ? list.columns : [keys]).map((it) => asKeyColumn(it, rows));
     if (parts.length === 0 || !parts.every(hasScalarKeys)) return undefined;
@@ -139,14 +152,19 @@ export class OrderedTable extends JoinTable {
     return probe.refined(rows);
   }
 
-  /** Replaces each group in `firsts` by its match. False if one has another type. */
+  /**
+   * Replaces each group in `firsts` by its match, unless ranges overlap. False if one has another
+   * type.
+   */
   #findDoubles(values: Float64Array, type: number, rows: Int32Array, firsts: Int32Array): boolean {
     const [{ lows, highs }, groups] = [this.#doubles!, this.#groups];
+    this.#probed = values;
     for (let i = 0; i < rows.length; i++) {
       const row = rows[i]!;
       const first = firsts[row]!;
       if (first < 0) continue;
       if (this.#types[first] !== type) return false;
+      if (this.#overlaps) continue;
       // NaN stands for a missing value, and no bound is at or below it.
       const at = lastUpTo(lows, groups[2 * first]!, groups[2 * first + 1]!, values[row]!);
       const matches = at >= 0 && (highs.length === 0 || highs[at]! >= (values[row] as Bound));
@@ -156,11 +174,13 @@ export class OrderedTable extends JoinTable {
   }
 
   #findValues(column: Column, rows: Int32Array, firsts: Int32Array): boolean {
+    this.#probed = column;
     for (const row of rows) {
       const [first, value] = [firsts[row]!, valueAt(column, row)];
       const type = first < 0 ? 0 : this.#typeOf(value);
       if (type !== 0 && type !== this.#types[first]) return false;
-      firsts[row] = type === 0 ? -1 : this.#firstIn(first, value);
+      if (type === 0) firsts[row] = -1;
+      else if (!this.#overlaps) firsts[row] = this.#firstIn(first, value);
     }
     return true;
   }
@@ -169,7 +189,10 @@ export class OrderedTable extends JoinTable {
     const bound = this.#doubles ? this.#boundOf(value) : this.#keyOf(value);
     if (typeof bound === "string")
       this.#keys ??= this.#asKeys(this.#doubles!, (at) => this.#sorted[at]!);
-    const { lows, highs } = typeof bound === "string" ? this.#keys! : this.#doubles!;
+    return this.#search(typeof bound === "string" ? this.#keys! : this.#doubles!, group, bound);
+  }
+
+  #search({ lows, highs }: Bounds, group: number, bound: Bound): number {
     const start = this.#groups[2 * group]!;
     let at = lastUpTo(lows, start, this.#groups[2 * group + 1]!, bound);
     if (highs.length === 0) return at < 0 ? -1 : this.#sorted[at]!;

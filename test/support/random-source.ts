@@ -24,6 +24,7 @@ function must(v) { if (!v) throw new Error("missing"); return v; }
 function touch(o) { o.n = "touched"; return 1; }
 var BY = { a: (r) => r.n, ab: net, 2: Math.abs, é: () => moving }, BY_MAP = new Map([["a", BY.a], ["", (r) => [r.s]]]);
 var RULES = [{ name: "large", test: (r) => r.n > 1 }, { name: "short", test: (r) => r.s.length < 2 }];
+var CHECKS = { large: (r) => r.n > 1, 2: (r) => r.s.length < 2, any: (r) => r.v };
 var ONE = Decimal.from("1.0"), VAT = { a: Decimal.from("0.19"), ab: Decimal.from("0.070") }, FX = { a: "1.08", é: 2.5, 2: "x" };
 var Late = class extends Error {};
 function parsed(v) { try { return JSON.parse(v); } catch { return "bad"; } }
@@ -109,6 +110,11 @@ const BRANCHES: Record<string, string> = {
     <L>.some((it) => <B>) § <L>.every((it, v) => <B>) § r.ts.includes("a") § r.ts?.includes(<S>) § r.ns.includes(-0) § r.ts §
     r.c.split("a").some((w) => w > <S>) § it === r.os[0] § it === r.os[<N>] § r.os.indexOf(it) > 0 § r.os.find((it) => <B>) === r.os[0] § it.d === r.os[1]?.d`,
   A: `<R>.n § <R>?.s § ({ ...<R>, s: 1 }).n § <M> § <M> § <M>.compare(<M>) § <M>.equals(<N>) § <M>.toNumber() § <M> > <N> § <R> § <R> § BY[<S>](r) § (BY[r.c] ?? BY.a)(<R>) § BY_MAP.get(<S>)?.(r) § RULES.find((it) => it.test(r))?.name § (<B> ? net : BY[<A>])(r) § parsed(<S>) §
+    RULES.filter((rule) => rule.test(r) || <B>).map(({ name }, v) => [name, <N>, v]) § RULES.filter((rule) => rule.test(<R>)).length §
+    RULES.flatMap((rule) => rule.test(r) ? [rule.name, <A>] : []) § RULES.flatMap((rule) => <A>) § RULES.filter((rule) => <B>)[1]?.name §
+    Object.entries(CHECKS).filter(([, f]) => f(r)).filter((_, v) => <B>).map(([key]) => key).join() § Object.keys(CHECKS).filter((key) => CHECKS[key](r)) §
+    Object.values(CHECKS).filter((f) => !f(r)).reduce((sum, f, v) => sum + v + <N>, 1) § Object.values(CHECKS).filter((f) => f(r)).every((f) => f(<R>)) §
+    Object.entries(CHECKS).find(([, f]) => f(r))?.[0] § (() => { const all = Object.values(CHECKS); if (<B>) all.pop(); return all.map((f) => f(r)); })() §
     (({ name = "none" } = {}) => name)(RULES.find(({ test }) => test(r))) § [<S>, <A>, r.s].sort() § [...r.ns].reverse() §
     [<N>, <A>, r.n].sort((a, b) => a - b) § <A>.toSorted() § r.ns.toSorted((a, b) => b - a) § [{ v: <N>, s: 1 }, { v: <N> }, { v: <A> }].sort((a, b) => b.v - a.v) §
     (() => { let k = 0; return [[<N>, 1, 2].sort((a, b) => (k++, a - b)), k]; })() §

@@ -355,3 +355,19 @@ test("toSorted leaves bytes as they are", async () => {
   const bytes = Buffer.of(2, 1);
   expect([...(functionOf(e)({ bytes }, {}) as Buffer), ...bytes]).toEqual([1, 2, 2, 1]);
 });
+
+test.each([
+  ["RULES.filter((it) => it.is(r)).map((it, at) => it.name + at)", ["b0"]],
+  ["RULES.filter((it) => it.is(r)).length", 1],
+  ["RULES.flatMap((it) => (it.is(r) ? [] : [it.name]))", ["a"]],
+  ["Object.entries(CHECKS).filter(([, is]) => is(r)).map(([name]) => name)", ["b"]],
+  ["Object.keys(CHECKS).filter((name) => CHECKS[name](r))", ["b"]],
+  ["Object.values(CHECKS).every((is) => is(r))", false],
+  ["{ for (const [name, is] of Object.entries(CHECKS)) if (is(r)) return name; }", "b"],
+])("a table of functions is inlined in %s", async (body, expected) => {
+  const tables = `var CHECKS = { a: (r) => r.n > 5, b: (r) => r.n > 1 };
+    var RULES = [{ name: "a", is: CHECKS.a }, { name: "b", is: CHECKS.b }];`;
+  const { e } = await lifted(tables, `(r) => ${body}`);
+  expect(opaqueReasons(e)).toEqual([]);
+  expect(functionOf(e)({ n: 2 })).toEqual(expected);
+});

@@ -113,7 +113,7 @@ function fork(
 
 /** See `choices.ts`. */
 function isChosen(value: Value): boolean {
-  if (value.kind !== "captured") return value.kind === "choice" || value.kind === "standard";
+  if (value.kind !== "captured") return /^(choice|standard|selection)$/.test(value.kind);
   return effectsOfReading(value.value, value.changeable) !== undefined;
 }
 

@@ -28,6 +28,7 @@ import { setInPlace } from "./local-dates.ts";
 import { type Frame, Inexact, isExpression, type Machine, type Value } from "./machine.ts";
 import { assigned } from "./object-drafts.ts";
 import { type Listed, receiverOf } from "./parsed.ts";
+import { ofTable, selectionMethod } from "./selections.ts";
 import { unrolled } from "./unrolled-methods.ts";
 import { urlParameterOf } from "./urls.ts";
 
@@ -88,6 +89,13 @@ export function callStandard(
     const mapped = methodLoop(machine, "map", call(name, items), [f], maker);
     if (mapped && !isReplacedMethod("map")) return mapped;
   }
+  const listsFields = /^Object\.(keys|values|entries)$/.test(name);
+  const listed =
+    listsFields &&
+    values.length === 1 &&
+    isNative(name) &&
+    ofTable(machine, name, values[0]!, maker);
+  if (listed) return listed;
   const takesCallback = /^(Array\.from|JSON\.(parse|stringify))$/.test(name);
   const args = values.map((it, at) =>
     takesCallback && at === 1 ? callback(machine, it, maker) : machine.settle(it),
@@ -108,7 +116,6 @@ export function callStandard(
   if (merged) return merged;
   if (!SIGNATURES.has(name) || readsClock || !(isNative(name) || OWN_FUNCTIONS.has(name)))
     return build.opaque(`calls ${name}()`, args, ANY_EFFECTS);
-  const listsFields = /^Object\.(keys|values|entries)$/.test(name);
   const only = args.length === 1 && (listsFields ? machine.spelt(args[0]!) : args[0]!);
   const literal = only && ofLiteral(build, name, only, maker);
   if (literal) return literal;
@@ -191,7 +198,9 @@ export function callMethod(
   const items = ITERATES.test(name) ? machine.itemsOf(of) : undefined;
   const result = items && unrolled(machine, name, { of, items, values, maker, frame });
   if (result) return result;
-  const looped = methodLoop(machine, name, of, values, maker);
+  const looped =
+    selectionMethod(machine, of, name, values, maker) ??
+    methodLoop(machine, name, of, values, maker);
   if (looped) return looped;
   const calledAt =
     ITERATES.test(name) || name === "sort" ? 0 : /^replace(All)?$/.test(name) ? 1 : -1;
@@ -269,7 +278,8 @@ function isStateless(pattern: Expression): boolean {
 /** An argument that is called with unknown values, any number of times, if it is a function. */
 function callback(machine: Machine, f: Value, maker: Node): Expression {
   const { build } = machine;
-  if (f.kind === "closure" || f.kind === "draft" || f.kind === "instance") return machine.settle(f);
+  if (f.kind === "closure" || f.kind === "draft" || f.kind === "instance" || f.kind === "selection")
+    return machine.settle(f);
   if (f.kind === "choice") return build.opaque("", []);
   const mayBeFunction =
     f.kind === "captured" ||

@@ -36,6 +36,7 @@ import {
 } from "./machine.ts";
 import { Operands } from "./operands.ts";
 import type { Name } from "./parsed.ts";
+import { memberOfSelection, sureItemsOf } from "./selections.ts";
 import { Body } from "./statements.ts";
 
 /** Bounds the time of one pass, and that of all who walk its result as a tree. */
@@ -141,7 +142,7 @@ class Evaluator implements Machine {
     if (value.kind === "draft") return build.make(joined(value.segments), value.maker);
     if (value.kind === "choice")
       return this.settle(forEachSide(this, value, (it) => this.settle(it)));
-    if (value.kind === "instance") return escaped(this, value);
+    if (value.kind === "instance" || value.kind === "selection") return escaped(this, value);
     if (value.kind === "standard") return build.opaque(`uses ${value.name}`, [], READS);
     if (value.kind === "captured") {
       const effects = effectsOfReading(value.value, value.changeable);
@@ -164,6 +165,7 @@ class Evaluator implements Machine {
     if (name === undefined && of.kind === "input") this.spelt(of);
     if (name === undefined) return this.build.make(operator("[]", this.settle(of), key));
     if (of.kind === "instance") return memberOfInstance(this, of, name);
+    if (of.kind === "selection") return memberOfSelection(this, of, name) ?? this.settle(of);
     if (of.kind === "standard") {
       const path = `${of.name}.${name}`;
       if (/^(Math|Number)\.[A-Z][A-Z\d_a]*$/.test(path)) return constant(globalNamed(path));
@@ -197,6 +199,7 @@ class Evaluator implements Machine {
   }
 
   itemsOf(value: Value): Value[] | undefined {
+    if (value.kind === "selection") return sureItemsOf(value);
     if (value.kind === "array") this.build.step(value);
     const list =
       value.kind === "array"

@@ -8,7 +8,7 @@ import { type Expression, UNDEFINED } from "../expression.ts";
 import { ANY_EFFECTS } from "../uses.ts";
 import { captured } from "./bindings.ts";
 import { instanceMembersOf } from "./captured.ts";
-import type { Instance, Machine, Value } from "./machine.ts";
+import type { Instance, Machine, Selection, Value } from "./machine.ts";
 
 const INSTANCE = "makes an instance of a class";
 
@@ -30,7 +30,7 @@ export function instanceOf(
   );
 }
 
-export function escaped({ build }: Machine, { maker }: Instance): Expression {
+export function escaped({ build }: Machine, { maker }: Instance | Selection): Expression {
   build.letEscape(maker);
   return build.opaque(INSTANCE, [], ANY_EFFECTS);
 }

@@ -15,7 +15,15 @@ import type { Captured } from "./captured.ts";
 import type { ParsedFunction } from "./parsed.ts";
 
 /** What syntax evaluates to. Only an expression can be part of another. */
-export type Value = Expression | Captured | Closure | Standard | ListDraft | Instance | Choice;
+export type Value =
+  | Expression
+  | Captured
+  | Closure
+  | Standard
+  | ListDraft
+  | Instance
+  | Choice
+  | Selection;
 
 export interface Closure {
   readonly kind: "closure";
@@ -52,8 +60,15 @@ export interface Choice {
   readonly no: Value;
 }
 
+/** See `selections.ts`. */
+export interface Selection {
+  readonly kind: "selection";
+  readonly items: readonly { readonly test: Expression; readonly value: Value }[];
+  readonly maker: Node;
+}
+
 export function isExpression(value: Value): value is Expression {
-  return !/^(captured|closure|standard|draft|instance|choice)$/.test(value.kind);
+  return !/^(captured|closure|standard|draft|instance|choice|selection)$/.test(value.kind);
 }
 
 /** The variables of one call. */

@@ -180,7 +180,10 @@ export class Escapes {
     const given = GIVES_ELEMENT.test(name)
       ? this.#used(around)
       : KEEPS_ELEMENTS.test(name)
-        ? below(this.#used(around), ANY_KEY)
+        ? below(
+            this.#used(around).filter(([key]) => key !== "length"),
+            ANY_KEY,
+          )
         : undefined;
     if (!ITERATES.test(name)) return given ? inside(ANY_KEY, given) : [[`${name}()`]];
     // A further parameter gets the container itself.

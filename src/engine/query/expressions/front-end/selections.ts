@@ -1,0 +1,145 @@
+/**
+ * A list that a function makes of a table of functions, as with `Object.entries(CHECKS)` or
+ * `RULES.filter(test)`. No expression can stand for it, so its methods are evaluated for each item,
+ * under the test that keeps the item. Any other use makes it opaque in the next pass.
+ */
+
+import type { Node } from "@babel/types";
+import { callOf, constant, type Expression, operator, resultOf, UNDEFINED } from "../expression.ts";
+import { READS_ACTIVE } from "../uses.ts";
+import { captured } from "./bindings.ts";
+import { type Captured, effectsOfReading, entriesOf } from "./captured.ts";
+import { joined } from "./list-drafts.ts";
+import { type Frame, type Machine, type Selection, UNROLLED_MAX, type Value } from "./machine.ts";
+
+const TRUE = constant(true);
+/** A callback assigns no variable of its caller. */
+const noLocals = () => ({ locals: new Map() }) as Frame;
+
+function hasFunctions(it: Value): it is Captured & { source: undefined } {
+  return it.kind === "captured" && !it.source && effectsOfReading(it.value, []) === READS_ACTIVE;
+}
+
+function selectionOf(values: readonly Value[], maker: Node): Selection {
+  return { kind: "selection", items: values.map((value) => ({ test: TRUE, value })), maker };
+}
+
+/** Undefined if a record decides which it has. */
+export function sureItemsOf({ items }: Selection): Value[] | undefined {
+  return items.every(({ test }) => test === TRUE) ? items.map(({ value }) => value) : undefined;
+}
+
+/** For `Object.keys`, `values` and `entries` of a table of functions. */
+export function ofTable(
+  { build }: Machine,
+  name: string,
+  table: Value,
+  maker: Node,
+): Value | undefined {
+  if (!hasFunctions(table) || build.escapes(maker)) return undefined;
+  const entries = entriesOf(table, "Object");
+  if (!entries || entries.length > UNROLLED_MAX) return undefined;
+  const keys = entries.map((it) => constant(it.name));
+  if (name === "Object.keys") return build.make({ kind: "array", args: keys }, maker);
+  const values = entries.map((it) => captured(`${table.name}.${it.name}`, it.value, it.changeable));
+  const pairs = values.map((it, at) => selectionOf([keys[at]!, it], maker));
+  return selectionOf(name === "Object.values" ? values : pairs, maker);
+}
+
+/** Undefined for any other property than its length or an item. */
+export function memberOfSelection(
+  machine: Machine,
+  { items }: Selection,
+  name: string,
+): Value | undefined {
+  if (name === "length") return countOf(machine, items);
+  const from = (at: number, index: number): Value => {
+    if (at + index >= items.length) return UNDEFINED;
+    const kept = () => (index === 0 ? items[at]!.value : from(at + 1, index - 1));
+    return machine.branch(items[at]!.test, noLocals(), kept, () => from(at + 1, index));
+  };
+  return name === "0" || name === "1" ? from(0, Number(name)) : undefined;
+}
+
+function countOf(machine: Machine, items: Selection["items"]): Expression {
+  const oneIf = (test: Expression) =>
+    machine.settle(
+      machine.branch(
+        test,
+        noLocals(),
+        () => constant(1),
+        () => constant(0),
+      ),
+    );
+  return items.reduce(
+    (sum, { test }) => machine.build.make(operator("+", sum, oneIf(test))),
+    constant(0),
+  );
+}
+
+/** For a selection, or a list with functions. Undefined for any other call. */
+export function selectionMethod(
+  machine: Machine,
+  of: Value,
+  name: string,
+  [f, ...others]: readonly Value[],
+  maker: Node,
+): Value | undefined {
+  const { build } = machine;
+  const isKnown = /^(filter|map|flatMap|reduce|some|every)$/.test(name);
+  const isFunction =
+    f?.kind === "closure" || (f?.kind === "captured" && typeof f.value === "function");
+  if (!isKnown || !isFunction || others.length !== Number(name === "reduce")) return undefined;
+  const all = hasFunctions(of) && machine.itemsOf(of);
+  const list = all ? selectionOf(all, maker) : of;
+  if (list.kind !== "selection" || build.escapes(maker)) return undefined;
+  const { items } = list;
+  const result = (at: number, ...before: Value[]) => {
+    const args = [...before, items[at]!.value];
+    // Each index repeats all earlier tests.
+    if (mayTake(f, args.length + 1)) args.push(countOf(machine, items.slice(0, at)), of);
+    return machine.settle(machine.invoke(f, args, maker));
+  };
+  const ifKept = (at: number, yes: () => Value, no: Value) =>
+    build.step(machine.settle(machine.branch(items[at]!.test, noLocals(), yes, () => no)));
+  if (name === "reduce")
+    return items.reduce((sum, _, at) => ifKept(at, () => result(at, sum), sum), others[0]!);
+  const truth = (at: number, otherwise: boolean) =>
+    ifKept(
+      at,
+      () => build.make(operator("!", build.make(operator("!", result(at))))),
+      constant(otherwise),
+    );
+  if (name === "filter") {
+    const kept = items.map(({ value }, at) => ({ value, test: truth(at, false) }));
+    return { kind: "selection", items: kept, maker };
+  }
+  if (name === "some" || name === "every")
+    return items.reduce<Value>(
+      (before, _, at) =>
+        machine.logical(name === "some" ? "||" : "&&", before, noLocals(), () =>
+          truth(at, name === "every"),
+        ),
+      constant(name === "every"),
+    );
+  const lists = items.map((_, at) =>
+    ifKept(at, () => (name === "map" ? { kind: "array", args: [result(at)] } : result(at)), {
+      kind: "array",
+      args: [],
+    }),
+  );
+  if (!lists.every(isLiteralList)) return build.owned(build.opaque(callOf(name), lists));
+  // One list alone might be an object that other code has too.
+  return build.make(joined([...lists, { kind: "array", args: [] }]), maker);
+}
+
+function mayTake(f: Value, argumentCount: number): boolean {
+  if (f.kind !== "closure" || f.node.type !== "ArrowFunctionExpression") return true;
+  return f.node.params.length >= argumentCount || f.node.params.at(-1)?.type === "RestElement";
+}
+
+function isLiteralList(whole: Expression): boolean {
+  const e = resultOf(whole);
+  if (e.kind === "operator" && e.name === "?:") return e.args.slice(1).every(isLiteralList);
+  return e.kind === "array";
+}

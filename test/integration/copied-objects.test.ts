@@ -132,9 +132,41 @@ const QUERIES: [name: string, FastPath, times: number, (rows: Invoices) => unkno
     "blanked columns",
     3,
     (rows) =>
+      rows.leftJoin(rows, "prior", "no").map(([a, b]) => ({
+        id: a.id,
+        no: b?.no,
+        kind: b?.kind ?? null,
+        prior: b ? b.prior : undefined,
+      })),
+  ],
+  [
+    "such a side in a field, or a default",
+    "compiled loop",
+    1,
+    (rows) =>
+      rows.leftJoin(rows, "prior", "no").map(([a, b]) => ({
+        id: a.id,
+        own: a.paid ? b : undefined,
+        prior: b ?? null,
+        other: b ?? { no: "" },
+      })),
+  ],
+  [
+    "looked-up lists with more items than a batch holds",
+    "side lookups",
+    1,
+    (rows) =>
       rows
-        .leftJoin(rows, "prior", "no")
-        .map(([a, b]) => ({ id: a.id, no: b?.no, kind: b?.kind, prior: b ? b.prior : undefined })),
+        .using({
+          kinds: rows
+            .groupBy("kind")
+            .aggregate((of) => ({ ids: of.list("id") }))
+            .asMap("kind"),
+        })
+        .map((it, { kinds }) => ({
+          id: it.id,
+          less: kinds.get(it.kind)!.ids.filter((id) => id < it.id).length,
+        })),
   ],
   [
     "such a side in a shuffle",

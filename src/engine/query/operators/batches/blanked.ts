@@ -11,6 +11,7 @@ import {
   type TextColumn,
 } from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { type Origin, origins } from "./columns.ts";
 import { type Buffers, NEW_BUFFERS } from "./gathered.ts";
 
 export function canBlank(column: Column): boolean {
@@ -48,7 +49,17 @@ export function blanked(
     return { kind: "text", bytes, places: own, codes: undefined, at };
   }
   blankCodes(codes!, missing, present, rows, own);
-  return { kind: "text", bytes, places, codes: own, at };
+  const coded: Column = { kind: "text", bytes, places, codes: own, at };
+  // Such a dictionary is a column of the join's table.
+  if (codes === present) origins.set(coded, { table: tableOf(places), indices: own, path: "" });
+  return coded;
+}
+
+const tables = new WeakMap<Int32Array, Origin["table"]>();
+
+function tableOf(places: Int32Array): Origin["table"] {
+  if (!tables.has(places)) tables.set(places, { length: places.length / 2 });
+  return tables.get(places)!;
 }
 
 function blankNumbers(from: Float64Array, present: Int32Array, rows: Int32Array, to: Float64Array) {

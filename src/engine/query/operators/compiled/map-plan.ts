@@ -27,18 +27,16 @@ import { isPrimitive } from "../../expressions/value-type.ts";
 import { childrenOf, has, isSame, makesList, nodesOf, sourcesOf } from "../../expressions/walk.ts";
 import type { Projection } from "../../physical/projections.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
-import { blanked } from "../batches/blanked.ts";
 import {
   columnOf,
   columnOfShapes,
-  knownFieldsOf,
   listOf,
   someOf,
   withNested,
   withNullsAt,
 } from "../batches/columns.ts";
 import type { Buffers } from "../batches/gathered.ts";
-import { copiedSlot, optionalText } from "./copied-values.ts";
+import { copiedSlot, optionalText, textsOf } from "./copied-values.ts";
 import { isAbsent, isOfRow, type Slot, slotOf } from "./layout.ts";
 import { type FlatMapParts, sitesOf } from "./rewrites/flat-map-parts.ts";
 import { RowLoop } from "./row-loop.ts";
@@ -99,7 +97,7 @@ export class MapPlan {
     const writer = new ResultWriter(bound);
     this.#bound = bound;
     this.#writer = writer;
-    this.#records = new SpeltRecords(bound, (e) => this.#copied(e));
+    this.#records = new SpeltRecords(bound, mayCopy, (e) => this.#copied(e));
     this.#mayCopy = mayCopy;
     this.#copiesItems = gives === "listed";
     this.#varied = varied;
@@ -264,9 +262,9 @@ export class MapPlan {
   #blanked(e: Expression): Assemble | undefined {
     const found = this.#copiesItems ? undefined : optionalText(this.#bound.input, e);
     if (found === undefined) return undefined;
-    const [{ index }, owner] = [found.text, this.#copy(found.owner, false)];
+    const owner = this.#copy(found.owner, false);
     return (made) =>
-      blanked(made.copy(index), knownFieldsOf(owner(made))!.present!, made.rows, made.buffers);
+      textsOf(found, made.copy(found.text.index), owner(made), made.rows, made.buffers);
   }
 
   #copy(e: Expression, isUsed = true): Assemble {

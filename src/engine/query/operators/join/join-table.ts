@@ -84,6 +84,11 @@ export class JoinTable {
     return this.records.budget.bytes - this.records.budget.repeatedBytes;
   }
 
+  /** How many of its records a batch holds, with the items of their lists. */
+  get rowsPerBatch(): number {
+    return Math.min(BATCH_ROWS_MAX, this.records.budget.rowsForItems(this.index.count || 1));
+  }
+
   recordAt(row: number): unknown {
     return this.records.at(row);
   }
@@ -185,10 +190,7 @@ export class Probe {
   *results(table: JoinTable, own: Column, rows: Int32Array): Generator<Batch> {
     if (rows.length === 0) return;
     if (isFilter(this.#how)) return yield asBatch(own, rows);
-    const most = Math.min(
-      BATCH_ROWS_MAX,
-      table.records.budget.rowsForItems(table.index.count || 1),
-    );
+    const most = table.rowsPerBatch;
     const matchedOf = (all: Int32Array, matches: Int32Array) =>
       this.#how === "join" ? all : select(all, matches, true, this.#kept);
     if (!table.repeats) {

@@ -36,7 +36,7 @@ import { field, has, isSame, nodesOf, pathOf, transform } from "../../expression
 import type { OperatorOf } from "../../physical/operators.ts";
 import { resultUse } from "../../physical/used-fields.ts";
 import { changeableColumns, hasAll } from "../batches/batch-loops.ts";
-import type { ChangeBatch } from "../batches/batch-ways.ts";
+import { type ChangeBatch, mappedOf } from "../batches/batch-ways.ts";
 import {
   asBatch,
   asColumn,
@@ -121,13 +121,15 @@ export function withSideLookups(
   });
   const own = uses.get("0") ?? NO_USES;
   let isRefused = false;
-  return (batch, base) => {
+  return (whole, base) => {
     if (isRefused) return undefined;
+    let batch = whole;
     const [record, found] = [asColumn(batch), [] as Column[]];
     for (const find of finders) {
-      const column = find(asBatch(columnOf(listOf([record, ...found])), batch.rows), base);
-      if (column === undefined) return undefined;
-      found.push(column);
+      const next = find(asBatch(columnOf(listOf([record, ...found])), batch.rows), base);
+      if (next === undefined) return undefined;
+      found.push(next.column);
+      batch = withRows(batch, next.rows);
     }
     const asFields = !isWhole(batch) && typeof own === "object" && hasAll(batch, own);
     const joined = listOf([asFields ? columnOf(batch) : record, ...found]);
@@ -135,7 +137,9 @@ export function withSideLookups(
     const result = isRefused ? undefined : change(asBatch(columnOf(joined), batch.rows), base);
     if (result === undefined) return undefined;
     noteFastPath("side lookups", batch.rows.length);
-    return kind === "filter" ? withRows(batch, result.rows) : result;
+    const done = batch.rows.length - (result.left?.length ?? 0);
+    const passed = kind === "filter" ? withRows(batch, result.rows) : result;
+    return mappedOf(passed, whole.rows, done, result.refusesNext);
   };
 }
 
@@ -192,28 +196,28 @@ function rewrite(
   return { e, lookups, uses, seesShapes };
 }
 
-/** Gives the records that a batch finds: `NO_COLUMN` for none, undefined if it cannot be joined. */
+/**
+ * Gives the records that the first rows of a batch find: as many as have room for the items of their
+ * lists. Undefined if the batch cannot be joined.
+ */
 function finderOf(
   key: Expression,
   host: LoopHost,
   build: () => SideTable | null,
-): (batch: Batch, base: number) => Column | undefined {
+): (batch: Batch, base: number) => { column: Column; rows: Int32Array } | undefined {
   const [keysOf, probe] = [compiledMap(key, host, { mayCopy: false }), new Probe("leftJoin", 0)];
   return (batch, base) => {
-    const result = keysOf(batch, base);
-    const keys = result && !result.left ? withoutNull(asColumn(result)) : undefined;
-    if (keys === undefined) return undefined;
     const { table, keyKind } = build() ?? {};
     if (table === undefined) return undefined;
-    if (keys.kind !== keyKind)
-      return presentRows(keys, batch.rows).length === 0 ? NO_COLUMN : undefined;
-    const rows = probe.find(table, keys, batch.rows)!;
-    const [pairs] = probe.results(table, NO_COLUMN, rows);
-    // The lists of a table may have more items for these rows than a batch holds.
-    if (pairs && pairs.rows.length < rows.length) return undefined;
-    if (rows.every((row) => probe.firsts[row]! < 0)) return NO_COLUMN;
-    const found = pairs!.columns[1]!;
-    return found.kind === "values" && found.inner ? found : undefined;
+    const rows = batch.rows.subarray(0, table.rowsPerBatch);
+    const result = keysOf(withRows(batch, rows), base);
+    if (result === undefined || result.left) return undefined;
+    const [keys, none] = [withoutNull(asColumn(result)), { column: NO_COLUMN, rows }];
+    if (keys.kind !== keyKind) return presentRows(keys, rows).length === 0 ? none : undefined;
+    const [pairs] = probe.results(table, NO_COLUMN, probe.find(table, keys, rows)!);
+    if (rows.every((row) => probe.firsts[row]! < 0)) return none;
+    const column = pairs!.columns[1]!;
+    return column.kind === "values" && column.inner ? { column, rows } : undefined;
   };
 }
 

@@ -63,10 +63,13 @@ export function spliced({ parts }: ExpressionOf<"object">): Property[] {
 /** It adds the nodes that it makes to the inference. */
 export class SpeltRecords {
   readonly #bound: Bound;
+  readonly #mayCopy: boolean;
   /** The slot of a value that can stay the column that it is. */
   readonly #copied: (e: Expression) => Slot | undefined;
 
-  constructor(bound: Bound, copied: (e: Expression) => Slot | undefined) {
+  /** With `mayCopy`, a copy of a record is as good in a field too. */
+  constructor(bound: Bound, mayCopy: boolean, copied: (e: Expression) => Slot | undefined) {
+    this.#mayCopy = mayCopy;
     this.#bound = bound;
     this.#copied = copied;
   }
@@ -111,7 +114,7 @@ export class SpeltRecords {
     if (isBySite(e)) return this.#ofChoice(e.args, place, this.#bySite);
     if (e.kind === "operator" && /^(\?\?|\|\|)$/.test(e.name) && e.args.length === 2) {
       const isRecord = this.#copied(e.args[0]!)?.kind === "record";
-      if (isRecord) return this.#ofChoice(e.args, place, (it) => this.#branch(e.args[0]!, it));
+      if (isRecord) return this.#ofDefault(e.args[0]!, e.args[1]!, place);
     }
     const isOptional = e.kind === "operator" && e.name === "&&" && place === "spread";
     if (isOptional || (e.kind === "operator" && e.name === "?:")) {
@@ -124,7 +127,13 @@ export class SpeltRecords {
       const none = place === "spread" ? [] : e.kind === "constant" ? (e.value as null) : undefined;
       return { ...EMPTY, shapes: [none], code: this.#after([e], ZERO) };
     }
-    return place === "field" ? undefined : this.#ofColumn(e, place);
+    return this.#ofColumn(e, place);
+  }
+
+  /** For `record ?? otherwise`. */
+  #ofDefault(record: Expression, otherwise: Expression, place: Place): Spelt | undefined {
+    const [own, other] = [this.#ofColumn(record, place, true), this.#of(otherwise, place)];
+    return own && other && this.#merged([own, other], (it) => this.#branch(record, it));
   }
 
   /** For a choice whose other branch throws. */
@@ -133,7 +142,8 @@ export class SpeltRecords {
     return spelt && { ...spelt, code: this.#after([this.#branch(test, steps)], spelt.code) };
   }
 
-  #ofColumn(e: Expression, place: Place): Spelt | undefined {
+  #ofColumn(e: Expression, place: Place, isPresent = false): Spelt | undefined {
+    if (place === "field" && !this.#mayCopy) return undefined;
     const type = this.#copied(e)?.type;
     if (type?.kind !== "object" || (type.isNullable && type.isOpen)) return undefined;
     if (type.isOpen) return { ...EMPTY, base: e };
@@ -141,7 +151,9 @@ export class SpeltRecords {
     const fields = new Map(names.map((it) => [it, this.#noted(field(e, it), fieldType(type, it))]));
     const own = { shapes: [names], code: this.#after([e], ZERO), fields, objects: [] };
     const none = place === "spread" ? EMPTY : { ...EMPTY, shapes: [undefined] };
-    return type.isNullable ? this.#merged([own, none], (it) => this.#branch(e, it)) : own;
+    return type.isNullable && !isPresent
+      ? this.#merged([own, none], (it) => this.#branch(e, it))
+      : own;
   }
 
   #ofLiteral(e: ExpressionOf<"object">): Spelt | undefined {

@@ -8,9 +8,12 @@ import { inputsOf, mapInputs, nodesUnder, type PlanNode } from "../logical/plan.
 import type { Properties } from "../logical/properties.ts";
 import type { Rule } from "./rule.ts";
 
+/** By the nodes of a plan: what each side has become, so that all its readers still share it. */
+const sidesIn = new WeakMap<object, Map<PlanNode, PlanNode>>();
+
 export const separateScans: Rule = {
   name: "separate scans",
-  rewrite(node, { properties, isShared, skipsNoRecord }) {
+  rewrite(node, { properties, isShared, skipsNoRecord, nodes }) {
     const inputs = inputsOf(node);
     if (!skipsNoRecord || inputs.length < 2 || node.kind === "repeat") return undefined;
     return mapInputs(node, (input, port) => {
@@ -22,7 +25,10 @@ export const separateScans: Rule = {
         const waits = node.kind !== "concat" || /^(map|select|filter|flatMap)$/.test(it.kind);
         return waits ? mapInputs(it, separated) : it;
       };
-      return separated(input);
+      if (port === 0 || !("sides" in node)) return separated(input);
+      const sides = sidesIn.get(nodes) ?? new Map<PlanNode, PlanNode>();
+      if (!sides.has(input)) sidesIn.set(nodes, sides.set(input, separated(input)));
+      return sides.get(input)!;
     });
   },
 };

@@ -332,6 +332,8 @@ const QUERIES: Query[] = [
           ids: of.list("id"),
           names: of.countDistinct((it) => `n${it.id >> 1}`),
           median: of.quantile("id", 0.5),
+          cheap: of.quantile("price", 0.1),
+          high: of.quantile((it) => it.id, 0.99),
         })),
   ],
   [

@@ -37,6 +37,8 @@ const QUERIES = {
   "a disjunction implies a predicate for each side": `sold
     .filter(([a, b]) => (a.product === 1 && b.town === 2) || (a.product === 3 && b.town === 4))`,
   "a key function that reads a column becomes its name": `sales.join(shops, (it) => it.shop, "id")`,
+  "quantiles of one column share its values": `sales.groupBy("shop").aggregate((of) => ({
+    median: of.quantile("amount", 0.5), n: of.count(), high: of.quantile((it) => it.amount, 0.9) }))`,
   "a limit reaches its sort": `sales.sortBy("amount").map((it) => it.amount * 2).take(5)`,
   "distinct after a sort keeps the first of each group": `sales
     .sortBy({ descending: "amount" }).distinct("shop", (it) => it.product)`,

@@ -16,6 +16,21 @@ class PlanModel extends DatasetModel {
     if (node.kind === "join" && node.as) return await super.records({ ...node, as: undefined });
     if (node.kind === "aggregate" && node.measures.some(({ end }) => end))
       return await super.records(withSort(node));
+    const listing = node.kind === "aggregate" && node.measures.find(({ shares }) => shares);
+    if (listing) {
+      const all: Record<string, unknown>[][] = [];
+      const parent = { kind: "records", records: await this.records(node.parent), site: node.site };
+      for (const share of listing.shares!) {
+        const measures = node.measures.map((it) =>
+          it === listing ? { ...it, share, shares: undefined } : it,
+        );
+        all.push((await this.records({ ...node, parent, measures } as never)) as never);
+      }
+      return all[0]!.map((it, at) => ({
+        ...it,
+        [listing.name]: all.map((each) => each[at]![listing.name]),
+      }));
+    }
     if (node.kind === "window" && node.limit !== undefined) return await this.records(pruned(node));
     const records = await super.records(node);
     // As in a run, each branch gets its own copy.

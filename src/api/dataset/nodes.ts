@@ -65,6 +65,8 @@ export interface MeasureNode {
   /** For `count`, its condition, if it has one. */
   readonly by: Picker | undefined;
   readonly share?: number;
+  /** Set by the optimizer: the result is the list of these quantiles. */
+  readonly shares?: readonly number[];
   /** For `sum`: without any value, the result is missing instead of 0. */
   readonly isNullable?: boolean;
   /** For `minBy` and `maxBy`: what is compared. */

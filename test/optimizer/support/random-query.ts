@@ -260,6 +260,16 @@ export function randomQuery(below: (count: number) => number): string {
         const all = `(of) => ({ n: ${n}, k: of.countDistinct(${k}), s: of.max(${s}), m: ${m} })`;
         return flat(`${query.code}.aggregate(${all})`, "k", "n", "s");
       },
+      () => {
+        const [k, n] = [0, 1].map(() => `(r) => ${value(query, false)}`);
+        const all = `n: of.quantile(${n}, 0.5), s: of.max((r) => ${value(query, true)}), m: of.quantile(${one([k, n])}, 0.9)`;
+        return flat(
+          `${query.code}.groupBy((r) => ({ k: (${k})(r) ? 1 : 0 })).aggregate((of) => ({ ${all} }))`,
+          "k",
+          "n",
+          "s",
+        );
+      },
       () => same(`.concat(${filter(query).code})`),
       () => same(".sortBy((r) => JSON.stringify(r)).map((r) => r).take(20)"),
       () => ({

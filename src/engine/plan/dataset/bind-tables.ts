@@ -129,6 +129,8 @@ function mayGain(nodes: readonly PlanNode[]): boolean {
       nodeInputs(node)[0]!.kind === "sort") ||
     (node.kind === "aggregate" && node.orders.length > 0) ||
     (node.kind === "window" && node.orders.length === 0) ||
+    (node.kind === "aggregate" &&
+      node.measures.filter((it) => it.kind === "quantile").length > 1) ||
     countsAllValues(node) ||
     (node.kind === "take" && /^(map|select)$/.test(node.parent.kind));
   return nodes.length <= OPTIMIZED_NODES_MAX && nodes.some(isOpen);

@@ -127,10 +127,15 @@ class Quantile implements Accumulator {
     this.#count = first;
   }
 
-  finish(): number | undefined {
+  finish(): unknown {
+    const { share, shares } = this.#measure;
+    return shares?.map((it) => this.#quantile(it)) ?? this.#quantile(share!);
+  }
+
+  #quantile(share: number): number | undefined {
     const count = this.#count + this.#keptCount + this.#nans;
     if (count === 0) return undefined;
-    const at = this.#measure.share! * (count - 1);
+    const at = share * (count - 1);
     const low = this.#ranked(Math.floor(at));
     const high = at % 1 === 0 ? low : this.#after(Math.floor(at));
     return low === high ? high : low + (high - low) * (at % 1);

@@ -10,7 +10,7 @@ import { speculationOf } from "../expressions/lift.ts";
 import { itemTypeOf } from "../expressions/loop-types.ts";
 import { isMovable, isReadOnly, pathOf, simplify, substitute } from "../expressions/tree.ts";
 import { mayFail, typeOf } from "../expressions/typing.ts";
-import { ANY, DATA, union, type ValueType } from "../expressions/value-type.ts";
+import { ANY, DATA, NUMBER, nullable, union, type ValueType } from "../expressions/value-type.ts";
 import { transform } from "../expressions/walk.ts";
 import { inputsOf, isScan, type NodeOf, type PlanNode, pickersOf } from "./plan.ts";
 import { typeOfRecords } from "./record-types.ts";
@@ -186,7 +186,8 @@ export class Properties {
     const [{ key, measures, parent }, input] = [node, this.#passed(node)];
     const keys = typeOf(this.keyOf(key?.by ?? [], parent), input);
     if (keys.kind !== "object" || hasHiddenCode(node)) return DATA;
-    const results = measures.map(({ name, kind, by }): [string, ValueType] => {
+    const results = measures.map(({ name, kind, by, shares }): [string, ValueType] => {
+      if (shares) return [name, { kind: "tuple", items: shares.map(() => nullable(NUMBER)) }];
       if (kind === "count" || kind === "countDistinct") return [name, { kind: "number" }];
       const of = by === undefined ? ANY : typeOf(this.picked(by, parent), input);
       if (/^(min|max|minBy|maxBy|first|last)$/.test(kind))

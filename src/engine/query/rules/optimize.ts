@@ -15,6 +15,7 @@ import { partialAggregation } from "./joins/partial-aggregation.ts";
 import { runtimeFilters } from "./joins/runtime-filters.ts";
 import { limitPushdown } from "./limit-pushdown.ts";
 import { costlyPushdown, predicatePushdown } from "./predicate-pushdown.ts";
+import { quantileSharing } from "./quantile-sharing.ts";
 import { rankLimit } from "./rank-limit.ts";
 import type { Rule } from "./rule.ts";
 import { separateScans } from "./separate-scans.ts";
@@ -37,6 +38,7 @@ export const HEURISTIC_RULES: readonly Rule[] = [
   rankLimit,
   subplanReuse,
   spreadPruning,
+  quantileSharing,
 ];
 
 export const COST_BASED_RULES: readonly Rule[] = [

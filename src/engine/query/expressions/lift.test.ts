@@ -371,3 +371,12 @@ test.each([
   expect(opaqueReasons(e)).toEqual([]);
   expect(functionOf(e)({ n: 2 })).toEqual(expected);
 });
+
+test("the callback of a replace in a constant is folded", async () => {
+  const { e } = await lifted(
+    "",
+    '(r) => r["unit_price".replace(/_(.)/g, (_, c) => c.toUpperCase())]',
+  );
+  expect(print(e)).toContain("unitPrice");
+  expect(opaqueReasons(e)).toEqual([]);
+});

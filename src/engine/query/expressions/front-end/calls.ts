@@ -29,7 +29,7 @@ import { type Frame, Inexact, isExpression, type Machine, type Value } from "./m
 import { assigned } from "./object-drafts.ts";
 import { type Listed, receiverOf } from "./parsed.ts";
 import { ofTable, selectionMethod } from "./selections.ts";
-import { unrolled } from "./unrolled-methods.ts";
+import { replaced, unrolled } from "./unrolled-methods.ts";
 import { urlParameterOf } from "./urls.ts";
 
 /** They change nothing, but give an iterator, or have no entry in the allow-list. */
@@ -202,6 +202,10 @@ export function callMethod(
     selectionMethod(machine, of, name, values, maker) ??
     methodLoop(machine, name, of, values, maker);
   if (looped) return looped;
+  const text =
+    (name === "replace" || name === "replaceAll") &&
+    replaced(machine, name, [of, ...values], maker);
+  if (text) return text;
   const calledAt =
     ITERATES.test(name) || name === "sort" ? 0 : /^replace(All)?$/.test(name) ? 1 : -1;
   const receiver = machine.settle(of);

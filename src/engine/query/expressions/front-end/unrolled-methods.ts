@@ -1,9 +1,9 @@
 /** Evaluates a method with a callback for a short list whose items are known, without a loop. */
 
 import type { Node } from "@babel/types";
-import { constant, type Expression, operator, UNDEFINED } from "../expression.ts";
+import { constant, type Expression, isObject, operator, UNDEFINED } from "../expression.ts";
 import { joined } from "./list-drafts.ts";
-import type { Frame, Machine, Value } from "./machine.ts";
+import { type Frame, type Machine, UNROLLED_MAX, type Value } from "./machine.ts";
 
 interface Iteration {
   readonly of: Value;
@@ -73,4 +73,30 @@ export function unrolled(
       machine.logical(name === "some" ? "||" : "&&", before, frame, () => truth(index)),
     constant(name === "every"),
   );
+}
+
+/** `replace` of a constant, such as a field's name, if its callback gives constants. */
+export function replaced(
+  machine: Machine,
+  name: "replace" | "replaceAll",
+  [text, pattern, f, more]: readonly Value[],
+  maker: Node,
+): Expression | undefined {
+  const { build } = machine;
+  if (text?.kind !== "constant" || f?.kind !== "closure" || more || pattern?.kind !== "call")
+    return undefined;
+  const [given, literal] = [build.known(text)?.value, build.known(pattern)?.value];
+  if (typeof given !== "string" || given.length > UNROLLED_MAX || !(literal instanceof RegExp))
+    return undefined;
+  let isKnown = literal.global || name === "replace";
+  const result = given.replace(literal, (...args: unknown[]) => {
+    // The last one may be an object of named groups.
+    isKnown &&= !args.some(isObject);
+    const part =
+      isKnown && build.region(() => machine.settle(machine.invoke(f, args.map(constant), maker)));
+    const value = part && part.kind === "constant" && build.known(part)?.value;
+    isKnown = typeof value === "string";
+    return isKnown ? (value as string) : "";
+  });
+  return isKnown ? constant(result) : undefined;
 }

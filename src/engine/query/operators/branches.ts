@@ -9,10 +9,13 @@
 import type { Batch } from "../../../api/batch.ts";
 import type { Expression } from "../expressions/expression.ts";
 import { isMovable } from "../expressions/tree.ts";
+import { typeOf } from "../expressions/typing.ts";
 import { ANY_EFFECTS, type Effects } from "../expressions/uses.ts";
+import { DATA, type ValueType } from "../expressions/value-type.ts";
 import { nodesOf } from "../expressions/walk.ts";
-import { functionsAt, type Graph, type Operator } from "../physical/operators.ts";
+import { functionsAt, type Graph, isFilter, type Operator } from "../physical/operators.ts";
 import { asColumn, sharesObjects } from "./batches/columns.ts";
+import { mayCompareObjects } from "./compiled/writers/identities.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
 import type { FlowTask, Push } from "./flow-task.ts";
 import type { WorkLink } from "./work.ts";
@@ -68,17 +71,43 @@ export function functionsAfter(linked: Linked, { id }: Operator): object[] {
 export interface LaterFunctions {
   /** Set if no function of the user's does. */
   readonly isLast: boolean;
-  readonly functions: readonly object[];
+  /** Set if they read only their arguments, and change nothing. */
+  readonly arePure: boolean;
+  /** Given the type of the records: whether one is asynchronous, or may compare two objects. */
+  mayCompare(type: ValueType): boolean;
   /** Those of the filters that the records pass before anything else can notice them. */
   readonly predicates: readonly Expression[];
 }
 
 export function laterFunctions(linked: Linked, operator: Operator): LaterFunctions {
+  const effects = effectsIn(linked.task.graph, functionsAfter(linked, operator));
   return {
     isLast: isLastFunction(linked, operator),
-    functions: functionsAfter(linked, operator),
+    arePure: effects.every((it) => it.isPure && !it.reads),
+    mayCompare: (type) => mayCompareAfter(linked, operator, type),
     predicates: predicatesAfter(linked, operator),
   };
+}
+
+function mayCompareAfter(linked: Linked, { id }: Operator, type: ValueType): boolean {
+  const { graph, work } = linked.task;
+  return linked.links.some(([from, to, port]) => {
+    if (from !== id || work.shuffles.includes(to)) return false;
+    const reader = graph.operators[to]!;
+    if (reader.kind === "calls") return true;
+    const getsRecord = reader.kind !== "filter" || reader.field === undefined;
+    const all = functionsAt(reader).map((f) => graph.expressions.get(f));
+    if (all.some((e) => !e || mayCompareObjects(e, getsRecord ? type : DATA))) return true;
+    return mayCompareAfter(linked, reader, resultType(graph, reader, port, type));
+  });
+}
+
+function resultType(graph: Graph, reader: Operator, port: number, given: ValueType): ValueType {
+  if (reader.kind === "filter") return given;
+  if (reader.kind === "join" && reader.picked[port]!.recordIndex === undefined)
+    return isFilter(reader.how) ? given : { kind: "tuple", items: [DATA, DATA].with(port, given) };
+  const e = reader.kind === "map" && !reader.pickers && graph.expressions.get(reader.f);
+  return e ? typeOf(e, given) : DATA;
 }
 
 function isLastFunction(linked: Linked, { id }: Operator): boolean {
@@ -86,7 +115,7 @@ function isLastFunction(linked: Linked, { id }: Operator): boolean {
   return links.every(([from, to, port]) => {
     const reader = task.graph.operators[to]!;
     if (from !== id || task.work.shuffles.includes(to)) return true;
-    const calls = reader.kind === "filter" || reader.reads[port]!.functions?.length;
+    const calls = /^(filter|calls)$/.test(reader.kind) || reader.reads[port]!.functions?.length;
     return !calls && isLastFunction(linked, reader);
   });
 }

@@ -13,6 +13,7 @@ import {
   type Path,
   useAt,
 } from "../expressions/uses.ts";
+import { DATA } from "../expressions/value-type.ts";
 import { has, nodesOf, pathOf, transform } from "../expressions/walk.ts";
 import { compilableAt } from "../physical/function-facts.ts";
 import { functionsAt, type Graph, type Operator, type OperatorOf } from "../physical/operators.ts";
@@ -22,13 +23,13 @@ import { backingOff, type ChangeBatch, mappedOf } from "./batches/batch-ways.ts"
 import { BatchedMap, type MappedFunction } from "./batches/batched-map.ts";
 import { asBatch, columnOf, listOf } from "./batches/columns.ts";
 import { bothParts, type SplitPickers } from "./batches/split-pickers.ts";
-import { effectsIn, type LaterFunctions } from "./branches.ts";
+import type { LaterFunctions } from "./branches.ts";
 import { compiledFilter } from "./compiled/compiled-filter.ts";
-import { compiledFlatMap, type Followers } from "./compiled/compiled-flat-map.ts";
+import { compiledFlatMap } from "./compiled/compiled-flat-map.ts";
 import { compiledMap, filteringMap } from "./compiled/compiled-map.ts";
+import { Layout, type Plans } from "./compiled/layout.ts";
 import { withListedFields } from "./compiled/listed-fields.ts";
 import { withParsedJson } from "./compiled/parsed-json.ts";
-import { mayCompareObjects } from "./compiled/writers/identities.ts";
 import type { FlowTask } from "./flow-task.ts";
 import { withSideLookups } from "./join/side-lookups.ts";
 import { settled } from "./narrow.ts";
@@ -43,7 +44,7 @@ export function narrowBatches(
   later: LaterFunctions,
   profile: Profile,
 ): ChangeBatch | undefined {
-  const [{ graph, progress }, { isLast, predicates }] = [task, later];
+  const [{ graph, progress }, { isLast, arePure, predicates }] = [task, later];
   const asWritten = callingBatches(task, operator, scope, isLast);
   const e = expressionOf(graph, operator);
   const functions = functionsAt(operator);
@@ -55,19 +56,22 @@ export function narrowBatches(
   const host = { progress, scope };
   const used = operator.pickers ? "all" : projectionOf(graph.used[operator.id]!);
   const onDropped = (rows: number) => profile.countDropped(operator.id, rows);
-  const followers = followersOf(graph, later);
-  // No function gets the keys that are picked.
-  const mayCopy = followers.mayCopy || operator.pickers !== undefined;
-  const compile = (it: Expression): ChangeBatch | undefined => {
-    if (isObserved(it)) return undefined;
-    if (operator.kind === "flatMap") return compiledFlatMap(it, host, followers, used);
-    if (operator.kind === "filter") return compiledFilter(it, host);
-    return firstOf([
-      predicates.length > 0 &&
-        backingOff(filteringMap(it, host, { mayCopy, used, predicates }, onDropped)),
-      compiledMap(it, host, { mayCopy, used }),
-    ]);
-  };
+  const compiler =
+    (mayCopy: boolean) =>
+    (it: Expression): ChangeBatch | undefined => {
+      if (isObserved(it)) return undefined;
+      if (operator.kind === "flatMap") return compiledFlatMap(it, host, { arePure, mayCopy }, used);
+      if (operator.kind === "filter") return compiledFilter(it, host);
+      return firstOf([
+        predicates.length > 0 &&
+          backingOff(filteringMap(it, host, { mayCopy, used, predicates }, onDropped)),
+        compiledMap(it, host, { mayCopy, used }),
+      ]);
+    };
+  // No function gets the keys that are picked, or what a filter computes.
+  const isUnseen = isLast || operator.pickers !== undefined || operator.kind === "filter";
+  const mayCopy = isUnseen || (arePure && !later.mayCompare(DATA));
+  const compile = compiler(mayCopy);
   const listsFields = operator.field === undefined && functions.some((f) => graph.byFields.has(f));
   const listing =
     listsFields && withListedFields(operator, (it) => combined(graph, operator, it), compile);
@@ -78,23 +82,33 @@ export function narrowBatches(
       called && bothParts(split, backingOff(compiledMap(split.e, host, { mayCopy })), called);
     return firstOf([listing && backingOff(listing), both, asWritten]);
   }
-  const compiled = compile(e);
-  if (compiled === undefined) return undefined;
-  // A filter passes on nothing that it has looked up.
-  const copiesSides = mayCopy || operator.kind === "filter";
-  const joining = withSideLookups(e, operator, task, host, copiesSides, compile);
-  const parsing = withParsedJson(e, operator, graph, compile);
+  if (compile(e) === undefined) return undefined;
+  const waysFor = (copies: boolean) =>
+    [
+      withParsedJson(e, operator, graph, compiler(copies)),
+      withSideLookups(e, operator, task, host, copies, compiler(copies)),
+      compiler(copies)(e),
+    ].map((it) => it && backingOff(it));
+  const mayTry = !mayCopy && arePure && !has(e, "count");
   return firstOf([
-    ...[listing, parsing, joining, compiled].map((it) => it && backingOff(it)),
+    listing && backingOff(listing),
+    mayTry && unlessCompared(firstOf(waysFor(true))!, later),
+    ...waysFor(mayCopy),
     asWritten,
   ]);
 }
 
-function followersOf(graph: Graph, { isLast, functions }: LaterFunctions): Followers {
-  const compares = (e: Expression | undefined) => !e || mayCompareObjects(e);
-  const arePure = effectsIn(graph, functions).every((it) => it.isPure && !it.reads);
-  const mayCopy = isLast || (arePure && !functions.some((f) => compares(graph.expressions.get(f))));
-  return { arePure, mayCopy };
+/**
+ * Keeps results with copies of objects, until their types allow a later function to compare two.
+ */
+function unlessCompared(change: ChangeBatch, { mayCompare }: LaterFunctions): ChangeBatch {
+  const verdicts: Plans<boolean> = [];
+  let isRefused = false;
+  return (batch, base) => {
+    const result = isRefused ? undefined : change(batch, base);
+    if (result) isRefused = new Layout(result).planIn(verdicts, ({ type }) => mayCompare(type));
+    return isRefused ? undefined : result;
+  };
 }
 
 /** Gives each batch to the first way that takes it. */

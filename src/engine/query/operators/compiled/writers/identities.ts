@@ -6,7 +6,7 @@
 import type { Expression } from "../../../expressions/expression.ts";
 import { isFlat } from "../../../expressions/front-end/captured.ts";
 import { type Inference, infer } from "../../../expressions/typing.ts";
-import { ANY, DATA, isPrimitive } from "../../../expressions/value-type.ts";
+import { ANY, DATA, isPrimitive, type ValueType } from "../../../expressions/value-type.ts";
 import { childrenOf, nodesOf } from "../../../expressions/walk.ts";
 import { type Slot, slotOf } from "../layout.ts";
 
@@ -29,9 +29,9 @@ function comparesObjects(e: Expression, { types }: Inference): boolean {
   );
 }
 
-/** The same for any plain data as its record. */
-export function mayCompareObjects(e: Expression): boolean {
-  return comparesObjects(e, infer(e, DATA, DATA));
+/** The same for records of this type. */
+export function mayCompareObjects(e: Expression, record: ValueType = DATA): boolean {
+  return comparesObjects(e, infer(e, record, DATA));
 }
 
 /** The slots whose objects must be taken from their record. Mostly there are none. */

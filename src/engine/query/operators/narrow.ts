@@ -158,7 +158,9 @@ export class FieldWatch {
       const advice =
         sample === undefined || Array.isArray(sample)
           ? "These records have no fields. Pass a function instead of a name."
-          : spellingAdvice(nearest(name, Object.keys(sample)));
+          : name.includes(".")
+            ? "A name is not a path. For a nested field, pass a function."
+            : spellingAdvice(nearest(name, Object.keys(sample)));
       task.warn(
         this.#site,
         `No record of a task has a field ${show(name)}, so it counts as missing. ${advice}`,

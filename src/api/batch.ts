@@ -100,6 +100,8 @@ export interface ValueColumn {
   readonly nonNull?: Column | undefined;
   /** Set if the values are such decimals. */
   readonly decimals?: Decimals | undefined;
+  /** Set if the values are such decimals, and this zero, of no greater scale, for a missing one. */
+  readonly orZero?: (Decimals & { readonly zero: 0 | Decimal }) | undefined;
   /** Set if the values are these integers with so many more zeros, which no double holds. */
   readonly padded?: { readonly unscaled: NumberColumn; readonly zeros: number } | undefined;
   /** Set if the values are the texts of these times, which end after the day at midnight. */

@@ -44,6 +44,7 @@ export type FastPath =
   | "side columns"
   | "blanked columns"
   | "computed decimals"
+  | "decimals or default"
   | "side lookups"
   | "sort ranges"
   | "spread columns"

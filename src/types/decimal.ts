@@ -167,7 +167,9 @@ export function decimalOf(value: unknown): Decimal | undefined {
   return scale < 0 ? new Decimal(digits * powerOfTen(-scale), 0) : new Decimal(digits, scale);
 }
 
-/** No other decimal of up to `EXACT_DIGITS` digits rounds to the same number, so it prints as this. */
+/**
+ * No other decimal of up to `EXACT_DIGITS` digits rounds to the same number, so it prints as this.
+ */
 function shortDecimal(value: number): Decimal | undefined {
   for (let scale = 1; scale <= EXACT_DIGITS; scale++) {
     const digits = Math.round(value * EXACT_POWERS[scale]!);
@@ -193,8 +195,8 @@ export function exactNumber(decimal: Decimal): number | undefined {
 }
 
 /**
- * As `exactNumber`, and far quicker, for a decimal of up to `EXACT_DIGITS` digits and any zeros that
- * pad its fraction, as in most values of a `decimal(38,18)`.
+ * As `exactNumber`, and far quicker, for a decimal of up to `EXACT_DIGITS` digits and any zeros
+ * that pad its fraction, as in most values of a `decimal(38,18)`.
  */
 export function shortNumber({ unscaled, scale }: Decimal): number | undefined {
   let [digits, zeros] = [Number(unscaled), 0];

@@ -42,6 +42,9 @@ beforeAll(async () => {
 });
 afterAll(() => folder[Symbol.dispose]());
 
+// The test runner turns an import into a getter, which no expression reads.
+const LocalDecimal = Decimal;
+const ZERO = Decimal.from(0);
 const withSide = (rows: Invoices) => rows.using({ all: rows.asMap("no") });
 
 /** With how many times each row takes the path. */
@@ -67,6 +70,26 @@ const QUERIES: [name: string, FastPath, times: number, (rows: Invoices) => unkno
       rows
         .map((it) => ({ ...it, last: it.paid ?? it.due }))
         .map((it) => ({ id: it.id, same: it.last === it.due })),
+  ],
+  [
+    "a date in two fields, before strings are compared",
+    "compiled loop",
+    2,
+    (rows) =>
+      rows
+        .map((it) => ({ ...it, last: it.paid ?? it.due }))
+        .map((it) => ({ ...it, same: it.no === it.prior })),
+  ],
+  [
+    "a date in two fields that are compared under other names",
+    "compiled loop",
+    0,
+    (rows) =>
+      rows
+        .map((it) => ({ ...it, last: it.paid ?? it.due }))
+
+        .map((it) => ({ id: it.id, no: it.last, kind: it.due }))
+        .map((it) => ({ id: it.id, same: it.no === it.kind })),
   ],
   [
     "a date in two fields, of which one is changed",
@@ -114,6 +137,41 @@ const QUERIES: [name: string, FastPath, times: number, (rows: Invoices) => unkno
       withSide(rows)
         .map((it, { all }) => ({ a: all.get(it.no), b: all.get(`é${it.id - (it.id % 2)}`) }))
         .map(({ a, b }) => ({ id: a!.id, same: a === b })),
+  ],
+  [
+    "looked-up records that an asynchronous function compares",
+    "side lookups",
+    0,
+    (rows) =>
+      withSide(rows)
+        .map((it, { all }) => ({ a: all.get(it.no), b: all.get(`é${it.id}`) }))
+        .mapAsync(async ({ a, b }) => ({ id: a!.id, same: a === b })),
+  ],
+  [
+    "one side in two functions",
+    "side lookups",
+    0,
+    (rows) =>
+      withSide(rows)
+        .map((it, { all }) => ({ ...it, own: all.get(it.no) }))
+        .map((it, { all }) => ({ id: it.id, same: it.own === all.get(it.no) })),
+  ],
+  [
+    "sums of a decimal or a default",
+    "decimals or default",
+    0.002,
+    (rows) =>
+      rows
+        .groupBy((it) => ({ id: it.id % 500 }))
+        .aggregate((of) => ({
+          number: of.sum((it) => (it.id % 7 ? 0 : it.total) as Decimal),
+          decimal: of.sum((it) => (it.id % 7 ? ZERO : it.total.times(2))),
+          finer: of.sum((it) => (it.id % 7 ? LocalDecimal.from("0.000") : it.total)),
+          none: of.sum((it) => (it.id % 7 ? null : it.total)),
+          gaps: of.sum((it) => (it.id % 7 ? undefined : it.id % 2 ? ZERO : it.total)),
+          least: of.min((it) => (it.id % 7 ? ZERO : it.total)),
+          mean: of.average((it) => (it.id % 7 ? ZERO : it.total)),
+        })),
   ],
   [
     "a lookup by what another has found",

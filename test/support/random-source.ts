@@ -83,7 +83,8 @@ const BRANCHES: Record<string, string> = {
     r.os.map((it) => ({ it, all: r.os, c: <S> })) § r.os.map((it) => ({ it, first: r.os[0] })) §
     <S>.split("a").map((c, v) => ({ c, n: <N>, d: r.d })) § <S>.match(ALL)?.flatMap((c) => r.ns.map((n) => ({ c, n }))) ?? [] §
     r.ns.map((v) => ({ n: v, c: <S>, d: <D> })) § r.ts?.map((c) => ({ c, n: <N> })) ?? [] § <L>.flatMap((it) => <B> ? [it, it] : [])`,
-  M: `<M>.plus(<M>) § <M>.minus(<N>) § <M>.times(<N>) § <M>.times("-1.075") § <M>.times(<M>) § <M>.plus("0.001") § <M>.round(1) § <M>.round(4) §
+  M: `<B> ? <M> : Decimal.from(0) § <B> ? null : <M> § r.paid ?? 0 § <M>.times(<N> / 8).round(2) § Decimal.from(<N> / 100).dividedBy(<M>, 1) §
+    <M>.plus(<M>) § <M>.minus(<N>) § <M>.times(<N>) § <M>.times("-1.075") § <M>.times(<M>) § <M>.plus("0.001") § <M>.round(1) § <M>.round(4) §
     <M>.dividedBy(<N>, 2) § <M>.dividedBy(<M>, 3) § <M>.minus(<A>) § <M>.minus(r.paid ?? 0) § <M>.times(VAT[r.c] ?? 1) § VAT[r.c] § <M>.times(FX[<S>]).round(2) § Decimal.from(<A>) § <M>.plus(<B> ? 0.5 : <M>) § <B> ? <M> : <M> § <M> ?? <M> § (y = <M>, y === y ? y : null)`,
   R: `<B> ? <R> : <R> § <B> ? <R> : <R> § { ...<R>, n: <N> } § { s: <S>, ...<R> } § { n: <A>, ...(<B> && <R>), ...(<A> ? <R> : <R>) } § { a: <R>, b: <R> } §
     <B> ? [<N>, <R>] : [<A>, <R>] § (({ n, ...rest }) => rest)(<R> ?? {}) § Object.assign({ n: <N> }, <R>, <R>) § (y = <R>, { a: y, b: <B> ? y : <R> }) §
@@ -111,6 +112,7 @@ const BRANCHES: Record<string, string> = {
     r.c.split("a").some((w) => w > <S>) § it === r.os[0] § it === r.os[<N>] § r.os.indexOf(it) > 0 § r.os.find((it) => <B>) === r.os[0] § it.d === r.os[1]?.d`,
   A: `<R>.n § <R>?.s § ({ ...<R>, s: 1 }).n § <M> § <M> § <M>.compare(<M>) § <M>.equals(<N>) § <M>.toNumber() § <M> > <N> § <R> § <R> § BY[<S>](r) § (BY[r.c] ?? BY.a)(<R>) § BY_MAP.get(<S>)?.(r) § RULES.find((it) => it.test(r))?.name § (<B> ? net : BY[<A>])(r) § parsed(<S>) §
     RULES.filter((rule) => rule.test(r) || <B>).map(({ name }, v) => [name, <N>, v]) § RULES.filter((rule) => rule.test(<R>)).length §
+    "a_b_é".replace(/_(.)/g, (_, c, v) => c.toUpperCase() + v) § "a_b".replaceAll(/_(x)?/g, (_, c) => c ?? <S>) §
     RULES.flatMap((rule) => rule.test(r) ? [rule.name, <A>] : []) § RULES.flatMap((rule) => <A>) § RULES.filter((rule) => <B>)[1]?.name §
     Object.entries(CHECKS).filter(([, f]) => f(r)).filter((_, v) => <B>).map(([key]) => key).join() § Object.keys(CHECKS).filter((key) => CHECKS[key](r)) §
     Object.values(CHECKS).filter((f) => !f(r)).reduce((sum, f, v) => sum + v + <N>, 1) § Object.values(CHECKS).filter((f) => f(r)).every((f) => f(<R>)) §

@@ -31,8 +31,10 @@ import {
   BIGINTS,
   exactOf,
   initialOf,
+  offsetsOf,
   STEP,
   STEPS,
+  type StateForm,
   safeSumAt,
   stepsOf,
   type TableStates,
@@ -52,9 +54,6 @@ const TYPE_CHANGES_MAX = 8;
 /** Sums that doubles cannot hold take about 200 bytes each. */
 const RESTS_MAX = 20_000;
 
-/** What a measure's states hold, if not numbers: digits with this scale, or encoded values. */
-export type StateForm = number | "encoded" | `by ${string}` | undefined;
-
 export class GroupStates {
   readonly table: GroupTable;
   readonly codes: KeyCodes;
@@ -64,8 +63,7 @@ export class GroupStates {
   readonly #rows: RowBytes;
   readonly #functions: Functions;
   readonly #doubles: Float64Array;
-  /** Where the states of each measure begin in an entry. */
-  readonly #offsets: number[] = [];
+  readonly #offsets: readonly number[];
   /** By the address of a sum: what its doubles cannot hold. */
   readonly #rests = new Map<number, ExactSum>();
   readonly #accumulators: readonly (Accumulator | undefined)[];
@@ -73,6 +71,7 @@ export class GroupStates {
   readonly #kinds: ("number" | "date" | undefined)[] = [];
   readonly #memory: TableStates;
   #forms: readonly StateForm[] = [];
+  #zeros: readonly unknown[] = [];
   /** The measures whose accumulators have got values since the table was empty. */
   readonly #fed = new Set<number>();
   /** How many groups the accumulators have, and the group of each row of a slice. */
@@ -117,11 +116,7 @@ export class GroupStates {
     const others = operator.measures.filter(({ kind }) => kind !== "first" && accumulates(kind));
     if (others.some(({ kind }) => AGGREGATES[kind].isOrderSensitive))
       this.#shared = { keys: new KeyTable(), firsts: [], numbers: [] };
-    let offset = ENTRY_HEAD_BYTES;
-    for (const { kind } of operator.measures) {
-      this.#offsets.push(offset);
-      offset += 8 * stepsOf(kind).flatMap(initialOf).length;
-    }
+    this.#offsets = offsetsOf(operator.measures);
   }
 
   /** Undefined if it has no room. */
@@ -146,23 +141,29 @@ export class GroupStates {
   }
 
   /**
-   * Sends the states if the next rows might not fit, or have other `forms`, by measure.
-   * It overwrites the lists and the slots.
+   * Sends the states if the next rows might not fit, or have other `forms`, by measure. `zeros` are
+   * what the missing digits of sums stand for. It overwrites the lists and the slots.
    */
-  makeRoom(forms: readonly StateForm[] = [], keyTypes?: string): void {
+  makeRoom(
+    forms: readonly StateForm[] = [],
+    keyTypes?: string,
+    zeros: readonly unknown[] = [],
+  ): void {
     const types = this.#shared && this.#typeChanges < TYPE_CHANGES_MAX ? keyTypes : undefined;
     if (types !== this.#keyTypes) {
       this.send();
       this.#keyTypes = types;
       this.#typeChanges++;
     }
-    const hasOtherForms = this.#offsets.some((_, at) => forms[at] !== this.#forms[at]);
+    const hasOtherForms = this.#offsets.some(
+      (_, at) => forms[at] !== this.#forms[at] || zeros[at] !== this.#zeros[at],
+    );
     let bytes = this.#shared && this.#folded > 0 ? this.#shared.keys.sizeBytes : 0;
     for (const accumulator of this.#folded > 0 ? this.#accumulators : [])
       if (accumulator !== undefined) bytes += accumulator.extraBytes + this.#folded * STATE_BYTES;
     const isFull = this.#rests.size > RESTS_MAX || bytes > tableBytesOf(this.#task);
     if (this.table.isFull() || this.table.isStale || isFull || hasOtherForms) this.send();
-    this.#forms = forms;
+    [this.#forms, this.#zeros] = [forms, zeros];
   }
 
   /**
@@ -328,7 +329,7 @@ export class GroupStates {
           exact.writeDigits && form >= BIGINTS ? safeSumAt(this.#memory, at) : undefined;
         if (digits !== undefined) return exact.writeDigits!(digits, form, to);
         exact.start(0);
-        exact.add(0, exactOf(this.#memory, at, kind, form));
+        exact.add(0, exactOf(this.#memory, at, kind, form) ?? this.#zeros[measure]);
         exact.write(0, to);
       };
     }

@@ -10,6 +10,7 @@ import {
   BATCH_ROWS_MAX,
   type Batch,
   type Column,
+  columnOfDecimals,
   type NumberColumn,
   rowRange,
 } from "../../../../api/batch.ts";
@@ -28,7 +29,7 @@ import { checkGroupKey, keyColumns } from "../groups/groups.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { inputGettersOf, inputsOf, keyLengthOf } from "./accumulators.ts";
 import { EncodedChoices, keyTypesOf } from "./encoded-choices.ts";
-import { GroupStates, type StateForm } from "./group-states.ts";
+import { GroupStates } from "./group-states.ts";
 import {
   accumulatorTakes,
   decimalsOf,
@@ -42,7 +43,7 @@ import {
   UNHELD,
 } from "./input-values.ts";
 import { AggregateSink } from "./partial-rows.ts";
-import { accumulates } from "./state-layout.ts";
+import { accumulates, type StateForm } from "./state-layout.ts";
 
 const HELD_BYTES_MAX = SLOTS_BYTES - ROW_BYTES_MAX;
 
@@ -234,7 +235,7 @@ class BatchedAggregate implements Sink {
     const [addresses, others]: [(number | undefined)[], (Column | undefined)[]] = [[], []];
     /** For the measures that take encoded values: what adds those of a slice. */
     const adders: ((first: number, count: number) => void)[] = [];
-    const forms: StateForm[] = [];
+    const [forms, zeros]: [StateForm[], unknown[]] = [[], []];
     const parts = groups.flatMap((it) => valueParts(it, batch.rows, writer.encoder));
     const inputs = inputsOf(operator, values!, (a, b) => columnOf(listOf([a, b])));
     const seesOrder = measures.some(({ kind }) => AGGREGATES[kind].isOrderSensitive);
@@ -244,7 +245,9 @@ class BatchedAggregate implements Sink {
     for (const [index, { kind, by }] of measures.entries()) {
       const { takes, keepsDecimals } = AGGREGATES[kind];
       let column = inputs[index]!;
-      if (takes === "numbers" || takes === "keys")
+      const orZero = kind === "sum" && column.kind === "values" ? column.orZero : undefined;
+      if (orZero) column = columnOfDecimals(orZero.unscaled, orZero.scale);
+      else if (takes === "numbers" || takes === "keys")
         column = nullsAsMissing(
           column,
           batch.rows,
@@ -285,6 +288,7 @@ class BatchedAggregate implements Sink {
         );
       } else if (numbers !== undefined && this.#kernelTakes(index, numbers)) {
         forms[index] = exact?.scale;
+        zeros[index] = orZero?.zero;
         addresses[index] = rows.placeRows(numbers.values);
         if (addresses[index] === undefined) return false;
       } else if (by === undefined) addresses[index] = 0;
@@ -295,7 +299,7 @@ class BatchedAggregate implements Sink {
     if (keys === undefined) return false;
     onTake?.();
     rows.slices(Math.min(rowsMax, keys.rowsMax), (first, count) => {
-      states.makeRoom(forms, keyTypes);
+      states.makeRoom(forms, keyTypes, zeros);
       keys.find(first, count);
       states.fold(first, count, addresses, others, base);
       for (const add of adders) add(first, count);

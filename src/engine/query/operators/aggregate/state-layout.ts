@@ -3,6 +3,7 @@
 import type { ExactSum } from "../../../../api/aggregates/exact-sum.ts";
 import type { MeasureKind } from "../../../../api/dataset/nodes.ts";
 import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { ENTRY_HEAD_BYTES } from "../../../../kernels/group-table.ts";
 import { Decimal, powerOfTen } from "../../../../types/decimal.ts";
 import type { Kernel } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
@@ -29,6 +30,9 @@ export const STEPS: Record<Kernel, readonly number[]> = {
   ...{ sum: [COUNT, SUM], squares: [COUNT, SUM, SQUARES] },
 };
 
+/** What a measure's states hold, if not numbers: digits with this scale, or encoded values. */
+export type StateForm = number | "encoded" | `by ${string}` | undefined;
+
 export function stepsOf(kind: MeasureKind): readonly number[] {
   const { kernel, chooses } = AGGREGATES[kind];
   return kernel ? STEPS[kernel] : chooses ? [ENCODED] : [];
@@ -36,6 +40,14 @@ export function stepsOf(kind: MeasureKind): readonly number[] {
 
 export function initialOf(step: number): number[] {
   return step === CHOSEN ? [Number.NaN] : new Array<number>(Math.abs(step)).fill(0);
+}
+
+/** Where the states of each measure begin in an entry. */
+export function offsetsOf(measures: readonly { readonly kind: MeasureKind }[]): number[] {
+  const offsets = [ENTRY_HEAD_BYTES];
+  for (const { kind } of measures)
+    offsets.push(offsets.at(-1)! + 8 * stepsOf(kind).flatMap(initialOf).length);
+  return offsets.slice(0, -1);
 }
 
 /** Whether the accumulator of a measure may get values. */

@@ -18,11 +18,9 @@ const results = new WeakMap<Cast, Float64Array>();
 /** The zeros of each cast. They stay for as long as they fit, since a change empties a table. */
 const zerosOfCasts = new WeakMap<Cast, number>();
 
-export function castColumn(
-  column: Column,
-  rows: Int32Array,
-  cast: Cast | null | undefined,
-): Column {
+export function castColumn(given: Column, rows: Int32Array, cast: Cast | null | undefined): Column {
+  // Only sums are unscaled, and they skip null as they do `undefined`.
+  const column = cast?.to === "unscaled" ? withoutNull(given) : given;
   if (!cast || isUnchanged(column, cast)) return column;
   const convert = converterOf(cast);
   const byRow: ValueColumn = { kind: "values", at: (row) => convert(valueAt(column, row)) };

@@ -1,6 +1,7 @@
 /**
- * The loops that copy the values of some rows; most set `to[row]` to `from[indices[row]]`. Each takes
- * one type of array, and all operators share it, since V8 compiles a loop anew in each thread.
+ * The loops that copy the values of some rows; most set `to[row]` to `from[indices[row]]`. Each
+ * takes one type of array, and all operators share it, since V8 compiles a loop anew in each
+ * thread.
  */
 
 import type { TextColumn } from "../../../../api/batch.ts";
@@ -90,8 +91,8 @@ export function copyTexts(texts: Texts, rows: Int32Array, to: Uint8Array, start:
 }
 
 /**
- * Returns the index of the first text from `first` on that it leaves to the caller. Doubles take half
- * the time of integers, but the bits of a NaN might change.
+ * Returns the index of the first text from `first` on that it leaves to the caller. Doubles take
+ * half the time of integers, but the bits of a NaN might change.
  */
 function copyShort(
   source: DataView,

@@ -166,7 +166,7 @@ function forgetRows(result: Result): void {
 function resultFor(encoding: Encoding, held: HeldResults): Result {
   if (encoding === "flags" || encoding === "integers") return new Int32Array(BATCH_ROWS_MAX);
   if (encoding === "texts") return new ResultTexts();
-  if (encoding === "decimals") return new ResultDecimals();
+  if (encoding === "decimals" || encoding === "default decimals") return new ResultDecimals();
   if (encoding === "times") return new Float64Array(BATCH_ROWS_MAX);
   return encoding === "dictionary" || encoding === "labels"
     ? new ResultDictionary()

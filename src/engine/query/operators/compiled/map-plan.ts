@@ -42,6 +42,7 @@ import { type FlatMapParts, sitesOf } from "./rewrites/flat-map-parts.ts";
 import { RowLoop } from "./row-loop.ts";
 import { ChosenSpread, Spread } from "./runtime/spread-columns.ts";
 import type { Bound } from "./writers/cell-writer.ts";
+import { columnWithDefault, defaultDecimalsOf } from "./writers/default-decimals.ts";
 import { type Encoding, encodingOf, isNewDate, store } from "./writers/encodings.ts";
 import { ResultWriter } from "./writers/result-writer.ts";
 import { type Place, type Spelt, SpeltRecords, spliced } from "./writers/spelt-records.ts";
@@ -329,6 +330,8 @@ export class MapPlan {
         withNullsAt(made.computed(at), columnOfFlags(made.integers(nulls)), made.rows);
     }
     store(writer, e, encoding, at);
+    const chosen = encoding === "default decimals" && defaultDecimalsOf(writer, e);
+    if (chosen) return (made) => columnWithDefault(made.computed(at) as NumberColumn, chosen);
     const scale = encoding === "decimals" ? writer.scaleOf(e, true) : undefined;
     if (scale === undefined) return (made) => made.computed(at);
     return (made) => columnOfDecimals(made.computed(at) as NumberColumn, scale);

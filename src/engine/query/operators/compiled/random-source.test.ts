@@ -122,6 +122,7 @@ const seen = {
   computedNulls: 0,
   named: 0,
   fused: 0,
+  copied: 0,
 };
 onFastPath("compiled loop", () => seen.loops++);
 onFastPath("chosen records", () => seen.chosen++);
@@ -206,6 +207,7 @@ function check(f: UserFunction, e: Expression, records: Column, other: Column): 
   checkFlatMap(f, e, records, good);
   checkUnpivot(f, e, records, good);
   checkSkipped(f, e, records, good);
+  checkCopied(f, e, records, good);
   checkLayouts(f, e, [records, other]);
   const simple = simplify(e, type);
   if (!isMovable(simple, type)) return;
@@ -250,6 +252,20 @@ function checkFlatMap(f: UserFunction, e: Expression, records: Column, good: Int
         .map(withIdentities),
     );
     expect(flattened.text, `the flatMap of ${f}`).toBe(expected.text);
+  }
+}
+
+/** The function is a field whose objects may be copies. */
+function checkCopied(f: UserFunction, e: Expression, records: Column, good: Int32Array): void {
+  const host = { progress: new ProgressCells(), scope: { count() {} } };
+  const map = compiledMap({ kind: "object", parts: [{ name: "v", value: e }] }, host, {
+    mayCopy: true,
+  });
+  const batch = map(asBatch(records, good), 0);
+  for (const row of batch?.rows ?? []) {
+    const expected = { v: f(valueAt(records, row), host.scope) };
+    expect(shown(valueAt(asColumn(batch!), row)), `a copy of ${f}`).toBe(shown(expected));
+    seen.copied++;
   }
 }
 

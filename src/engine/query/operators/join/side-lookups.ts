@@ -197,8 +197,8 @@ function rewrite(
 }
 
 /**
- * Gives the records that the first rows of a batch find: as many as have room for the items of their
- * lists. Undefined if the batch cannot be joined.
+ * Gives the records that the first rows of a batch find: as many as have room for the items of
+ * their lists. Undefined if the batch cannot be joined.
  */
 function finderOf(
   key: Expression,

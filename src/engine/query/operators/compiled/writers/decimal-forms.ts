@@ -15,8 +15,8 @@ export interface DecimalForm {
   readonly isScale: boolean;
   /** False if it may be a number or a text, which a method takes as its argument. */
   readonly isDecimal: boolean;
-  /** Set for a computed number, which is taken for an integer. */
-  readonly isInteger?: boolean;
+  /** Set for a computed number, which is taken to have at most this scale. */
+  readonly isNumber?: boolean;
   /** Set if it may be an object that other code has too, and could tell from a copy. */
   readonly mayBeShared?: boolean;
   /** For a constant, or a lookup among constants: all that it may be. */
@@ -28,9 +28,11 @@ const INTEGER: DecimalForm = { scale: 0, isScale: true, isDecimal: false };
 
 export class DecimalForms {
   readonly #bound: Bound;
+  readonly #numberScale: number;
   readonly #known = new Map<Expression, DecimalForm | undefined>();
 
-  constructor(bound: Bound) {
+  constructor(bound: Bound, numberScale: number) {
+    this.#numberScale = numberScale;
     this.#bound = bound;
   }
 
@@ -57,7 +59,7 @@ export class DecimalForms {
     if (isChoice) return this.#ofChoice(e.args.slice(-2));
     // A writer knows each value by its form.
     if (this.#bound.inference.types.get(e)?.kind === "number")
-      return { ...INTEGER, isInteger: true };
+      return { ...INTEGER, scale: this.#numberScale, isScale: !this.#numberScale, isNumber: true };
     if (e.kind === "sequence") return this.of(resultOf(e)) && passedOn(this.of(resultOf(e))!);
     if (e.kind !== "call") return undefined;
     const [first, second, third] = e.args as (Expression | undefined)[];
@@ -86,7 +88,7 @@ export class DecimalForms {
 }
 
 /** For another expression with the same value. */
-function passedOn({ values: _, isInteger: __, ...form }: DecimalForm): DecimalForm {
+function passedOn({ values: _, isNumber: __, ...form }: DecimalForm): DecimalForm {
   return form;
 }
 

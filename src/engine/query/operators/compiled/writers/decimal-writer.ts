@@ -18,11 +18,19 @@ import { allSourcesOf, childrenOf, comparesIdentity, nodesOf } from "../../../ex
 import { type DecimalForm, DecimalForms } from "./decimal-forms.ts";
 import { SubstringWriter } from "./substring-writer.ts";
 
+/** Where a result is rounded, so that their scales do not show, numbers may have so many. */
+const FRACTION_DIGITS = 4;
 const DIGITS_END = 10 ** EXACT_DIGITS;
 
 /** Each result that is below the bound is exact, and so was each step to it. */
 function checked(digits: number): number {
   return Math.abs(digits) < DIGITS_END ? digits + 0 : Number.NaN;
+}
+
+/** NaN if the number has a greater scale than this power of ten. */
+function digitsAt(number: number, power: number): number {
+  const digits = Math.round(number * power);
+  return digits / power === number ? checked(digits) : Number.NaN;
 }
 
 /** Halves round away from zero. */
@@ -32,7 +40,8 @@ function quotient(dividend: number, divisor: number): number {
 }
 
 export class DecimalWriter extends SubstringWriter {
-  readonly #forms = new DecimalForms(this.bound);
+  #forms = new DecimalForms(this.bound, 0);
+  readonly #fractions = new DecimalForms(this.bound, FRACTION_DIGITS);
 
   /** Undefined unless it is a decimal of one scale that `storedDigits` takes. */
   scaleOf(e: Expression, mayCopy = false): number | undefined {
@@ -43,11 +52,23 @@ export class DecimalWriter extends SubstringWriter {
   /** At a scale that is at least that of its form. */
   #digits(e: Expression, scale = this.#forms.of(e)!.scale): string {
     const form = this.#forms.of(e)!;
-    const digits = this.once(form, () => this.#ownDigits(e, form));
+    const digits = this.once(form, () => this.#orOfFractions(e, this.#ownDigits(e, form)));
     return scale === form.scale ? digits : this.#checked(`${digits} * 1e${scale - form.scale}`);
   }
 
-  #ownDigits(e: Expression, { scale, values, isInteger }: DecimalForm): string {
+  /** Computes a rounded value again where one of its numbers is no integer. */
+  #orOfFractions(e: Expression, digits: string): string {
+    const [usual, fractions] = [this.#forms, this.#fractions];
+    const isRounded = e.kind === "call" && /^(round|dividedBy)$/.test(e.name);
+    if (usual === fractions || !isRounded || !fractions.of(e)) return digits;
+    if (!nodesOf(e).some((it) => usual.of(it)?.isNumber)) return digits;
+    this.#forms = fractions;
+    const either = this.#orElse(digits, () => this.#digits(e));
+    this.#forms = usual;
+    return either;
+  }
+
+  #ownDigits(e: Expression, { scale, values, isNumber }: DecimalForm): string {
     if (this.slot(e)?.scale !== undefined) return this.number(e);
     if (values) {
       const all = new Map(
@@ -56,10 +77,7 @@ export class DecimalWriter extends SubstringWriter {
       if (e.kind === "constant") return this.constant(all.get(e.value) ?? Number.NaN);
       return this.shared(`${this.constant(all)}.get(${this.value(e)}) ?? NaN`);
     }
-    if (isInteger) {
-      const number = this.numeric(e);
-      return this.#checked(`Number.isInteger(${number}) ? ${number} : NaN`);
-    }
+    if (isNumber) return this.shared(`${this.constant(digitsAt)}(${this.numeric(e)}, 1e${scale})`);
     for (const step of stepsOf(e)) this.step(step);
     return e.kind === "sequence" ? this.#digits(resultOf(e)) : this.#computed(e as never, scale);
   }
@@ -130,8 +148,8 @@ export class DecimalWriter extends SubstringWriter {
   }
 
   /** The digits for a column, whose `ResultDecimals` has this name. */
-  storedDigits(e: Expression, result: string): string {
-    return this.#orElse(this.#digits(e), () => `${result}.digitsOf(${this.value(e)})`);
+  storedDigits(e: Expression, result: string, mayLack = true): string {
+    return this.#orElse(this.#digits(e), () => `${result}.digitsOf(${this.value(e)}, ${mayLack})`);
   }
 }
 
@@ -141,9 +159,9 @@ export class ResultDecimals {
   /** Set once a value did not fit. */
   isFull = false;
 
-  /** For a value that the loop has no digits of. Throws unless it is missing. */
-  digitsOf(value: unknown): number {
-    this.isFull = value !== undefined;
+  /** For a value that the loop has no digits of. Throws unless it is missing, and may be. */
+  digitsOf(value: unknown, mayLack: boolean): number {
+    this.isFull = value !== undefined || !mayLack;
     if (this.isFull) throw new RangeError("The decimal does not fit.");
     return Number.NaN;
   }

@@ -3,6 +3,7 @@
 import type { Expression } from "../../../expressions/expression.ts";
 import { DATA, type ValueType } from "../../../expressions/value-type.ts";
 import { has } from "../../../expressions/walk.ts";
+import { defaultDecimalsOf, storeWithDefault } from "./default-decimals.ts";
 import { isLookup } from "./memos.ts";
 import type { ResultWriter } from "./result-writer.ts";
 
@@ -13,6 +14,7 @@ export const ENCODINGS = [
   "dictionary",
   "labels",
   "decimals",
+  "default decimals",
   "dates",
   "any",
   "integers",
@@ -29,6 +31,7 @@ export function encodingOf(
   if (type.kind === "boolean" && !type.isNullable) return "flags";
   if (type.kind === "date" && writer.isTime(e)) return "times";
   if (writer.scaleOf(e, mayCopy) !== undefined && misses === 0) return "decimals";
+  if (mayCopy && misses === 0 && defaultDecimalsOf(writer, e)) return "default decimals";
   // What is looked up in a side mostly is one of a few strings.
   const mayBeLabel = type.kind === DATA.kind && (has(e, "scope") || isLookup(e));
   if (mayBeLabel && misses === 0) return "dictionary";
@@ -47,6 +50,7 @@ export function store(writer: ResultWriter, e: Expression, encoding: Encoding, a
   if (encoding === "texts") return writer.storeText(e, result, out);
   if (encoding === "labels") return writer.storeLabels(e, result, out);
   if (encoding === "dictionary") return writer.storeCode(e, result, out);
+  if (encoding === "default decimals") return storeWithDefault(writer, e, result, out);
   if (encoding === "decimals")
     return void writer.line(`${out}[${place}] = ${writer.storedDigits(e, result)};`);
   const value = writer.value(e);

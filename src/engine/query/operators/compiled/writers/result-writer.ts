@@ -84,10 +84,10 @@ export class ResultWriter extends ColumnWriter {
   }
 
   /** The values of which `e` gives one. */
-  #outcomes(whole: Expression): readonly Expression[] {
+  outcomes(whole: Expression): readonly Expression[] {
     const e = resultOf(whole);
-    if (isBySite(e)) return e.args.flatMap((it) => this.#outcomes(it));
-    return this.#isChoice(e) ? e.args.slice(-2).flatMap((it) => this.#outcomes(it)) : [e];
+    if (isBySite(e)) return e.args.flatMap((it) => this.outcomes(it));
+    return this.#isChoice(e) ? e.args.slice(-2).flatMap((it) => this.outcomes(it)) : [e];
   }
 
   #isChoice(e: Expression): e is ExpressionOf<"operator"> & { name: "?:" | "??" | "||" } {
@@ -96,10 +96,10 @@ export class ResultWriter extends ColumnWriter {
   }
 
   /** Calls `write` for each of these, in its branch. */
-  #choose(whole: Expression, write: (outcome: Expression) => void): void {
+  choose(whole: Expression, write: (outcome: Expression) => void): void {
     for (const step of stepsOf(whole)) this.step(step);
     const e = resultOf(whole);
-    if (isBySite(e)) return this.#choose(e.args[this.#site]!, write);
+    if (isBySite(e)) return this.choose(e.args[this.#site]!, write);
     if (this.#nulls && isConstant(e, null)) {
       this.line(`${this.#nulls}[${this.place}] = 1;`);
       return write(UNDEFINED);
@@ -107,12 +107,12 @@ export class ResultWriter extends ColumnWriter {
     if (!this.#isChoice(e)) return write(e);
     const test =
       e.name === "??" ? this.shared(`!${this.isMissing(e.args[0]!)}`) : this.truth(e.args[0]!);
-    this.block(`if (${test})`, test, () => this.#choose(e.args.at(-2)!, write));
-    this.block("else", `!${test}`, () => this.#choose(e.args.at(-1)!, write));
+    this.block(`if (${test})`, test, () => this.choose(e.args.at(-2)!, write));
+    this.block("else", `!${test}`, () => this.choose(e.args.at(-1)!, write));
   }
 
   choosesNull(e: Expression): boolean {
-    return this.#outcomes(e).some((it) => isConstant(it, null));
+    return this.outcomes(e).some((it) => isConstant(it, null));
   }
 
   /** What `store` writes then stores `undefined` for null, and marks these rows in `out`. */
@@ -125,13 +125,13 @@ export class ResultWriter extends ColumnWriter {
 
   /** Whether `storeTime` takes this date. */
   isTime(e: Expression): boolean {
-    return this.#outcomes(e).every(
+    return this.outcomes(e).every(
       (it) => (this.hasTime(it) && !this.slot(it)?.isLong) || isMissing(it),
     );
   }
 
   storeTime(whole: Expression, out: string): void {
-    this.#choose(whole, (e) => {
+    this.choose(whole, (e) => {
       const time = this.slot(e) ? this.number(e) : this.hasTime(e) ? this.time(e) : "NaN";
       // A column has no invalid dates.
       if (e.kind === "call") this.line(`if (${time} !== ${time}) throw row;`);
@@ -141,7 +141,7 @@ export class ResultWriter extends ColumnWriter {
 
   /** Stores the code of a text in `dictionary`. Each outcome has places of its own there. */
   storeCode(whole: Expression, dictionary: string, out: string): void {
-    this.#choose(whole, (e) => {
+    this.choose(whole, (e) => {
       if (this.isCut(e)) {
         const bytes = this.bytes(e, this.textBytes(e));
         return this.line(`${out}[${this.place}] = ${dictionary}.codeOfBytes(${bytes});`);
@@ -173,7 +173,7 @@ export class ResultWriter extends ColumnWriter {
 
   /** Whether `storeText` spares a string for each row. */
   isBuilt(whole: Expression): boolean {
-    return this.#outcomes(whole).some((e) => {
+    return this.outcomes(whole).some((e) => {
       const slot = this.slot(e);
       if (slot) return slot.kind === "text" && slot.dictionary !== "small";
       return this.#isJoined(e) || this.#isEdit(e);
@@ -182,7 +182,7 @@ export class ResultWriter extends ColumnWriter {
 
   /** Whether it may be a part of a text. Mostly few of these differ. */
   isSubstring(whole: Expression): boolean {
-    return this.#outcomes(whole).some(
+    return this.outcomes(whole).some(
       (e) => this.isCut(e) || (e.kind === "call" && e.name === "slice"),
     );
   }
@@ -272,7 +272,7 @@ export class ResultWriter extends ColumnWriter {
     const unless = (isMissing: string) =>
       role === "part" ? "" : `if (${isMissing}) ${missing} else`;
     const nulls = this.#nulls;
-    this.#choose(whole, (e) => {
+    this.choose(whole, (e) => {
       if (isConstant(e, "")) return;
       // Within a text, null is spelt out or fails.
       this.#nulls = undefined;

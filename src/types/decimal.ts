@@ -10,6 +10,8 @@ export const EXACT_DIGITS = 15;
 export const EXACT_POWERS: readonly number[] = Array.from({ length: 23 }, (_, n) =>
   Number(`1e${n}`),
 );
+/** A number with more decimal places mostly has too many digits to be exact. */
+const SHORT_SCALE_MAX = 6;
 const SCALE_MAX = 2000;
 const DECIMAL = /^([-+]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:e([-+]?\d{1,3}))?$/i;
 
@@ -126,13 +128,12 @@ Object.defineProperty(Decimal.prototype, Symbol.for("nodejs.util.inspect.custom"
   },
 });
 
-/** Most operands that are strings are a few literals, and parsing one takes 250 ns. */
-const literals = new Map<string, Decimal>();
+/** Most operands that are no decimals are a few literals, and parsing one takes 250 ns. */
+const literals = new Map<DecimalLike, Decimal>();
 const LITERALS_MAX = 64;
 
 function operandOf(value: DecimalLike): Decimal {
-  if (typeof value !== "string") return Decimal.from(value);
-  const known = literals.get(value);
+  const known = value instanceof Decimal ? value : literals.get(value);
   if (known !== undefined) return known;
   if (literals.size === LITERALS_MAX) literals.clear();
   return literals.set(value, Decimal.from(value)).get(value)!;
@@ -171,9 +172,9 @@ export function decimalOf(value: unknown): Decimal | undefined {
  * No other decimal of up to `EXACT_DIGITS` digits rounds to the same number, so it prints as this.
  */
 function shortDecimal(value: number): Decimal | undefined {
-  for (let scale = 1; scale <= EXACT_DIGITS; scale++) {
+  for (let scale = 1; scale <= SHORT_SCALE_MAX; scale++) {
     const digits = Math.round(value * EXACT_POWERS[scale]!);
-    if (!(Math.abs(digits) < 10 ** EXACT_DIGITS)) break;
+    if (!(Math.abs(digits) < EXACT_POWERS[EXACT_DIGITS]!)) break;
     if (digits / EXACT_POWERS[scale]! === value) return new Decimal(BigInt(digits), scale);
   }
   return undefined;

@@ -1,12 +1,15 @@
 /** Finds an order statistic without sorting, for `quantile` and for top-k. */
 
+/** So many are sorted by insertion, which spares a view and a call into V8. */
+const FEW_VALUES = 8;
+
 /**
  * The value of this rank among the first `count`. It reorders them, so that no smaller one follows
  * that rank (Hoare's selection).
  */
 export function selectRank(values: Float64Array, count: number, rank: number): number {
   let [low, end] = [0, count];
-  for (let rounds = 0; end - low > 8 && rounds < 64; rounds++) {
+  for (let rounds = 0; end - low > FEW_VALUES && rounds < 64; rounds++) {
     const [a, b, c] = [values[low]!, values[(low + end) >> 1]!, values[end - 1]!];
     const pivot = Math.max(Math.min(a, b), Math.min(Math.max(a, b), c));
     const border = moveLessFirst(values, low, end, pivot);
@@ -17,7 +20,14 @@ export function selectRank(values: Float64Array, count: number, rank: number): n
       if (rank < low) return pivot;
     }
   }
-  return values.subarray(low, end).sort()[rank - low]!;
+  if (end - low > FEW_VALUES) return values.subarray(low, end).sort()[rank - low]!;
+  for (let i = low + 1; i < end; i++) {
+    const value = values[i]!;
+    let to = i;
+    for (; to > low && values[to - 1]! > value; to--) values[to] = values[to - 1]!;
+    values[to] = value;
+  }
+  return values[rank]!;
 }
 
 /** Returns where the others begin. A branch here would be mispredicted half of the time. */

@@ -3,7 +3,7 @@
  * each measure becomes a column. `final-rows.ts` defines the result.
  */
 
-import { type Column, rowRange } from "../../../../api/batch.ts";
+import { type Column, rowRange, valueAt } from "../../../../api/batch.ts";
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
@@ -16,7 +16,7 @@ import type { Accumulator, Kernel, StateReader } from "../../aggregates/aggregat
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { Grouping } from "../../physical/operators.ts";
 import { ColumnDecoder } from "../batches/column-decoder.ts";
-import { fieldsOf } from "../batches/columns.ts";
+import { columnOf, fieldsOf, listOf } from "../batches/columns.ts";
 import { gathered } from "../batches/gathered.ts";
 import { ResultColumn } from "../batches/result-column.ts";
 import type { ChannelReducer } from "../shuffle/channel.ts";
@@ -31,6 +31,7 @@ export function finalInBatches(
 ): NonNullable<ChannelReducer["reduceBatch"]> {
   const keys = new ColumnDecoder();
   const results = accumulators.map(() => new ResultColumn(true));
+  const ofShares = measures.map(({ shares }) => shares?.map(() => new ResultColumn(true)));
   const choices = measures.map((it) => {
     const { chooses, kernel, takes } = AGGREGATES[it.kind];
     return chooses || (kernel && takes === "keys") ? new MergedChoices(it) : undefined;
@@ -65,7 +66,8 @@ export function finalInBatches(
         choices[index]?.merge(bytes, keys.cursors, own, decoder);
       if (column !== undefined) return column;
       mergeAll(accumulator, states, keys.cursors, own, result);
-      return result.take(rows);
+      const [merged, items] = [result.take(rows), ofShares[index]];
+      return items ? tuplesOf(merged, rows, items) : merged;
     });
     const [all, columns] = [
       [...key.names, ...measures.map(({ name }) => name)],
@@ -95,10 +97,17 @@ function mergeAll(
       accumulator.merge(states);
       cursors[record] = value.position;
     }
-    const result = accumulator.finish();
-    if (typeof result === "number" && !Number.isNaN(result)) results.numbers[group] = result;
-    else results.keep(group, result);
+    results.put(group, accumulator.finish());
   }
+}
+
+/** The lists, with a column for each of their items. */
+function tuplesOf(lists: Column, rows: Int32Array, items: readonly ResultColumn[]): Column {
+  for (let i = 0; i < rows.length; i++) {
+    const list = valueAt(lists, rows[i]!) as unknown[];
+    for (let at = 0; at < items.length; at++) items[at]!.put(rows[i]!, list[at]);
+  }
+  return columnOf(listOf(items.map((it) => it.take(rows))));
 }
 
 /** How many groups come before the first one whose state is continued. */

@@ -66,6 +66,12 @@ export class ResultColumn {
     this.#kinds = 0;
   }
 
+  /** For any value. */
+  put(row: number, value: unknown): void {
+    if (typeof value === "number" && !Number.isNaN(value)) this.numbers[row] = value;
+    else this.keep(row, value);
+  }
+
   keep(row: number, value: unknown): void {
     this.numbers[row] = Number.NaN;
     while (this.#others.length < row) this.#others.push(undefined);

@@ -46,19 +46,25 @@ export function ofTable(
   return selectionOf(name === "Object.values" ? values : pairs, maker);
 }
 
-/** Undefined for any other property than its length or an item. */
+/** Undefined for any other property than its length, its first item, or an item that is sure. */
 export function memberOfSelection(
   machine: Machine,
-  { items }: Selection,
+  of: Selection,
   name: string,
 ): Value | undefined {
+  const { items } = of;
   if (name === "length") return countOf(machine, items);
-  const from = (at: number, index: number): Value => {
-    if (at + index >= items.length) return UNDEFINED;
-    const kept = () => (index === 0 ? items[at]!.value : from(at + 1, index - 1));
-    return machine.branch(items[at]!.test, noLocals(), kept, () => from(at + 1, index));
-  };
-  return name === "0" || name === "1" ? from(0, Number(name)) : undefined;
+  if (name !== "0") return /^\d$/.test(name) ? sureItemsOf(of)?.[Number(name)] : undefined;
+  const from = (at: number): Value =>
+    at === items.length
+      ? UNDEFINED
+      : machine.branch(
+          items[at]!.test,
+          noLocals(),
+          () => items[at]!.value,
+          () => from(at + 1),
+        );
+  return from(0);
 }
 
 function countOf(machine: Machine, items: Selection["items"]): Expression {

@@ -174,6 +174,23 @@ const QUERIES: [name: string, FastPath, times: number, (rows: Invoices) => unkno
         })),
   ],
   [
+    "a date that may be null or undefined",
+    "ignored nulls",
+    0.001,
+    (rows) =>
+      rows
+        .map((it) => ({ ...it, at: it.id % 3 ? it.paid : null }))
+        .sortBy("id")
+        .map(({ id, at, due }) => ({
+          id,
+          day: at ? at.toISOString().slice(0, 10) : at,
+          year: at?.getUTCFullYear(),
+          isNull: at === null,
+          isOwn: (at ?? due) === at,
+          isEarly: at! < due,
+        })),
+  ],
+  [
     "a lookup by what another has found",
     "side lookups",
     1,

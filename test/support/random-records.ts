@@ -73,7 +73,7 @@ export function randomRecords(next: () => number): Column {
   };
   const withNulls = (nonNull: Column): Column => {
     const at = (row: number) => valueAt(nonNull, row) ?? (row % 3 ? null : undefined);
-    return { kind: "values", at, isPrimitive: true, nonNull };
+    return { kind: "values", at, isPrimitive: nonNull.kind !== "date", isData: true, nonNull };
   };
   const others = some([null, undefined, NaN, true, false, 1, "a", 1n]);
   const all = record({
@@ -92,6 +92,7 @@ export function randomRecords(next: () => number): Column {
       3,
     ),
     nn: withNulls(numbers("number", true)),
+    dn: withNulls(numbers("date", true)),
     sn: withNulls(texts(next() < 0.5)),
     big: { kind: "bigint", values: BigInt64Array.from(some([0n, 2n, 2n ** 62n])) },
     is: columnOfFlags(Int32Array.from(some([0, 1, 2]))),

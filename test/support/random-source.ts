@@ -39,7 +39,7 @@ function tier(v) { for (const { from, name } of TIERS) if (v >= from) return nam
 const LEAVES: Record<string, string> = {
   N: "r.n § r.m § r.nn § r.o?.nn § it.n § v § v § x § r.o?.n § r.pair[0] § 0 § -0 § 1 § 2.5 § NaN § LIMIT § net(r) § r.o.n",
   S: 'r.s § r.c § r.sn § r.o?.sn § r.s § it.c § it?.c § r.o?.c § r.pair[1] § "a" § "" § "é" § "ab" § "\\ud83d" § "2"',
-  D: 'r.d § r.e § it.d § r.d § r.o?.d § DAY § new Date("2020-03-01")',
+  D: 'r.d § r.e § r.dn § it.d § r.d § r.o?.d § DAY § new Date("2020-03-01")',
   M: "r.paid § r.paid § r.rate § ONE § Decimal.from(2)",
   B: "r.nn § r.sn § r.o § r.s § r.n § r.e § r.v § r.is § r.is § true § false",
   A: "r.v § r.is § r.paid § r.big § r.none § r.o § y § null § void 0 § 2n § r.s § r.m § r.e § r.c § it § r.ts",
@@ -113,7 +113,7 @@ const BRANCHES: Record<string, string> = {
   A: `<R>.n § <R>?.s § ({ ...<R>, s: 1 }).n § <M> § <M> § <M>.compare(<M>) § <M>.equals(<N>) § <M>.toNumber() § <M> > <N> § <R> § <R> § BY[<S>](r) § (BY[r.c] ?? BY.a)(<R>) § BY_MAP.get(<S>)?.(r) § RULES.find((it) => it.test(r))?.name § (<B> ? net : BY[<A>])(r) § parsed(<S>) §
     RULES.filter((rule) => rule.test(r) || <B>).map(({ name }, v) => [name, <N>, v]) § RULES.filter((rule) => rule.test(<R>)).length §
     "a_b_é".replace(/_(.)/g, (_, c, v) => c.toUpperCase() + v) § "a_b".replaceAll(/_(x)?/g, (_, c) => c ?? <S>) §
-    RULES.flatMap((rule) => rule.test(r) ? [rule.name, <A>] : []) § RULES.flatMap((rule) => <A>) § RULES.filter((rule) => <B>)[1]?.name §
+    RULES.flatMap((rule) => rule.test(r) ? [rule.name, <A>] : []) § RULES.flatMap((rule) => <A>) § RULES.filter((rule) => <B>)[0]?.name §
     Object.entries(CHECKS).filter(([, f]) => f(r)).filter((_, v) => <B>).map(([key]) => key).join() § Object.keys(CHECKS).filter((key) => CHECKS[key](r)) §
     Object.values(CHECKS).filter((f) => !f(r)).reduce((sum, f, v) => sum + v + <N>, 1) § Object.values(CHECKS).filter((f) => f(r)).every((f) => f(<R>)) §
     Object.entries(CHECKS).find(([, f]) => f(r))?.[0] § (() => { const all = Object.values(CHECKS); if (<B>) all.pop(); return all.map((f) => f(r)); })() §

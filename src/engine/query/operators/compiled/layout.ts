@@ -180,10 +180,10 @@ export class Layout {
   }
 }
 
-/** The numbers or texts of a column with nulls. */
+/** The numbers, dates or texts of a column with nulls. */
 function scalarsOf(column: Column): Column | undefined {
   const { nonNull, flags, items } = column as ValueColumn;
-  return !flags && !items && (nonNull?.kind === "number" || nonNull?.kind === "text")
+  return !flags && !items && nonNull?.kind !== "values" && nonNull?.kind !== "bigint"
     ? nonNull
     : undefined;
 }

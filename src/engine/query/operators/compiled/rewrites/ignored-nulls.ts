@@ -1,12 +1,18 @@
 /**
  * Finds the places that cannot tell null from undefined, such as `name ?? ""`. There a column with
- * nulls, as JSON has them, is read as its numbers or texts.
+ * nulls, as JSON has them, is read as its numbers, dates or texts.
  */
 
 import { noteFastPath } from "../../../../../base/fast-paths.ts";
 import { constant, type Expression, operator } from "../../../expressions/expression.ts";
 import { isMethod } from "../../../expressions/standard.ts";
-import { childrenOf, isMissing, transform, withChildren } from "../../../expressions/walk.ts";
+import {
+  childrenOf,
+  isMissing,
+  sourcesOf,
+  transform,
+  withChildren,
+} from "../../../expressions/walk.ts";
 import { type Slot, slotOf } from "../layout.ts";
 
 export function withIgnoredNulls(root: Expression, input: Slot): Expression {
@@ -21,9 +27,12 @@ export function withIgnoredNulls(root: Expression, input: Slot): Expression {
       const test = operator(e.name.slice(0, 2), scalars[0]!, constant(null));
       return operator(e.name === "===" ? "&&" : "||", test, e);
     }
+    // A date that is passed on must be the object that the column gives.
+    const isPassedOn = (it: Expression) =>
+      slotOf(input, it)?.kind === "objects" && sourcesOf(e).includes(it);
     return withChildren(
       e,
-      children.map((it, at) => (ignoresNull(e, at) ? scalars[at]! : it)),
+      children.map((it, at) => (ignoresNull(e, at) && !isPassedOn(it) ? scalars[at]! : it)),
     );
   });
 }

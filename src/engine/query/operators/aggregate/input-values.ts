@@ -179,7 +179,7 @@ export function decimalsOf(column: Column, rows: Int32Array): Decimals | undefin
   if (column.decimals !== undefined) return column.decimals;
   const { padded } = column;
   if (padded !== undefined) return { unscaled: padded.unscaled, scale: BIGINTS - padded.zeros };
-  return decimalsAmong(column.at, rows, scratch);
+  return decimalsAmong((row) => column.at(row), rows, scratch);
 }
 
 /** `words` are the halves of bigints. False if one has more than 53 bits. */

@@ -84,12 +84,13 @@ export function laterFunctions(linked: Linked, operator: Operator): LaterFunctio
   return {
     isLast: isLastFunction(linked, operator),
     arePure: effects.every((it) => it.isPure && !it.reads),
-    mayCompare: (type) => mayCompareAfter(linked, operator, type),
+    mayCompare: (type) => mayCompareAfter(linked, operator, () => type),
     predicates: predicatesAfter(linked, operator),
   };
 }
 
-function mayCompareAfter(linked: Linked, { id }: Operator, type: ValueType): boolean {
+/** Each operator of a chain asks about all later ones, so a type is derived only if it matters. */
+function mayCompareAfter(linked: Linked, { id }: Operator, typeIn: () => ValueType): boolean {
   const { graph, work } = linked.task;
   return linked.links.some(([from, to, port]) => {
     if (from !== id || work.shuffles.includes(to)) return false;
@@ -97,8 +98,15 @@ function mayCompareAfter(linked: Linked, { id }: Operator, type: ValueType): boo
     if (reader.kind === "calls") return true;
     const getsRecord = reader.kind !== "filter" || reader.field === undefined;
     const all = functionsAt(reader).map((f) => graph.expressions.get(f));
-    if (all.some((e) => !e || mayCompareObjects(e, getsRecord ? type : DATA))) return true;
-    return mayCompareAfter(linked, reader, resultType(graph, reader, port, type));
+    const compares = (e: Expression) =>
+      mayCompareObjects(e) && (!getsRecord || mayCompareObjects(e, typeIn()));
+    if (all.some((e) => !e || compares(e))) return true;
+    let type: ValueType | undefined;
+    return mayCompareAfter(
+      linked,
+      reader,
+      () => (type ??= resultType(graph, reader, port, typeIn())),
+    );
   });
 }
 

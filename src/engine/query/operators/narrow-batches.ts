@@ -82,18 +82,21 @@ export function narrowBatches(
       called && bothParts(split, backingOff(compiledMap(split.e, host, { mayCopy })), called);
     return firstOf([listing && backingOff(listing), both, asWritten]);
   }
-  if (compile(e) === undefined) return undefined;
   const waysFor = (copies: boolean) =>
     [
       withParsedJson(e, operator, graph, compiler(copies)),
       withSideLookups(e, operator, task, host, copies, compiler(copies)),
       compiler(copies)(e),
     ].map((it) => it && backingOff(it));
+  const [parsing, joining, compiled] = waysFor(mayCopy);
+  if (compiled === undefined) return undefined;
   const mayTry = !mayCopy && arePure && !has(e, "count");
   return firstOf([
     listing && backingOff(listing),
     mayTry && unlessCompared(firstOf(waysFor(true))!, later),
-    ...waysFor(mayCopy),
+    parsing,
+    joining,
+    compiled,
     asWritten,
   ]);
 }

@@ -29,9 +29,13 @@ function comparesObjects(e: Expression, { types }: Inference): boolean {
   );
 }
 
+const verdictsForData = new WeakMap<Expression, boolean>();
+
 /** The same for records of this type. */
 export function mayCompareObjects(e: Expression, record: ValueType = DATA): boolean {
-  return comparesObjects(e, infer(e, record, DATA));
+  if (record !== DATA) return comparesObjects(e, infer(e, record, DATA));
+  if (!verdictsForData.has(e)) verdictsForData.set(e, comparesObjects(e, infer(e, DATA, DATA)));
+  return verdictsForData.get(e)!;
 }
 
 /** The slots whose objects must be taken from their record. Mostly there are none. */

@@ -158,9 +158,7 @@ export class FieldWatch {
       const advice =
         sample === undefined || Array.isArray(sample)
           ? "These records have no fields. Pass a function instead of a name."
-          : name.includes(".")
-            ? "A name is not a path. For a nested field, pass a function."
-            : spellingAdvice(nearest(name, Object.keys(sample)));
+          : spellingAdvice(name, sample);
       task.warn(
         this.#site,
         `No record of a task has a field ${show(name)}, so it counts as missing. ${advice}`,
@@ -178,8 +176,10 @@ function watching(look: (record: unknown) => boolean, next: Push): Push {
 }
 
 /** The record may lack the columns that no operator names, so its fields are not listed. */
-function spellingAdvice(meant: string | undefined): string {
-  return meant === undefined
-    ? "sheaf peek shows the fields of a file."
-    : `Did you mean ${show(meant)}?`;
+function spellingAdvice(name: string, sample: object): string {
+  const meant = nearest(name, Object.keys(sample));
+  if (meant !== undefined) return `Did you mean ${show(meant)}?`;
+  return name.includes(".")
+    ? "A name is not a path. For a nested field, pass a function."
+    : "sheaf peek shows the fields of a file.";
 }

@@ -104,7 +104,7 @@ export interface ValueColumn {
   readonly orZero?: (Decimals & { readonly zero: 0 | Decimal }) | undefined;
   /** Set if the values are these integers with so many more zeros, which no double holds. */
   readonly padded?: { readonly unscaled: NumberColumn; readonly zeros: number } | undefined;
-  /** Set if the values are the texts of these times, which end after the day at midnight. */
+  /** Set if the values are the ISO texts of these times; at midnight, only the date. */
   readonly days?: Float64Array | undefined;
   /** Set if the values are such bigints or dates. */
   readonly longs?: Longs | undefined;

@@ -87,7 +87,6 @@ const QUERIES: [name: string, FastPath, times: number, (rows: Invoices) => unkno
     (rows) =>
       rows
         .map((it) => ({ ...it, last: it.paid ?? it.due }))
-
         .map((it) => ({ id: it.id, no: it.last, kind: it.due }))
         .map((it) => ({ id: it.id, same: it.no === it.kind })),
   ],

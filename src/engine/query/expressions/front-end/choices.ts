@@ -13,6 +13,7 @@ import {
   type Frame,
   isExpression,
   type Machine,
+  noLocals,
   type Value,
 } from "./machine.ts";
 
@@ -23,7 +24,7 @@ export function forEachSide(
   machine: Machine,
   { test, yes, no }: Choice,
   evaluate: (side: Value) => Value,
-  frame = { locals: new Map() } as Frame,
+  frame: Frame = noLocals(),
 ): Value {
   const of = (side: Value) => () => (side === BAILOUT ? side : evaluate(side));
   return machine.branch(test, frame, of(yes), of(no));
@@ -54,7 +55,7 @@ export function entryOf(
     const { name, value, changeable } = entries[at]!;
     const test = build.make(operator("===", key, constant(name)));
     const found = () => captured(`${table.name}.${name}`, value, changeable);
-    return machine.branch(test, { locals: new Map() } as Frame, found, () => from(at + 1));
+    return machine.branch(test, noLocals(), found, () => from(at + 1));
   };
   return from(0);
 }

@@ -83,6 +83,11 @@ export interface Frame {
   readonly self?: Value | undefined;
 }
 
+/** For a branch that assigns no variable. */
+export function noLocals(): Frame {
+  return { locals: new Map() } as Frame;
+}
+
 /** The names of the object at a path of the record, if they are known. */
 export type FieldsAt = (path: Path) => readonly string[] | undefined;
 

@@ -10,11 +10,9 @@ import { READS_ACTIVE } from "../uses.ts";
 import { captured } from "./bindings.ts";
 import { type Captured, effectsOfReading, entriesOf } from "./captured.ts";
 import { joined } from "./list-drafts.ts";
-import { type Frame, type Machine, type Selection, UNROLLED_MAX, type Value } from "./machine.ts";
+import { type Machine, noLocals, type Selection, UNROLLED_MAX, type Value } from "./machine.ts";
 
 const TRUE = constant(true);
-/** A callback assigns no variable of its caller. */
-const noLocals = () => ({ locals: new Map() }) as Frame;
 
 function hasFunctions(it: Value): it is Captured & { source: undefined } {
   return it.kind === "captured" && !it.source && effectsOfReading(it.value, []) === READS_ACTIVE;

@@ -18,7 +18,7 @@ import { allSourcesOf, childrenOf, comparesIdentity, nodesOf } from "../../../ex
 import { type DecimalForm, DecimalForms } from "./decimal-forms.ts";
 import { SubstringWriter } from "./substring-writer.ts";
 
-/** Where a result is rounded, so that their scales do not show, numbers may have so many. */
+/** The decimal places that a number may have where rounding hides its scale. */
 const FRACTION_DIGITS = 4;
 const DIGITS_END = 10 ** EXACT_DIGITS;
 

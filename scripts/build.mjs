@@ -56,6 +56,7 @@ const CHUNKS = {
   engine: ["index", "testing", "engine/slot/slot-thread"],
   local: ["local/run"],
   flow: ["engine/query/operators/flow-code"],
+  operators: ["flow-attempts", "flow-sample"].map((name) => `engine/query/operators/${name}`),
   parquet: ["parquet-file", "parquet-fields", "pruning/pruner", "table-schema"].map(
     (name) => `formats/parquet/${name}`,
   ),
@@ -66,8 +67,19 @@ const CHUNKS = {
   pages: ["cli/ui/ui-command"],
 };
 
-/** A thread may need any of these without the others. So what two of them import is in `engine`. */
-const INDEPENDENT = ["local", "flow", "parquet"];
+const PLANNER = ["dataset-program", "optimize-plan"].map((name) => `engine/plan/dataset/${name}`);
+
+/**
+ * A thread may need any of the `parts` without the others. So what two of them import is in the
+ * chunk of `owner`.
+ */
+const INDEPENDENT = [
+  {
+    owner: "engine/slot/slot-thread",
+    parts: [CHUNKS.local, [...CHUNKS.flow, ...CHUNKS.operators], CHUNKS.parquet],
+  },
+  { owner: "engine/query/operators/flow-code", parts: [PLANNER, CHUNKS.operators] },
+];
 
 /** Slots need these, and would load another large chunk for them. */
 const ALSO_IN_ENGINE = [
@@ -281,13 +293,16 @@ function chunksPlugin(chunks) {
     },
     buildEnd() {
       importsOf.get(sourceOf("engine/slot/slot-thread"))?.push(...ALSO_IN_ENGINE.map(sourceOf));
-      const reached = INDEPENDENT.flatMap((chunk) => {
-        const modules = new Set(CHUNKS[chunk].map(sourceOf));
+      const reach = (names) => {
+        const modules = new Set(names.map(sourceOf));
         for (const module of modules) for (const it of importsOf.get(module) ?? []) modules.add(it);
         return [...modules];
-      });
-      const shared = reached.filter((module, index) => reached.indexOf(module) !== index);
-      importsOf.get(sourceOf("engine/slot/slot-thread"))?.push(...shared);
+      };
+      for (const { owner, parts } of INDEPENDENT) {
+        const reached = parts.flatMap(reach);
+        const shared = reached.filter((module, index) => reached.indexOf(module) !== index);
+        importsOf.get(sourceOf(owner))?.push(...shared);
+      }
       for (const [chunk, modules] of Object.entries(CHUNKS))
         for (const name of modules) assignImports(sourceOf(name), chunk);
     },

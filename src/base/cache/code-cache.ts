@@ -10,7 +10,7 @@
  */
 
 import { isAscii } from "node:buffer";
-import { readFileSync, statSync } from "node:fs";
+import { closeSync, fstatSync, openSync, readSync, statSync } from "node:fs";
 import { createRequire, Module } from "node:module";
 import { basename, dirname, sep } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -31,9 +31,8 @@ interface LoadedScript {
 /** With the file's checksum, V8's data begins at a multiple of 8, where V8 need not copy it. */
 const USES_MAX = 511;
 const USES_BYTES = 4 * USES_MAX;
-const WRAPPER = ["(function (exports, require, module, __filename, __dirname) {", "\n})"].map(
-  (text) => Buffer.from(text),
-);
+const WRAPPER = ["(function (exports, require, module, __filename, __dirname) {", "\n})"] as const;
+const ROOM_BYTES_MIN = 2 * 1024 * 1024;
 
 const scripts: LoadedScript[] = [];
 /** The hashes of what this thread has done. */
@@ -42,6 +41,8 @@ let ownRole = "";
 let cache: ReturnType<typeof userCache>;
 /** Node's table of loaded modules. */
 let modules: NodeJS.Dict<NodeJS.Module> = {};
+/** Holds one file after the other. New memory for each would cost a thread 5 ms of page faults. */
+let room = Buffer.alloc(0);
 
 /**
  * From now on, this thread loads the files of Sheaf's build through the cache. Threads with
@@ -142,7 +143,7 @@ export function runCached(source: string, filename: string, hash: string): unkno
 
 function compile(source: string, filename: string, stem: string): Script {
   const name = nameFor(stem);
-  const file = cache?.read(name);
+  const file = cache?.read(name, readIntoRoom);
   const script = new Script(source, { filename, cachedData: file?.subarray(USES_BYTES) });
   const isKept = file !== undefined && !script.cachedDataRejected;
   const header = isKept && new Uint32Array(new Uint8Array(file.subarray(0, USES_BYTES)).buffer);
@@ -152,17 +153,32 @@ function compile(source: string, filename: string, stem: string): Script {
 }
 
 function load(module: NodeJS.Module, path: string, role: string): void {
-  const bytes = readFileSync(path);
-  const stem = `${role}-${basename(path, ".cjs")}-${bytes.length}-${crc32(bytes, crc32(path))}`;
   // To join strings would make a second copy in the heap.
-  const wrapped = Buffer.concat([WRAPPER[0]!, bytes, WRAPPER[1]!]);
-  const source = wrapped.toString(isAscii(bytes) ? "latin1" : "utf8");
+  const bytes = readIntoRoom(path, ...WRAPPER);
+  const stem = `${role}-${basename(path, ".cjs")}-${bytes.length}-${crc32(bytes, crc32(path))}`;
+  const source = bytes.toString(isAscii(bytes) ? "latin1" : "utf8");
   const define = compile(source, path, stem).runInThisContext() as (...of: unknown[]) => void;
   // A file that has never run calls further functions of the others.
   noteUseOfCode(basename(path));
   const folder = dirname(path);
   const require = path.endsWith(".cjs") ? requireIn(folder, role) : createRequire(path);
   define.call(module.exports, module.exports, require, module, path, folder);
+}
+
+/** The bytes of a file between two ASCII texts. They are valid until the next call. */
+function readIntoRoom(path: string, before = "", after = ""): Buffer {
+  const descriptor = openSync(path, "r");
+  try {
+    const end = before.length + fstatSync(descriptor).size;
+    if (room.length < end + after.length)
+      room = Buffer.allocUnsafeSlow(Math.max(ROOM_BYTES_MIN, end + after.length));
+    let at = room.write(before);
+    for (let count = 1; count > 0 && at < end; at += count)
+      count = readSync(descriptor, room, at, end - at, null);
+    return room.subarray(0, at + room.write(after, at));
+  } finally {
+    closeSync(descriptor);
+  }
 }
 
 /** Finds a file of the same folder without Node's search, which takes half a millisecond each. */

@@ -34,10 +34,10 @@ export class UserCache {
   }
 
   /** Returns undefined if the file is missing or damaged. */
-  read(name: string): Buffer | undefined {
+  read(name: string, readFile: (path: string) => Buffer = readFileSync): Buffer | undefined {
     try {
       if (!this.#isPrivate()) return undefined;
-      const file = readFileSync(this.#pathOf(name));
+      const file = readFile(this.#pathOf(name));
       const content = file.subarray(CHECKSUM_BYTES);
       return file.readUInt32LE() === crc32(content) ? content : undefined;
     } catch {

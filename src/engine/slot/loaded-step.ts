@@ -15,9 +15,14 @@ import type { AnyTaskSpec, TaskSpec } from "../task/task-spec.ts";
 import type { SlotJob } from "./slot-message.ts";
 import { saveAllCode, saveLateCode } from "./v8-settings.ts";
 
+/** Loads what every task of a dataset needs. */
+export async function loadOperators(): Promise<void> {
+  await import("../query/operators/flow-attempts.ts");
+}
+
 /** The thread has time while the main thread loads the job. */
 export async function loadAhead(bundle: JobBundle): Promise<void> {
-  if (mayMakeDataset(bundle.code)) await import("../query/operators/flow-code.ts");
+  if (mayMakeDataset(bundle.code)) await loadOperators();
   if (bundle.shipment === undefined) await compileAhead(bundle);
 }
 
@@ -49,6 +54,7 @@ export async function loadedStep(
     return streamCode(exported as StreamJob, JSON.parse(work!), folders);
   }
   if (work !== undefined) {
+    await loadOperators();
     const { codeOfWork } = await import("../query/operators/flow-code.ts");
     const placeOf = (site: Site) => userLineOf(site, bundle).place;
     return await codeOfWork(exported, params, work, placeOf, bundle);

@@ -38,7 +38,13 @@ import { exitFailure, failureOf } from "./failure-of.ts";
 import { GarbageMeter } from "./garbage-meter.ts";
 import { HeapLimit, outOfMemoryWords } from "./heap-limit.ts";
 import { LeftRunning } from "./left-running.ts";
-import { loadAhead, loadedStep, prepareAhead, saveCodeAfter } from "./loaded-step.ts";
+import {
+  loadAhead,
+  loadedStep,
+  loadOperators,
+  prepareAhead,
+  saveCodeAfter,
+} from "./loaded-step.ts";
 import type { NondeterminismWatch } from "./nondeterminism-watch.ts";
 import { Sampler } from "./sampler.ts";
 import { Sharing } from "./share-once.ts";
@@ -82,7 +88,7 @@ loadRuntimeAhead();
 // Node loads this global at its first use, which would be in the first task.
 monotonicMs();
 // The job of this command is a dataset.
-if (process.argv[2] === "eval") import("../query/operators/flow-code.ts").catch(() => undefined);
+if (process.argv[2] === "eval") loadOperators().catch(() => undefined);
 if (process.argv.some((word) => /^--cache(=|$)/.test(word)))
   import("../cache/attempt/cached-attempt.ts").catch(() => undefined);
 log.capture();

@@ -30,8 +30,12 @@ let ownsProcess = false;
  *
  * - It has no middle tier, and would optimise code that runs once for each batch, which never
  *   pays. With seven times its usual budget, grouping 500 MB of CSV takes a fifth less CPU time.
- * - It would begin to mark each thread's heap well before its limit, which most queries never
- *   reach. That collection finds nothing but code, and takes a twentieth of a short query.
+ * - It would compile the first turn of each loop twice, to move checks out of the loop, and then
+ *   moves none, since any turn may be interrupted.
+ * - It would collect each thread's whole heap at about 20 MB, find nothing but code, and take a
+ *   twentieth of a short query. Past the soft trigger the heap may grow, and without the task no
+ *   marking begins before the hard one, at three times the limit. Later limits are closer, so the
+ *   heap grows to about 2.5 times its live objects, where V8 allows up to 4.
  */
 export function optimiseLater(): void {
   if (ownsProcess && IS_NODE_20) change(LATE);
@@ -90,10 +94,19 @@ const PRETENURING: Flag = {
   ours: "--no-allocation-site-pretenuring",
 };
 const IS_NODE_20 = process.versions.v8.startsWith("11.3.");
-const LATE: Flag = {
-  usual: "--interrupt-budget=67584 --incremental-marking-hard-trigger=0",
-  ours: "--interrupt-budget=500000 --incremental-marking-hard-trigger=100",
-};
+const LATE = flagOf({
+  "--interrupt-budget=500000": "--interrupt-budget=67584",
+  "--no-turbo-loop-peeling": "--turbo-loop-peeling",
+  "--incremental-marking-soft-trigger=1": "--incremental-marking-soft-trigger=0",
+  "--incremental-marking-hard-trigger=300": "--incremental-marking-hard-trigger=0",
+  "--no-incremental-marking-task": "--incremental-marking-task",
+  "--heap-growing-percent=50": "--heap-growing-percent=0",
+});
+
+/** Each key is one of ours, and its value the usual one. */
+function flagOf(flags: Readonly<Record<string, string>>): Flag {
+  return { ours: Object.keys(flags).join(" "), usual: Object.values(flags).join(" ") };
+}
 
 const changed = new Set<Flag>();
 let startingThreads = 0;

@@ -7,7 +7,7 @@
  * What always holds: either an attempt returns all its files, or it throws and leaves none.
  */
 
-import type { InputFormat, RecordReader, Split } from "../../../api/input.ts";
+import type { RecordReader, Split } from "../../../api/input.ts";
 import { keepRecord } from "../../../api/keep-record.ts";
 import { type Counters, LINE_COUNTERS, zeroTaskCounters } from "../../../api/results/counters.ts";
 import type { TaskFile } from "../../../files/commit/part/written.ts";
@@ -24,7 +24,6 @@ import type {
   ReduceResult,
   ReduceTaskSpec,
 } from "../../task/task-spec.ts";
-import type { WholeGraph } from "../physical/add-writers.ts";
 import { asBatch } from "./batches/columns.ts";
 import { channelReducer, channelSink } from "./channels.ts";
 import { Flow } from "./flow.ts";
@@ -36,28 +35,7 @@ import { prunedFormat } from "./scan.ts";
 import { type ReducedChannel, ResultsReader } from "./shuffle/results-reader.ts";
 import { ShuffleGroups } from "./shuffle/shuffle-groups.ts";
 import { ShuffleWriter } from "./shuffle/shuffle-writer.ts";
-import { storedFormat } from "./vectors/stored-chunks.ts";
-import type { Work } from "./work.ts";
-
-/** The format that reads a split. A split without segments is read as an empty run. */
-export function formatOf(
-  graph: WholeGraph,
-  work: Work,
-  split: Split,
-): InputFormat<unknown, unknown> {
-  const source = split.segments.length === 0 ? undefined : sourceOf(graph, work, split);
-  return source?.format ?? storedFormat();
-}
-
-/** Undefined if the split has stored records. */
-export function sourceOf(
-  { sources }: WholeGraph,
-  { inputs }: Work,
-  { input = 0 }: Pick<Split, "input">,
-): WholeGraph["sources"][number] | undefined {
-  const { root, isStored } = inputs[input]!;
-  return isStored ? undefined : sources.find(({ operator }) => operator.id === root);
-}
+import { formatOf, sourceOf } from "./step-facts.ts";
 
 /**
  * Connects the operators of a split's input. Returns the function that takes a reader's records.

@@ -18,10 +18,9 @@ import type { BundleText } from "../physical/function-facts.ts";
 import { lower } from "../physical/lower.ts";
 import { projectionsHash } from "../physical/projections.ts";
 import { rewrite } from "../physical/schema/rewrite.ts";
-import { formatOf, runFlowMap, runFlowReduce } from "./flow-attempts.ts";
-import { isSamplePure, runFlowSample } from "./flow-sample.ts";
 import type { FlowTask, FlowWatcher } from "./flow-task.ts";
 import { adoptArrays } from "./planned-arrays.ts";
+import { formatOf, isSamplePure } from "./step-facts.ts";
 import type { Work } from "./work.ts";
 import { exchangedBy, parseWork } from "./work.ts";
 
@@ -116,6 +115,7 @@ export function hashOf({ operators, sources }: WholeGraph): number {
   return hashBytes(bytes, 0, bytes.length);
 }
 
+/** The operators are loaded by the first attempt, which the planner's thread seldom runs. */
 export function flowCode(
   graph: WholeGraph,
   work: Work,
@@ -137,15 +137,20 @@ export function flowCode(
   return {
     async map(spec, host) {
       const warnings = new Set<string>();
+      const { runFlowMap } = await import("./flow-attempts.ts");
       const result = await runFlowMap(taskOf(spec, host, warnings), spec);
       return { ...result, warnings: [...warnings, ...(result.warnings ?? [])] };
     },
     async reduce(spec, host) {
       const warnings = new Set<string>();
+      const { runFlowReduce } = await import("./flow-attempts.ts");
       const result = await runFlowReduce(taskOf(spec, host, warnings), spec);
       return { ...result, warnings: [...warnings] };
     },
-    sample: (spec, host) => runFlowSample(taskOf(spec, host, new Set()), spec),
+    async sample(spec, host) {
+      const { runFlowSample } = await import("./flow-sample.ts");
+      return await runFlowSample(taskOf(spec, host, new Set()), spec);
+    },
     shape: `${work.graph} ${work.outputs.map(({ id }) => id)}`,
     isIntermediate: work.outputs.every(({ id }) => graph.operators[id]!.kind !== "write"),
     isSamplePure: () => isSamplePure(graph, work),

@@ -10,17 +10,11 @@ import { FinalSharedFailure, isCausedByRecord } from "../../task/record-failure.
 import { type Sampling, sampleKeys, WINDOW_RECORDS_MAX } from "../../task/sample-attempt.ts";
 import type { SampleTaskSpec, SampleWindow } from "../../task/task-spec.ts";
 import type { WholeGraph } from "../physical/add-writers.ts";
-import {
-  functionsAt,
-  isCheapToRepeat,
-  isHashJoin,
-  isRangeSort,
-  type Operator,
-} from "../physical/operators.ts";
+import { isCheapToRepeat, isHashJoin } from "../physical/operators.ts";
 import { channelSink } from "./channels.ts";
 import { RecordEncoder } from "./encoding/record-encoder.ts";
 import { Flow, type FlowParts } from "./flow.ts";
-import { entryOf, formatOf, sourceOf } from "./flow-attempts.ts";
+import { entryOf } from "./flow-attempts.ts";
 import type { FlowTask } from "./flow-task.ts";
 import { ColumnSample } from "./guessing-writer.ts";
 import { JoinSample } from "./join/hot-keys.ts";
@@ -28,6 +22,7 @@ import { joinKeys } from "./join/join-keys.ts";
 import { RecordUnits } from "./record-units.ts";
 import type { ShuffleOutput } from "./shuffle/shuffle-writer.ts";
 import { SortSample } from "./shuffle/sort-ranges.ts";
+import { changesNothing, formatOf, isSort } from "./step-facts.ts";
 import type { Work, WorkLink } from "./work.ts";
 
 /** So many records of each input show a key that has half of a partition's share. */
@@ -35,10 +30,6 @@ const RECORDS_PER_PARTITION = 80;
 /** A `flatMap` may make any number of rows of one record. The sample of a join stops it here. */
 const WINDOW_KEYS_MAX = 4000;
 const ENOUGH = new SheafError("USER_CODE", "The sample has enough keys.");
-
-function isSort({ operators }: WholeGraph, { shuffles }: Work): boolean {
-  return shuffles.some((id) => isRangeSort(operators[id]!));
-}
 
 /** The links of an input that lead to a sampled shuffle. */
 function sampledLinks(graph: WholeGraph, work: Work, input: number): WorkLink[] {
@@ -52,18 +43,6 @@ function sampledLinks(graph: WholeGraph, work: Work, input: number): WorkLink[] 
     return mayRepeat && links.some((next) => next[0] === to && leads(next));
   };
   return links.filter(leads);
-}
-
-function changesNothing({ effects }: WholeGraph, operator: Operator): boolean {
-  return functionsAt(operator).every((f) => effects.get(f)?.changes === false);
-}
-
-/** Whether the reader and the functions of a sample change nothing outside themselves. */
-export function isSamplePure(graph: WholeGraph, work: Work): boolean {
-  if (!isSort(graph, work)) return true;
-  const source = sourceOf(graph, work, { input: 0 });
-  if (source?.format.pieces !== undefined && source.records === undefined) return false;
-  return work.inputs[0]!.links.every(([, to]) => changesNothing(graph, graph.operators[to]!));
 }
 
 export async function runFlowSample(task: FlowTask, spec: SampleTaskSpec): Promise<Uint8Array[]> {

@@ -65,6 +65,8 @@ class JoinKeys {
   bytes: Uint8Array = this.#writer.bytes;
   /** The types of all rows together. */
   allTypes = 0;
+  /** Set only if all rows have an integer. */
+  areIntegers = false;
   #invalid: unknown;
 
   /** Takes one key, as row 0. */
@@ -148,6 +150,7 @@ class JoinKeys {
   #begin(): void {
     this.#writer.position = this.allTypes = 0;
     this.#invalid = undefined;
+    this.areIntegers = false;
   }
 
   #set(row: number, form: number, types: number, low: number, high: number): void {
@@ -159,7 +162,8 @@ class JoinKeys {
   }
 
   #setNumbers(values: Float64Array, rows: Int32Array): void {
-    if (toIntegers(values, rows, this.lows)) {
+    this.areIntegers = toIntegers(values, rows, this.lows);
+    if (this.areIntegers) {
       this.highs.fill(0, rows[0], rows.at(-1)! + 1);
       this.#setAll(rows, INTEGER, KEY_TYPE.number);
     } else for (let i = 0; i < rows.length; i++) this.#setNumber(rows[i]!, values[rows[i]!]!);

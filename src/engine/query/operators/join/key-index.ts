@@ -1,6 +1,6 @@
 /**
- * Finds the rows of a join's build side by their keys. Each different key gets a dense number: from
- * its rank in a bitmap if all keys are integers of a small range, and otherwise from a hash table.
+ * Finds the rows of a join's build side by their keys. If all keys are integers of a small range,
+ * it needs no hashing (`key-ranks.ts`). Any others are in hash tables.
  */
 
 import { BATCH_ROWS_MAX } from "../../../../api/batch.ts";
@@ -12,28 +12,30 @@ import { INTEGER, type JoinKeys, joinKeys, TEXT } from "./join-keys.ts";
 import {
   countBits,
   findInRange,
+  findInTable,
   findRanks,
+  type IntegerRange,
   integersOf,
   type Numbers,
+  rangeOf,
   rankOf,
   setBits,
+  type TableKeys,
 } from "./key-ranks.ts";
 
 /** A bitmap takes 2 bits for each integer in its range, so at most 16 bytes for each row. */
 const RANGE_PER_ROW = 64;
+/** The first rows of so many integers stay in the processor's caches. */
+const CACHED_RANGE_MAX = 2 ** 16;
 /** The most that a row takes, without the bytes of its key. */
 const ROW_BYTES = 40;
 const NONE = new Int32Array(0);
 const [selected, numbers] = [new Int32Array(BATCH_ROWS_MAX), new Int32Array(BATCH_ROWS_MAX)];
 
 export interface SharedIndex {
-  readonly numbers: readonly [
-    count: number,
-    forms: number,
-    least: number,
-    most: number,
-    ranks: number,
-  ];
+  readonly count: number;
+  readonly forms: number;
+  readonly range: IntegerRange | undefined;
   readonly arrays: readonly (Int32Array | undefined)[];
   readonly interned: readonly SharedKeys[];
 }
@@ -42,22 +44,19 @@ export class KeyIndex {
   count = 0;
   /** For each row, the next one with its key, or -1. Undefined if all keys are unique. */
   nexts: Int32Array | undefined;
-  /** [form][low][high] for each row. A key of bytes has its number in `#interned` as `low`. */
-  #keys: Int32Array;
+  /** See `TableKeys`. A key of bytes has its number in `#interned` as its low word. */
+  #lows: Int32Array;
+  #others: Int32Array | undefined;
   /** A bit for each form that a row has. */
   #forms = 0;
-  #least = 2 ** 31 - 1;
-  #most = -(2 ** 31);
-  /** How many integers were greater than all before. If all were, a rank is a row. */
-  #ascending = 0;
+  /** Set if the keys are integers that are found without hashing. */
+  #range: IntegerRange | undefined;
   /** For strings, and for encoded keys: their numbers, and the first row of each, plus 1. */
   readonly #interned = [new KeyTable(), new KeyTable()];
   #internedHeads: Int32Array[] = [];
-  /** See `key-ranks.ts`. */
+  /** Undefined if an integer is found by its distance from the least one. */
   #bitmap: Int32Array | undefined;
-  /** The bits that are set in it. */
-  #ranks = 0;
-  /** The first row plus 1: by rank, or in a hash table with linear probing. */
+  /** The first row plus 1: by distance, by rank, or in a hash table with linear probing. */
   #heads: Int32Array = NONE;
   /** A Bloom filter with one bit for each key, which answers most misses from the caches. */
   #hints: Int32Array = NONE;
@@ -67,7 +66,7 @@ export class KeyIndex {
   /** It takes its arrays from the budget, but counts them itself. */
   constructor(budget: Budget) {
     this.#budget = budget;
-    this.#keys = budget.takeInts(3 * budget.capacity);
+    this.#lows = budget.takeInts(budget.capacity);
   }
 
   get sizeBytes(): number {
@@ -75,7 +74,7 @@ export class KeyIndex {
   }
 
   get finishedBytes(): number {
-    const arrays = [this.#keys, this.#bitmap, this.#heads, this.#hints, this.nexts];
+    const arrays = [this.#lows, this.#others, this.#bitmap, this.#heads, this.#hints, this.nexts];
     const interned = this.#interned.reduce((sum, it) => sum + it.sizeBytes, 0);
     return [...arrays, ...this.#internedHeads].reduce(
       (sum, it) => sum + (it?.byteLength ?? 0),
@@ -84,68 +83,76 @@ export class KeyIndex {
   }
 
   add(given: JoinKeys, rows: Int32Array): void {
-    const keys = grown(this.#keys, 3 * (this.count + rows.length));
-    this.#keys = keys;
-    copyKeys(rows, keys, 3 * this.count);
-    this.#note(keys, 3 * this.count, 3 * (this.count + rows.length));
+    if (rows.length === 0) return;
+    const [start, first, end] = [this.count, rows[0]!, rows.at(-1)! + 1];
     this.count += rows.length;
+    this.#lows = grown(this.#lows, this.count);
+    if (given.areIntegers && end - first === rows.length && this.#others === undefined) {
+      this.#lows.set(given.lows.subarray(first, end), start);
+      this.#forms |= 1 << INTEGER;
+      return;
+    }
+    this.#others = grown(this.#others ?? this.#othersOfIntegers(start), 2 * this.count);
+    this.#forms |= copyKeys(rows, this.#lows, this.#others, start);
     for (let form = TEXT; this.#forms >> form !== 0; form++) this.#intern(given, rows, form);
   }
 
-  #note(keys: Int32Array, start: number, end: number): void {
-    let forms = 0;
-    let ascending = 0;
-    let least = this.#least | 0;
-    let most = this.#most | 0;
-    for (let at = start; at < end; at += 3) {
-      const form = keys[at]!;
-      const low = keys[at + 1]!;
-      forms |= 1 << form;
-      if (form !== INTEGER) continue;
-      if (low > most) ascending++;
-      least = Math.min(least, low);
-      most = Math.max(most, low);
-    }
-    [this.#least, this.#most] = [least, most];
-    this.#forms |= forms;
-    this.#ascending += ascending;
+  #othersOfIntegers(count: number): Int32Array {
+    const budget = this.#budget;
+    return budget.takeInts(2 * Math.max(count, budget.capacity)).fill(0, 0, 2 * count);
   }
 
   /** Numbers the keys of this form among the rows that were just added. */
   #intern({ forms, lows, highs, bytes }: JoinKeys, rows: Int32Array, form: number): void {
-    const [table, keys] = [this.#interned[form - TEXT]!, this.#keys];
+    const [table, own] = [this.#interned[form - TEXT]!, this.#lows];
     table.addAll(bytes, lows, highs, selectForm(forms, form, rows, selected), numbers);
     // If the first keys are nearly all different, the others are expected to be so too.
     if (table.count > 0.9 * this.count) table.reserve(this.#budget.capacity);
-    for (let i = 0, at = 3 * (this.count - rows.length); i < rows.length; i++, at += 3)
-      if (keys[at] === form) keys[at + 1] = numbers[rows[i]!]!;
+    for (let i = 0, at = this.count - rows.length; i < rows.length; i++, at++)
+      if (forms[rows[i]!] === form) own[at] = numbers[rows[i]!]!;
   }
 
   /**
-   * Called after the last `add`. A bitmap of `rangeMin` integers is taken even for few rows. With
-   * `isSet`, `find` need only say whether there is a match.
+   * Called after the last `add`. A range of `rangeMin` integers counts as small even for few rows.
+   * With `isSet`, `find` need only say whether there is a match.
    */
   finish(rangeMin = 0, isSet = false): void {
-    const [{ count }, range] = [this, this.#most - this.#least];
-    const rangeMax = Math.min(2 ** 30, Math.max(rangeMin, RANGE_PER_ROW * count));
+    const keys = { count: this.count, lows: this.#lows, others: this.#others };
+    const range = this.#forms >> INTEGER === 1 ? rangeOf(keys) : undefined;
+    const rangeMax = Math.min(2 ** 30, Math.max(rangeMin, RANGE_PER_ROW * keys.count));
     const hasWords = (this.#forms % (1 << TEXT)) >> INTEGER !== 0;
-    if (this.#forms >> INTEGER === 1 && range < rangeMax) {
-      this.#bitmap = this.#budget.takeZeros(2 * (range >> 5) + 2);
-      setBits(this.#bitmap, this.#keys, count, this.#least);
-      this.#ranks = countBits(this.#bitmap);
-      if (this.#ascending < count && !isSet) this.#heads = this.#budget.takeZeros(this.#ranks);
-    } else this.#heads = this.#budget.takeZeros(hasWords ? 2 << (32 - Math.clz32(count)) : 1);
-    if (!this.#bitmap && this.#forms < 1 << TEXT) this.#hints = hintsOf(this.#keys, count);
+    if (range !== undefined && range.size <= rangeMax) this.#takeRange(keys, range, isSet);
+    else {
+      this.#others ??= this.#othersOfIntegers(keys.count);
+      this.#heads = this.#budget.takeZeros(hasWords ? 2 << (32 - Math.clz32(keys.count)) : 1);
+      if (this.#forms < 1 << TEXT) this.#hints = hintsOf(this.#lows, this.#others, keys.count);
+    }
     this.#internedHeads = this.#interned.map((table) => this.#budget.takeZeros(table.count));
     if (this.#heads !== NONE) this.#link();
-    if (this.#bitmap || !hasWords) this.#keys = NONE;
+    if (this.#range || !hasWords) this.#lows = this.#others = NONE;
+  }
+
+  #takeRange(keys: TableKeys, range: IntegerRange, isSet: boolean): void {
+    const [{ least, size, isAscending }, budget] = [range, this.#budget];
+    this.#range = range;
+    if (isAscending && size === keys.count) return;
+    const needsHeads = !isAscending && !isSet;
+    if (Math.max(size, keys.count) <= CACHED_RANGE_MAX || (needsHeads && size <= 2 * keys.count)) {
+      this.#heads = budget.takeZeros(size + 1);
+      return;
+    }
+    this.#bitmap = budget.takeZeros(2 * Math.ceil(size / 32));
+    setBits(this.#bitmap, keys, least);
+    if (needsHeads) this.#heads = budget.takeZeros(countBits(this.#bitmap));
   }
 
   /** Copies a finished index to shared memory. */
   share(): SharedIndex {
-    const arrays = [this.nexts, this.#bitmap, this.#keys, this.#heads, this.#hints];
+    const arrays = [this.nexts, this.#bitmap, this.#lows, this.#others, this.#heads, this.#hints];
     return {
-      numbers: [this.count, this.#forms, this.#least, this.#most, this.#ranks],
+      count: this.count,
+      forms: this.#forms,
+      range: this.#range,
       arrays: [...arrays, ...this.#internedHeads].map((it) =>
         it === undefined || it === NONE ? undefined : sharedCopy(it),
       ),
@@ -153,23 +160,29 @@ export class KeyIndex {
     };
   }
 
-  adopt({ numbers, arrays, interned }: SharedIndex): void {
-    [this.count, this.#forms, this.#least, this.#most, this.#ranks] = numbers;
-    [this.nexts, this.#bitmap, this.#keys = NONE, this.#heads = NONE, this.#hints = NONE] = arrays;
+  adopt({ count, forms, range, arrays, interned }: SharedIndex): void {
+    [this.count, this.#forms, this.#range] = [count, forms, range];
+    [this.nexts, this.#bitmap, this.#lows = NONE, this.#others = NONE] = arrays;
+    [this.#heads = NONE, this.#hints = NONE] = arrays.slice(4);
     this.#internedHeads = arrays.slice(-interned.length) as Int32Array[];
     for (const [index, table] of this.#interned.entries()) table.adopt(interned[index]!);
   }
 
   /** Goes from the last row to the first, so that the rows of a key are in order. */
   #link(): void {
-    const [keys, bitmap, least] = [this.#keys, this.#bitmap, this.#least];
+    const [lows, others, bitmap, least] = [
+      this.#lows,
+      this.#others,
+      this.#bitmap,
+      this.#range?.least,
+    ];
     for (let row = this.count - 1; row >= 0; row--) {
-      const form = keys[3 * row]!;
+      const form = others === undefined ? INTEGER : others[2 * row]! ^ INTEGER;
       if (form < INTEGER) continue;
       const heads = form < TEXT ? this.#heads : this.#internedHeads[form - TEXT]!;
-      let slot = keys[3 * row + 1]!;
-      if (bitmap !== undefined) slot = rankOf(bitmap, slot - least);
-      else if (form < TEXT) slot = this.#slotOf(form, slot, keys[3 * row + 2]!);
+      let slot = lows[row]!;
+      if (least !== undefined) slot = bitmap ? rankOf(bitmap, slot - least) : slot - least;
+      else if (form < TEXT) slot = this.#slotOf(form, slot, others![2 * row + 1]!);
       if (heads[slot] !== 0) {
         this.nexts ??= this.#budget.takeInts(this.count).fill(-1);
         this.nexts[row] = heads[slot]! - 1;
@@ -180,11 +193,13 @@ export class KeyIndex {
 
   #slotOf(form: number, low: number, high: number): number {
     const heads = this.#heads;
-    const keys = this.#keys;
+    const lows = this.#lows;
+    const others = this.#others!;
     const mask = heads.length - 1;
     for (let slot = hashWords(low, high) & mask; ; slot = (slot + 1) & mask) {
-      const at = 3 * (heads[slot]! - 1);
-      if (at < 0 || (keys[at + 1] === low && keys[at + 2] === high && keys[at] === form))
+      const row = heads[slot]! - 1;
+      if (row < 0) return slot;
+      if (lows[row] === low && others[2 * row + 1] === high && others[2 * row] === (form ^ INTEGER))
         return slot;
     }
   }
@@ -194,7 +209,7 @@ export class KeyIndex {
    * `matched`, and returns their number.
    */
   find(keys: JoinKeys, rows: Int32Array, firsts: Int32Array, matched: Int32Array): number {
-    if (this.#bitmap) return this.findNumbers(integersOf(rows), rows, firsts, matched)!;
+    if (this.#range) return this.findNumbers(integersOf(rows), rows, firsts, matched)!;
     const form = 31 - Math.clz32(this.#forms);
     if (form >= TEXT && this.#forms >> INTEGER === 1 << (form - INTEGER) && rows.length > 1)
       return this.#findBytes(form, keys, rows, firsts, matched);
@@ -263,34 +278,40 @@ export class KeyIndex {
     return count;
   }
 
-  /** As `find`, for a column of numbers as it is. Undefined unless the keys have ranks. */
+  /** As `find`, for a column of numbers as it is. Undefined if the keys are hashed. */
   findNumbers(
     values: Numbers,
     rows: Int32Array,
     firsts: Int32Array,
     matched: Int32Array,
   ): number | undefined {
-    const [bitmap, heads, least] = [this.#bitmap, this.#heads, this.#least];
-    if (bitmap === undefined) return undefined;
-    const size = this.#most - least + 1;
-    const isFull = this.#ranks === size;
-    const count = isFull
-      ? findInRange(values, rows, least, size, firsts, matched)
-      : findRanks(values, rows, least, bitmap, firsts, matched);
+    if (this.#range === undefined) return undefined;
+    const [bitmap, heads, { least, size }] = [this.#bitmap, this.#heads, this.#range];
+    if (bitmap === undefined)
+      return heads === NONE
+        ? findInRange(values, rows, least, size, firsts, matched)
+        : findInTable(values, rows, least, heads, firsts, matched);
+    const count = findRanks(values, rows, least, bitmap, firsts, matched);
     if (heads !== NONE) toHeads(heads, matched, count, firsts);
     return count;
   }
 }
 
-/** V8 reads the arrays of a constant three times as fast as those of an argument. */
-function copyKeys(rows: Int32Array, to: Int32Array, start: number): void {
+/**
+ * Returns a bit for each form of the keys. V8 reads the arrays of a constant three times as fast as
+ * those of an argument.
+ */
+function copyKeys(rows: Int32Array, toLows: Int32Array, others: Int32Array, start: number): number {
   const { forms, lows, highs } = joinKeys;
-  for (let i = 0, at = start; i < rows.length; i++, at += 3) {
+  let found = 0;
+  for (let i = 0, at = start; i < rows.length; i++, at++) {
     const row = rows[i]!;
-    to[at] = forms[row]!;
-    to[at + 1] = lows[row]!;
-    to[at + 2] = highs[row]!;
+    toLows[at] = lows[row]!;
+    others[2 * at] = forms[row]! ^ INTEGER;
+    others[2 * at + 1] = highs[row]!;
+    found |= 1 << forms[row]!;
   }
+  return found;
 }
 
 function toHeads(heads: Int32Array, rows: Int32Array, count: number, firsts: Int32Array): void {
@@ -307,11 +328,11 @@ function hintOf(low: number, high: number, shift: number): number {
   return ((Math.imul(low, 0x9e3779b1) + Math.imul(high, 0x85ebca6b)) >>> shift) | 0;
 }
 
-function hintsOf(keys: Int32Array, count: number): Int32Array {
+function hintsOf(lows: Int32Array, others: Int32Array, count: number): Int32Array {
   const hints = new Int32Array(1 << (32 - Math.clz32(Math.min(count >> 2, 2 ** 22))));
   const shift = Math.clz32(hints.length) - 4;
-  for (let at = 0; at < 3 * count; at += 3) {
-    const bit = hintOf(keys[at + 1]!, keys[at + 2]!, shift);
+  for (let row = 0; row < count; row++) {
+    const bit = hintOf(lows[row]!, others[2 * row + 1]!, shift);
     hints[bit >> 5]! |= 1 << bit;
   }
   return hints;

@@ -1,6 +1,7 @@
 /**
- * Numbers the integer keys of a small range by their ranks, for `key-index.ts`. A bitmap has
- * `[32 bits][how many bits are set before them]` for each 32 integers from the least one on.
+ * Finds integer keys of a small range without hashing, for `key-index.ts`. A key is its distance
+ * from the least one, or its rank in a bitmap, which has `[32 bits][how many bits are set before
+ * them]` for each 32 integers from the least one on.
  */
 
 import { BATCH_ROWS_MAX } from "../../../../api/batch.ts";
@@ -10,6 +11,61 @@ import { INTEGER, joinKeys } from "./join-keys.ts";
 export interface Numbers {
   readonly values: Float64Array;
   readonly shift: number;
+}
+
+/** The keys of a table's rows, as `JoinKeys` has them. */
+export interface TableKeys {
+  readonly count: number;
+  readonly lows: Int32Array;
+  /** `[form ^ INTEGER][high]` for each row. Undefined while all keys are integers. */
+  readonly others: Int32Array | undefined;
+}
+
+export interface IntegerRange {
+  readonly least: number;
+  /** How many integers lie from the least to the greatest. */
+  readonly size: number;
+  /** Set if each row has a greater integer than all before. A rank is then a row. */
+  readonly isAscending: boolean;
+}
+
+export function rangeOf({ count, lows, others }: TableKeys): IntegerRange {
+  let least = 2 ** 31 - 1;
+  let most = -(2 ** 31);
+  let ascending = 0;
+  for (let row = 0; row < count; row++) {
+    if (others !== undefined && others[2 * row] !== 0) continue;
+    const low = lows[row]!;
+    if (low > most) ascending++;
+    least = Math.min(least, low);
+    most = Math.max(most, low);
+  }
+  return { least, size: most - least + 1, isAscending: ascending === count };
+}
+
+/** It also sets the counts of the bitmap, if the keys are ascending. */
+export function setBits(
+  bitmap: Int32Array,
+  { count, lows, others }: TableKeys,
+  least: number,
+): void {
+  for (let row = count - 1; row >= 0; row--) {
+    if (others !== undefined && others[2 * row] !== 0) continue;
+    const bit = lows[row]! - least;
+    bitmap[(bit >> 5) << 1]! |= 1 << bit;
+    bitmap[((bit >> 5) << 1) + 1] = row;
+  }
+}
+
+/** Sets the counts of the bitmap, and returns their sum. */
+export function countBits(bitmap: Int32Array): number {
+  let count = 0;
+  for (let at = 0; at < bitmap.length; at += 2) {
+    if (bitmap[at] === 0) continue;
+    bitmap[at + 1] = count;
+    count += popCount(bitmap[at]!);
+  }
+  return count;
 }
 
 const integers = new Float64Array(BATCH_ROWS_MAX);
@@ -46,6 +102,33 @@ export function findInRange(
   return count;
 }
 
+/**
+ * The same for a table with 1 more than the first row of each integer, or 0, and a last 0. It has no
+ * branch, which a filtered table would often mispredict.
+ */
+export function findInTable(
+  { values, shift }: Numbers,
+  rows: Int32Array,
+  least: number,
+  heads: Int32Array,
+  firsts: Int32Array,
+  matched: Int32Array,
+): number {
+  const [first, end, length] = [least | 0, (heads.length - 1) | 0, rows.length | 0];
+  let count = 0;
+  for (let i = 0; i < length; i++) {
+    const row = rows[i]!;
+    const value = values[row]!;
+    const distance = ((value >> shift) - first) | 0;
+    const isKey = +((value | 0) === value) & +(distance >>> 0 < end);
+    const match = (heads[end ^ ((end ^ distance) & -isKey)]! - 1) | 0;
+    firsts[row] = match;
+    matched[count] = row;
+    count += ~match >>> 31;
+  }
+  return count;
+}
+
 /** The same for the keys of a bitmap. */
 export function findRanks(
   { values, shift }: Numbers,
@@ -66,23 +149,6 @@ export function findRanks(
     if (((bitmap[(bit >> 5) << 1]! >> bit) & 1) === 0) continue;
     ranks[row] = rankOf(bitmap, bit);
     matched[count++] = row;
-  }
-  return count;
-}
-
-export function setBits(bitmap: Int32Array, keys: Int32Array, count: number, least: number): void {
-  for (let at = 0; at < 3 * count; at += 3) {
-    const bit = keys[at + 1]! - least;
-    if (keys[at] === INTEGER) bitmap[(bit >> 5) << 1]! |= 1 << bit;
-  }
-}
-
-export function countBits(bitmap: Int32Array): number {
-  let count = 0;
-  for (let at = 0; at < bitmap.length; at += 2) {
-    if (bitmap[at] === 0) continue;
-    bitmap[at + 1] = count;
-    count += popCount(bitmap[at]!);
   }
   return count;
 }

@@ -38,6 +38,8 @@ const shortCodes = new Uint16Array(BATCH_ROWS_MAX);
 const chunkCodes = new Int32Array(ENTRIES_MAX);
 const chunkPlaces = new Int32Array(2 * ENTRIES_MAX);
 const added = new ByteWriter();
+/** The length of the strings that the latest rows have got codes for. */
+const repeated = { bytes: 0 };
 
 export class TextStore extends ByteStore implements Store {
   readonly layout = "text";
@@ -112,16 +114,18 @@ export class TextStore extends ByteStore implements Store {
           : undefined;
     const [known, to] = [this.#source?.codes, this.#codes.subarray(length)];
     let i = 0;
+    repeated.bytes = 0;
     for (; i < rows.length; i++) {
-      if (known) i = translate(codes!, known, rows, i, to);
+      if (known) i = translate(codes!, known, this.places, rows, i, to);
       if (i === rows.length) break;
       const at = codes ? codes[rows[i]!]! : rows[i]!;
       const code = this.#codeOf(bytes, places[2 * at]!, places[2 * at + 1]!, length + i);
       if (code < 0) break;
       to[i] = code;
       if (known) known[at] = code + 1;
+      repeated.bytes += Math.max(0, places[2 * at + 1]!);
     }
-    this.#spendRepeated(totalLength(this.places, to, i));
+    this.#spendRepeated(repeated.bytes);
     return i;
   }
 
@@ -264,23 +268,21 @@ export class TextStore extends ByteStore implements Store {
 function translate(
   codes: Int32Array,
   known: Int32Array,
+  places: Int32Array,
   rows: Int32Array,
   first: number,
   to: Int32Array,
 ): number {
   let i = first;
+  let bytes = 0;
   for (; i < rows.length; i++) {
     const code = known[codes[rows[i]!]!]!;
     if (code === 0) break;
     to[i] = code - 1;
+    bytes += Math.max(0, places[2 * code - 1]!);
   }
+  repeated.bytes += bytes;
   return i;
-}
-
-function totalLength(places: Int32Array, codes: Int32Array, count: number): number {
-  let total = 0;
-  for (let i = 0; i < count; i++) total += Math.max(0, places[2 * codes[i]! + 1]!);
-  return total;
 }
 
 /** Fills `shortCodes` and `chunkPlaces` with the entries that occur, and returns their number. */

@@ -26,6 +26,7 @@ export class ResultDictionary {
   /** The texts that have come as bytes, and their codes. */
   readonly #byBytes = new KeyTable();
   readonly #codesByBytes: number[] = [];
+  readonly #byEntry = new WeakMap<Int32Array, Map<object, Int32Array>>();
   readonly #lastTexts: unknown[];
   readonly #lastCodes: Int32Array;
   #lastParts: unknown[] | undefined;
@@ -56,7 +57,18 @@ export class ResultDictionary {
     return this.#codesByBytes[number]!;
   }
 
-  /** The same without hashing, for a text that mostly follows from `key`. */
+  /**
+   * For a text that follows from an entry of the dictionary with these places: by entry, its code
+   * plus 1, which the caller notes. `outcome` stands for how the text is made.
+   */
+  codesByEntry(places: Int32Array, outcome: object): Int32Array {
+    if (!this.#byEntry.has(places)) this.#byEntry.set(places, new Map());
+    const tables = this.#byEntry.get(places)!;
+    if (!tables.has(outcome)) tables.set(outcome, new Int32Array(places.length / 2));
+    return tables.get(outcome)!;
+  }
+
+  /** As `codeOf` without hashing, for a text that mostly follows from `key`. */
   codeBy(key: number, text: unknown): number {
     const place = key & (this.#lastCodes.length - 1);
     if (this.#lastTexts[place] !== text || this.#lastCodes[place]! < 0) {

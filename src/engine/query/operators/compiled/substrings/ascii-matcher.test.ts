@@ -5,7 +5,7 @@ import { viewOf } from "../../../../../base/bytes/byte-views.ts";
 import { asciiMatcher } from "./ascii-matcher.ts";
 
 const PATTERNS = Number(process.env.SHEAF_TEST_TABLES ?? 1) * 1500;
-const CHARACTERS = String.raw`a a b A 1 \. . \d \w \S \s \W [^a] [a-c1] [^] [] \n é ſ [\x7f\0]`;
+const CHARACTERS = String.raw`a a b A 1 \. . \d \w \S \s \W [^a] [a-c1] [^] [] \n é ſ [\x7f\0] [\0-\x7e] [\0-\x7f]`;
 const QUANTIFIERS = [
   "",
   "",
@@ -57,6 +57,32 @@ test("asciiMatcher finds the captures that RegExp finds, and ignores the bytes a
     }
   }
   expect(captures).toBeGreaterThan(PATTERNS / 2);
+});
+
+test("asciiMatcher finds the same in any text, if it says that it takes any", () => {
+  const next = seededNumbers(fc.sample(fc.noBias(fc.integer()), 1)[0]!);
+  const pick = <T>(all: ArrayLike<T>) => all[Math.floor(next() * all.length)]!;
+  let found = 0;
+  for (let round = 0; round < 2 * PATTERNS; round++) {
+    const pattern = new RegExp(randomPattern(pick, 1), pick(["", "", "i", "s", "iu"]));
+    const matcher = asciiMatcher(pattern);
+    if (!matcher?.takesAnyText()) continue;
+    const places = new Int32Array(2 * matcher.names.length);
+    for (let length = 0; length < 16; length++) {
+      const text = Array.from({ length }, () => pick([..."aaaabA1 .éſ\u212a\u00a0€😀"])).join("");
+      const bytes = Buffer.from(text);
+      const isFound = matcher.matches(viewOf(bytes), 0, bytes.length, places);
+      const textOf = (start = 0, size = 0) =>
+        size < 0 ? undefined : bytes.toString("utf8", start, start + size);
+      const texts = matcher.names.map((_, at) => textOf(places[2 * at], places[2 * at + 1]));
+      const match = pattern.exec(text);
+      expect(isFound && [textOf(0, places[0]), ...texts], `${pattern} in ${text}`).toEqual(
+        match !== null && [text.slice(0, match.index), ...match],
+      );
+      if (isFound && bytes.length > text.length) found++;
+    }
+  }
+  expect(found).toBeGreaterThan(PATTERNS / 5);
 });
 
 test.each([/a(?=b)/, /(a)\1/, /(a*)*/, /^a/m, /a/g, /(ab){9999}/])(

@@ -23,6 +23,8 @@ export interface AsciiMatcher {
   readonly isSeparator: boolean;
   /** V8 is faster for a longer text. */
   readonly bytesMax: number;
+  /** Whether it also takes any UTF-8, since the pattern matches only ASCII. It takes long to ask. */
+  takesAnyText(): boolean;
   /** After a match, `places` has the start and the length of each capture, as a column has them. */
   readonly matches: (bytes: DataView, start: number, end: number, places: Int32Array) => boolean;
 }
@@ -82,8 +84,15 @@ function compile(pattern: RegExp): AsciiMatcher | undefined {
   );
   const isSeparator = names.length === 1 && !mayBeEmpty(body) && !writer.hasAssertion;
   const bytesMax = writer.isRecursive ? 256 : 1024;
-  return make && { names, bytesMax, isAnchored, isSeparator, matches: make(...writer.tables) };
+  // An empty match could lie within a character.
+  const takesAnyText = () => !mayBeEmpty(body) && writer.matchesOnlyAscii();
+  const tables = writer.tables.map((it) => Uint8Array.of(...it, ...new Uint8Array(128)));
+  return (
+    make && { names, bytesMax, isAnchored, isSeparator, takesAnyText, matches: make(...tables) }
+  );
 }
+
+let beyondAscii: string | undefined;
 
 class MatcherWriter {
   readonly tables: Uint8Array[] = [];
@@ -103,6 +112,17 @@ class MatcherWriter {
   alternatives(body: Alternatives, given: Rest): Rest {
     const rest = body.length > 1 ? this.#called(given) : given;
     return either(body.map((terms) => terms.reduceRight((it, term) => this.#term(term, it), rest)));
+  }
+
+  /** Whether no byte beyond ASCII passes a test of the code, and no such character the pattern's. */
+  matchesOnlyAscii(): boolean {
+    const isNegated = (table: Uint8Array) => table.indexOf(0) === table.lastIndexOf(0);
+    if (this.#flags.includes("u") || this.tables.some(isNegated)) return false;
+    beyondAscii ??= Buffer.from(
+      new Uint16Array(2 ** 16).map((_, unit) => unit).buffer,
+      2 * ASCII.length,
+    ).toString("utf16le");
+    return this.#sources.every((it) => !new RegExp(it, this.#flags).test(beyondAscii!));
   }
 
   /** The same as a function, for what several branches go on with. */
@@ -213,7 +233,8 @@ class MatcherWriter {
 
 /**
  * Moves past the widest ranges of a class, four bytes at a time. A byte of ASCII plus `128 - limit`
- * has its highest bit set if it is at least the limit, and carries nothing into the next.
+ * has its highest bit set if it is at least the limit, and carries nothing into the next. Any other
+ * byte ends the move.
  */
 function skipping(table: Uint8Array, at: string): string {
   const ranges = [...table.join("").matchAll(/1+/g)].sort((a, b) => b[0].length - a[0].length);
@@ -222,7 +243,7 @@ function skipping(table: Uint8Array, at: string): string {
     .slice(0, SKIPPED_RANGES_MAX)
     .map((it) => `${atLeast(it.index)} & ~${atLeast(it.index + it[0].length)}`);
   return `while (${at} < end - 3) {
-    const word = bytes.getInt32(${at}, true), others = ~(${[0, ...within].join(" | ")}) & 0x80808080;
+    const word = bytes.getInt32(${at}, true), others = (word | ~(${[0, ...within].join(" | ")})) & 0x80808080;
     if (others !== 0) { ${at} += (31 - Math.clz32(others & (0 - others | 0))) >> 3; break; }
     ${at} += 4;
   }`;

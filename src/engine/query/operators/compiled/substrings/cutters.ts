@@ -39,6 +39,8 @@ export class Captures extends Cutter {
   readonly #pattern: RegExp;
   readonly #withIndices: RegExp;
   readonly #matcher: AsciiMatcher;
+  /** Known from the first text beyond ASCII on. */
+  #takesAnyText: boolean | undefined;
 
   constructor(pattern: RegExp, stop: Stop) {
     super(stop);
@@ -53,9 +55,16 @@ export class Captures extends Cutter {
 
   /** Whether the matcher takes this text. */
   takes(text: TextBytes, start: number, length: number): boolean {
-    const isFit = length <= this.#matcher.bytesMax && text.isAscii(start, start + length);
+    const isFit =
+      length <= this.#matcher.bytesMax &&
+      (this.#takesAnyText || text.isAscii(start, start + length) || this.#askMatcher());
     this.charge(!isFit);
     return isFit && length >= 0;
+  }
+
+  #askMatcher(): boolean {
+    this.#takesAnyText ??= this.#matcher.takesAnyText();
+    return this.#takesAnyText;
   }
 
   test(text: TextBytes, start: number, length: number): boolean {

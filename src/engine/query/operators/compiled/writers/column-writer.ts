@@ -131,8 +131,8 @@ export class ColumnWriter extends DecimalWriter {
 
   #byMemo(e: Expression, type: ValueType, dependency: Dependency): string {
     const { key, path } = dependency;
-    if (key !== "entry") return this.#byPeriod(e, dependency);
     const isBoolean = type.kind === "boolean" && !type.isNullable;
+    if (key !== "entry") return this.#byPeriod(e, dependency, isBoolean);
     const memo = new EntryMemo(e, dependency, isBoolean);
     const name = this.constant(memo);
     const table = this.cell<TextColumn>(path, `${name}table`, (it) => memo.tableOf(it));
@@ -146,8 +146,8 @@ export class ColumnWriter extends DecimalWriter {
     return this.unlessOrphan(path, `${name}.compute()`, code);
   }
 
-  #byPeriod(e: Expression, dependency: Dependency): string {
-    const [memo, { path }] = [new PeriodMemo(e, dependency), dependency];
+  #byPeriod(e: Expression, dependency: Dependency, isBoolean: boolean): string {
+    const [memo, { path }] = [new PeriodMemo(e, dependency, isBoolean), dependency];
     const time = this.slot(path) ? this.number(path) : this.time(path);
     const period = this.#keyOf(dependency);
     const [place, key] = [
@@ -155,9 +155,11 @@ export class ColumnWriter extends DecimalWriter {
       dependency.key === 0 ? time : period,
     ];
     const [name, keys, results] = [memo, memo.keys, memo.results].map((it) => this.constant(it));
-    return this.variable(
-      `${keys}[${place}] === ${key} ? ${results}[${place}] : (${BLAME}, ${name}.fill(${place}, ${key}, ${time}))`,
-    );
+    const fill = `(${BLAME}, ${name}.fill(${place}, ${key}, ${time}))`;
+    if (!isBoolean)
+      return this.variable(`${keys}[${place}] === ${key} ? ${results}[${place}] : ${fill}`);
+    this.line(`if (${keys}[${place}] !== ${key}) ${fill};`);
+    return this.variable(`${results}[${place}] === 1`);
   }
 
   #count({ args: [name, given] }: ExpressionOf<"count">): string {

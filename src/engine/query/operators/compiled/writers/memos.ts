@@ -199,14 +199,16 @@ export class EntryMemo {
 
 export class PeriodMemo {
   readonly keys: Float64Array = new Float64Array(PERIODS).fill(Number.NaN);
-  readonly results: unknown[] = new Array(PERIODS).fill(undefined);
+  /** Booleans are 0 and 1, which a loop can use without a branch. */
+  readonly results: Uint8Array | unknown[];
   readonly #compute: (date: unknown) => unknown;
   /** What NaN stands for. */
   readonly #none: Date | undefined;
   /** After many, results are rarely used again, and not worth interning. */
   #fills = 0;
 
-  constructor(e: Expression, dependency: Dependency) {
+  constructor(e: Expression, dependency: Dependency, isBoolean: boolean) {
+    this.results = isBoolean ? new Uint8Array(PERIODS) : new Array(PERIODS).fill(undefined);
     this.#compute = ofValue(e, dependency);
     this.#none = isDateOfValue(dependency.path) ? new Date(Number.NaN) : undefined;
   }

@@ -146,6 +146,8 @@ export class ResultWriter extends ColumnWriter {
         const bytes = this.bytes(e, this.textBytes(e));
         return this.line(`${out}[${this.place}] = ${dictionary}.codeOfBytes(${bytes});`);
       }
+      const column = this.#dictionaryOf(e);
+      if (column !== undefined) return this.#storeByEntry(e, column, dictionary, out);
       const value = this.value(e);
       if (e.kind === "constant") {
         const known = this.newName();
@@ -160,6 +162,28 @@ export class ResultWriter extends ColumnWriter {
         : `codeOf(${value})`;
       this.line(`${out}[${this.place}] = ${dictionary}.${code};`);
     });
+  }
+
+  /** The column with a dictionary whose entry alone decides `e`, if each row has one. */
+  #dictionaryOf(e: Expression): Expression | undefined {
+    const dependency = this.dependencies.get(e);
+    const own = this.slot(e)?.dictionary === "small" ? e : undefined;
+    const column = dependency?.key === "entry" ? dependency.path : own;
+    return column && !nodesOf(e).some(isBySite) && this.isOrphan(column) === "false"
+      ? column
+      : undefined;
+  }
+
+  #storeByEntry(e: Expression, column: Expression, dictionary: string, out: string): void {
+    const [table, outcome] = [this.newName(), this.constant({})];
+    this.lasting.push(
+      `const ${table} = ${dictionary}.codesByEntry(${this.places(column)}, ${outcome});`,
+    );
+    const noted = `${table}[${this.shared(this.code(column))}]`;
+    this.block(`if (${noted} === 0)`, this.newName(), () =>
+      this.line(`${noted} = ${dictionary}.codeOf(${this.value(e)}) + 1;`),
+    );
+    this.line(`${out}[${this.place}] = ${noted} - 1;`);
   }
 
   /** The number by which a constant is looked up, as in `NAMES[hour]`. */

@@ -23,10 +23,12 @@ export interface ParquetKernel {
     count: number,
   ): number;
   countLevels(levels: number, count: number, level: number): number;
+  findRows(repetitions: number, count: number, rowsMax: number, starts: number): number;
   spreadCodes(indices: number, levels: number, rows: number, none: number, to: number): void;
   spreadWords(values: number, count: number, levels: number, rows: number, high: number): void;
   findBounds(start: number, size: number, bounds: number, count: number): number;
   placeTexts(bounds: number, count: number, gap: number, places: number): number;
+  spellUuids(at: number, count: number, to: number, places: number): void;
   structNumbers(origin: number, start: number, end: number, to: number): number;
   gather(entries: number, codes: number, to: number, count: number): void;
   gatherRows(entries: number, codes: number, rows: number, count: number, to: number): void;

@@ -6,6 +6,7 @@
  */
 
 import { ZSTDDecoder } from "zstddec/stream";
+import { copyBytes } from "../../base/bytes/copy-bytes.ts";
 import type { StoredBytes } from "./stored-bytes.ts";
 import { Unsupported } from "./unsupported.ts";
 
@@ -77,7 +78,7 @@ class ZstdStream {
     const input = structs + STRUCTS_BYTES;
     const output = input + INPUT_BYTES;
     const given = bytes.subarray(0, INPUT_BYTES);
-    new Uint8Array(zstd.memory.buffer).set(given, input);
+    copyBytes(given, 0, given.length, new Uint8Array(zstd.memory.buffer), input);
     const before = new Uint32Array(zstd.memory.buffer, structs, 2 * BUFFER_FIELDS);
     before.set([output, OUTPUT_BYTES, 0, input, given.length, 0]);
     const result = zstd.ZSTD_decompressStream(this.#context, structs, structs + BUFFER_FIELDS * 4);
@@ -138,7 +139,7 @@ export async function loadUnzstd(): Promise<Unzstd> {
         const piece = stream.next(packed.subarray(at));
         length += piece.length;
         if (length > bytesMax) throw new RangeError("it is too long");
-        if (to) to.set(piece, length - piece.length);
+        if (to) copyBytes(piece, 0, piece.length, to, length - piece.length);
         else pieces.push(piece.slice());
       }
       return { bytes: to?.subarray(0, length) ?? Buffer.concat(pieces), isCut: !stream.atFrameEnd };

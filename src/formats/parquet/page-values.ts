@@ -107,7 +107,9 @@ export class PageValues {
     if (stored instanceof ByteArrays)
       return this.#isText ? textsOf(stored, from, to, places) : undefined;
     const areUuids = stored instanceof FixedValues && this.#convert === uuidOf;
-    return areUuids ? uuidTextsOf(stored.bytes.subarray(16 * from, 16 * to), places) : undefined;
+    return areUuids
+      ? uuidTextsOf(stored.bytes.subarray(16 * from, 16 * to), places, this.#rooms.codes)
+      : undefined;
   }
 
   /** As `piece`, of these values. */

@@ -5,7 +5,7 @@
 
 import { constants, isAscii, isUtf8 } from "node:buffer";
 import type { TextColumn } from "../../api/batch.ts";
-import { kernelOf } from "../../kernels/page-memory.ts";
+import { kernelOf, type Room } from "../../kernels/page-memory.ts";
 import type { ByteArrays } from "./pages/decode-values.ts";
 import { spellUuids, UUID_CHARS } from "./values/texts.ts";
 
@@ -105,8 +105,13 @@ export function textsOf(
 }
 
 /** As `textsOf`, for the bytes of UUIDs. */
-export function uuidTextsOf(stored: Uint8Array, places: Int32Array): Texts {
-  for (let i = 0; i < stored.length >> 4; i++) {
+export function uuidTextsOf(stored: Uint8Array, places: Int32Array, room: Room): Texts {
+  const count = stored.length >> 4;
+  const texts = room.bytes(count * UUID_CHARS);
+  const kernel = kernelOf(stored, texts) && kernelOf(texts, places);
+  kernel?.spellUuids(stored.byteOffset, count, texts.byteOffset, places.byteOffset);
+  if (kernel) return new Texts(texts, places, true);
+  for (let i = 0; i < count; i++) {
     places[2 * i] = i * UUID_CHARS;
     places[2 * i + 1] = UUID_CHARS;
   }

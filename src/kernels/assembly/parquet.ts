@@ -6,7 +6,14 @@
 export { floatBounds, textBounds, wholeBounds } from "./parquet/bounds";
 export { addNumbers, addTexts, areWhole, measureTexts, pack, spanOfTexts } from "./parquet/cells";
 export { codeNumbers, codeTexts } from "./parquet/dictionary";
-export { countLevels, findBounds, placeTexts, spreadCodes, spreadWords } from "./parquet/levels";
+export {
+  countLevels,
+  findBounds,
+  findRows,
+  placeTexts,
+  spreadCodes,
+  spreadWords,
+} from "./parquet/levels";
 export {
   fromBigEndian,
   fromFloat,
@@ -22,3 +29,4 @@ export { decodeRuns } from "./parquet/runs";
 export { gatherRows, selectCodes, selectKeys } from "./parquet/selection";
 export { compress, uncompress } from "./parquet/snappy";
 export { structNumbers } from "./parquet/thrift";
+export { spellUuids } from "./parquet/uuids";

@@ -46,6 +46,11 @@ export class LeafCursor {
     this.#valueLevel = pages.leaf.definition;
   }
 
+  /** Memory for the first entry of so many rows, beside the levels. */
+  roomForStarts(rows: number): Int32Array {
+    return this.#rooms.starts.int32s(rows).fill(0, 0, 1);
+  }
+
   /** Loads a row, and returns the end of the rows that are complete. The first call goes there. */
   async load(row: number): Promise<number> {
     if (this.#completeEnd === -1) await this.#goTo(row);

@@ -5,6 +5,8 @@
 
 import { BATCH_ROWS_MAX } from "../../../api/batch.ts";
 import { bytesOf } from "../../../base/bytes/copy-bytes.ts";
+import { kernelOf } from "../../../kernels/page-memory.ts";
+import { countOf } from "../pages/data-page.ts";
 import type { SchemaNode } from "../parquet-schema.ts";
 import type { Entries } from "./leaf-cursor.ts";
 
@@ -39,6 +41,9 @@ export function levelsOf({ length, repetitions, definitions }: Entries): Levels 
 
 /** Finds up to `rowsMax` rows after which another begins, and the first entry of each. */
 export function findRows({ repetitions }: Levels, rowsMax: number, starts: Int32Array): number {
+  const kernel = kernelOf(repetitions, starts);
+  if (kernel)
+    return kernel.findRows(repetitions.byteOffset, repetitions.length, rowsMax, starts.byteOffset);
   let rows = 0;
   for (let entry = 1; entry < repetitions.length && rows < rowsMax; entry++) {
     starts[rows + 1] = entry;
@@ -72,6 +77,35 @@ export function findLists(
     wasItem = isItem;
   }
   return misfits === 0 ? items : -1;
+}
+
+/**
+ * The same for the only list of each row, if its items have no lists. It looks only at the first
+ * entry of each. `starts` has these, and that of the next row. It also returns -1 if a missing list
+ * has several entries.
+ */
+export function findRowLists(
+  { definitions }: Levels,
+  starts: Int32Array,
+  itemLevel: number,
+  places: Int32Array,
+): number {
+  const first = starts[0]!;
+  let others = 0;
+  let misfits = 0;
+  for (let row = 0; row < starts.length - 1; row++) {
+    const entry = starts[row]! - first;
+    const level = definitions[entry]!;
+    const isOther = (level - itemLevel) >>> 31;
+    places[2 * row] = entry - others;
+    places[2 * row + 1] = level;
+    others += isOther;
+    misfits |= (starts[row + 1]! - starts[row]! - 1) & -isOther;
+  }
+  let counted = 0;
+  for (let level = 0; level < itemLevel && definitions[0] !== DEFINED; level++)
+    counted += countOf(definitions, level, definitions.length);
+  return misfits === 0 && counted === others ? definitions.length - others : -1;
 }
 
 /** Turns these pairs into the `places` of `Items`. Returns the number of missing lists. */

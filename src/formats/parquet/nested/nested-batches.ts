@@ -22,6 +22,7 @@ import {
   type Depth,
   ENTRIES_MAX,
   findLists,
+  findRowLists,
   findRows,
   findStructs,
   type Levels,
@@ -63,6 +64,8 @@ export class NestedBatches {
   readonly #take: TakeGroup;
   /** False if a piece holds objects, and gives the same ones each time. */
   #isFresh = true;
+  /** The first of the loaded rows that are being taken. */
+  #first = 0;
 
   constructor(node: SchemaNode, cursors: ReadonlyMap<SchemaNode, LeafCursor>, makeMap: MakeMap) {
     this.#cursors = cursors;
@@ -89,6 +92,7 @@ export class NestedBatches {
       if (length <= count || repetitions?.[count]) throw levelsDisagree();
       leaf.entries = leaf.cursor.ahead(count)!;
     }
+    this.#first = first;
     noteFastPath("lazy lists", end - first);
     return this.#take(end - first, end - first);
   }
@@ -111,8 +115,9 @@ export class NestedBatches {
   }
 
   #leaf(node: SchemaNode, depth: Depth): Take {
-    const starts = this.#firsts.get(depth)?.starts ?? new Int32Array(BATCH_ROWS_USUAL + 1);
-    const leaf: Leaf = { cursor: this.#cursors.get(node)!, starts };
+    const cursor = this.#cursors.get(node)!;
+    const starts = this.#firsts.get(depth)?.starts ?? cursor.roomForStarts(BATCH_ROWS_USUAL + 1);
+    const leaf: Leaf = { cursor, starts };
     this.#leaves.set(node, leaf);
     if (!this.#firsts.has(depth)) this.#firsts.set(depth, leaf);
     return (rows, present) => {
@@ -126,10 +131,15 @@ export class NestedBatches {
 
   #list(repeated: SchemaNode, depth: Depth, takeItems: Take): TakeGroup {
     const reader = ownCopy(`${repeated.firstLeaf} ${repeated.repetition}`, listReader);
+    const firstLeaf = leavesOf(repeated)[0]!;
     let room = new Int32Array(0);
     return (rows) => {
       room = grown(room, 2 * rows + 2);
-      const items = findLists(this.#levelsOf(repeated), depth, repeated.definition, room);
+      const [levels, { starts }] = [this.#levelsOf(repeated), this.#leaves.get(firstLeaf)!];
+      const own = starts.subarray(this.#first, this.#first + rows + 1);
+      let items =
+        firstLeaf.repetition === 1 ? findRowLists(levels, own, repeated.definition, room) : -1;
+      if (items < 0) items = findLists(levels, depth, repeated.definition, room);
       if (items < 0) throw levelsDisagree();
       const mayLack = placeLists(room, rows, items, repeated.definition) > 0;
       const [places, column] = [room.subarray(0, 2 * rows), takeItems(items, items)];

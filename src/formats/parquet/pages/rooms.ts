@@ -19,11 +19,13 @@ export class Rooms {
   readonly flags: Room;
   /** For a leaf in a list: which items of the current piece have a value. */
   readonly items: Room;
+  /** For a leaf in a list: the first entry of each loaded row. */
+  readonly starts: Room;
   /** The dictionary: its bytes, their bounds, and its numbers or the places of its texts. */
   readonly dictionary: Room;
   readonly bounds: Room;
   readonly entries: Room;
-  /** The current piece. */
+  /** The current piece: its codes or the texts of its UUIDs, and its values. */
   readonly codes: Room;
   readonly values: Room;
   /** For the column test with the index of these rooms: the entries that pass. */
@@ -38,6 +40,7 @@ export class Rooms {
     this.indices = new Room(memory);
     this.flags = new Room(memory);
     this.items = new Room(memory);
+    this.starts = new Room(memory);
     this.dictionary = new Room(memory);
     this.bounds = new Room(memory);
     this.entries = new Room(memory);

@@ -1,5 +1,5 @@
 /**
- * Works on the levels of a page, and on its byte arrays. `formats/parquet/pages/` has the same
+ * Works on the levels of a page, and on its byte arrays. `formats/parquet/` has the same
  * loops in JavaScript, with their meaning.
  */
 
@@ -11,6 +11,20 @@ export function countLevels(levels: usize, count: u32, level: u32): u32 {
     found += popcnt(i32x4.bitmask(i32x4.eq(v128.load(levels), wanted)));
   for (; levels < stop; levels += 4) found += u32(load<u32>(levels) === level);
   return found;
+}
+
+/** It may write 16 starts too many. */
+export function findRows(repetitions: usize, count: u32, rowsMax: u32, starts: usize): u32 {
+  let rows: u32 = 0;
+  for (let entry: u32 = 1; entry < count && rows < rowsMax; entry += 16) {
+    const at = repetitions + 4 * entry;
+    const low = i16x8.narrow_i32x4_s(v128.load(at), v128.load(at, 16));
+    const high = i16x8.narrow_i32x4_s(v128.load(at, 32), v128.load(at, 48));
+    const zeros = i8x16.bitmask(i8x16.eq(i8x16.narrow_i16x8_s(low, high), i8x16.splat(0)));
+    let begins = zeros & ((1 << min<u32>(count - entry, 16)) - 1);
+    for (; begins !== 0; begins &= begins - 1) store<u32>(starts + 4 * ++rows, entry + ctz(begins));
+  }
+  return min(rows, rowsMax);
 }
 
 /** Each level is 0 or 1. */

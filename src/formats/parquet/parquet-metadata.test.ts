@@ -31,9 +31,10 @@ function groupsOf(footer: Buffer, kernels: string): unknown {
 }
 
 test("the kernel reads the chunks of a large footer", () => {
-  const numbers = vi.spyOn(ThriftCursor.prototype, "numbers");
+  const int = vi.spyOn(ThriftCursor.prototype, "int");
   const groups = groupsOf(FOOTER, "on");
-  expect(numbers).not.toHaveBeenCalled();
+  // Only for the rows of each group.
+  expect(int).toHaveBeenCalledTimes(100);
   expect(groups).toHaveLength(100);
   expect(groups).toEqual(groupsOf(FOOTER, "off"));
 });

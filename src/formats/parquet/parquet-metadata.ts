@@ -6,9 +6,8 @@
 
 import { type CompressionCodec, parquetMetadata } from "hyparquet";
 import { CompressionCodecs } from "hyparquet/src/constants.js";
-import { kernelOf } from "../../kernels/page-memory.ts";
 import { FileRooms } from "./pages/rooms.ts";
-import { ThriftCursor } from "./pages/thrift-cursor.ts";
+import { type Fields, KERNEL_FIELDS, ThriftCursor } from "./pages/thrift-cursor.ts";
 import { columnsOf, type StoredColumn } from "./parquet-schema.ts";
 
 /** What the files of a table mostly have in common. Consecutive files share one object then. */
@@ -76,7 +75,8 @@ export function metadataOf(tail: Buffer): Metadata {
   const end = tail.length - TAIL_BYTES;
   const start = end - tail.readUInt32LE(end);
   if (start < 0) throw new Error("its footer is longer than the file");
-  const thrift = new ThriftCursor(tail.subarray(0, end), start);
+  const footer = tail.subarray(0, end);
+  const thrift = new ThriftCursor(footer, start);
   let id = thrift.field(0);
   let schemaEnd = start;
   for (; id !== 4; id = thrift.field(id)) {
@@ -88,8 +88,10 @@ export function metadataOf(tail: Buffer): Metadata {
   const groups: StoredGroup[] = [];
   const rooms = end - start > SMALL_FOOTER_BYTES ? FileRooms.borrow(tail) : undefined;
   try {
-    const read = structReader(thrift, tail.subarray(0, end), rooms);
-    for (let left = thrift.list(); left > 0; left--) groups.push(groupOf(thrift, read));
+    const [count, room] = [thrift.list(), rooms?.at(0).header.float64s(KERNEL_FIELDS)];
+    const inner = new ThriftCursor(rooms?.at(0).stored.copyOf(footer) ?? footer, thrift.at, room);
+    for (let left = count; left > 0; left--) groups.push(groupOf(inner));
+    thrift.at = inner.at;
   } finally {
     rooms?.giveBack();
   }
@@ -104,36 +106,19 @@ export function metadataOf(tail: Buffer): Metadata {
   return { schema: last.schema, groups, tail };
 }
 
-/** `ThriftCursor.numbers`. A missing field may be NaN, and a result is valid until the next. */
-type ReadStruct = () => ArrayLike<number | undefined>;
-
-function structReader(thrift: ThriftCursor, bytes: Buffer, rooms?: FileRooms): ReadStruct {
-  const [copy, numbers] = [rooms?.at(0).stored.copyOf(bytes), rooms?.at(0).values.float64s(16)];
-  const kernel = copy && kernelOf(copy, numbers!);
-  if (kernel === undefined) return () => thrift.numbers();
-  const [{ byteOffset, length }, to] = [copy!, numbers!.byteOffset];
-  return () => {
-    const end = kernel.structNumbers(byteOffset, thrift.at, length, to);
-    // If the structure is damaged, the cursor says how.
-    if (end === 0) return thrift.numbers();
-    thrift.at = end;
-    return numbers!;
-  };
-}
-
-function groupOf(thrift: ThriftCursor, read: ReadStruct): StoredGroup {
+function groupOf(thrift: ThriftCursor): StoredGroup {
   const group: StoredGroup = { rows: -1, chunks: [] };
   for (let id = thrift.field(0); id !== 0; id = thrift.field(id)) {
     if (id === 1)
-      for (let left = thrift.list(); left > 0; left--) group.chunks.push(chunkOf(thrift, read));
+      for (let left = thrift.list(); left > 0; left--) group.chunks.push(chunkOf(thrift));
     else if (id === 3) group.rows = thrift.int();
     else thrift.skip();
   }
   return group;
 }
 
-function chunkOf(thrift: ThriftCursor, read: ReadStruct): StoredChunk {
-  const fields = read();
+function chunkOf(thrift: ThriftCursor): StoredChunk {
+  const fields = thrift.numbers();
   const end = thrift.at;
   const chunk: StoredChunk = {
     isElsewhere: fields[1]! > 0,
@@ -144,13 +129,13 @@ function chunkOf(thrift: ThriftCursor, read: ReadStruct): StoredChunk {
   };
   if (fields[3]! > 0) {
     thrift.at = fields[3]!;
-    chunk.data = dataOf(read());
+    chunk.data = dataOf(thrift.numbers());
     thrift.at = end;
   }
   return chunk;
 }
 
-function dataOf(fields: ReturnType<ReadStruct>): ChunkData {
+function dataOf(fields: Fields): ChunkData {
   const entries = fields[5]!;
   const sizeBytes = fields[7]!;
   // If there is no dictionary, some writers give it the offset 0.

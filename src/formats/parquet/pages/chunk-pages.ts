@@ -16,7 +16,7 @@ import { decodeValues, type StoredValues } from "./decode-values.ts";
 import { decompressPage, loadCodec } from "./decompress-page.ts";
 import { type PageHeader, readPageHeader } from "./page-header.ts";
 import type { Rooms } from "./rooms.ts";
-import { ThriftCursor } from "./thrift-cursor.ts";
+import { KERNEL_FIELDS, ThriftCursor } from "./thrift-cursor.ts";
 
 /** The stored bytes of a file. */
 export interface FileBytes {
@@ -80,6 +80,7 @@ export class ChunkPages {
   readonly #file: FileBytes;
   readonly #aheadBytes: number;
   readonly #rooms: Rooms;
+  readonly #fields: Float64Array;
   #next: PageStart;
   #dictionary: Dictionary | undefined;
   /** The bytes that were read last. */
@@ -92,6 +93,7 @@ export class ChunkPages {
    */
   constructor(file: FileBytes, chunk: Chunk, first: number, aheadBytes: number, rooms: Rooms) {
     this.#rooms = rooms;
+    this.#fields = rooms.header.float64s(KERNEL_FIELDS);
     this.leaf = chunk.leaf;
     this.#chunk = chunk;
     this.#file = file;
@@ -187,7 +189,7 @@ export class ChunkPages {
     let failure: unknown;
     for (const length of HEADER_BYTES) {
       const end = Math.min(offset + length, this.#file.sizeBytes);
-      const thrift = new ThriftCursor(await this.#bytes(offset, end, aheadBytes));
+      const thrift = new ThriftCursor(await this.#bytes(offset, end, aheadBytes), 0, this.#fields);
       try {
         const header = readPageHeader(thrift);
         const start = offset + thrift.at;

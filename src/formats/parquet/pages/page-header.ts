@@ -2,7 +2,7 @@
 
 import type { Encoding } from "hyparquet";
 import { Encodings, PageTypes } from "hyparquet/src/constants.js";
-import type { ThriftCursor } from "./thrift-cursor.ts";
+import type { Fields, ThriftCursor } from "./thrift-cursor.ts";
 
 export interface PageHeader {
   sizeBytes: number;
@@ -26,46 +26,48 @@ export interface DataHeader {
 }
 
 export function readPageHeader(thrift: ThriftCursor): PageHeader {
+  const fields = thrift.numbers();
+  const [end, type] = [thrift.at, PageTypes[fields[1]!]];
   const header: PageHeader = {
-    sizeBytes: -1,
-    storedBytes: -1,
-    crc: undefined,
+    sizeBytes: given(fields[2]) ?? -1,
+    storedBytes: given(fields[3]) ?? -1,
+    crc: given(fields[4]),
     dictionarySize: undefined,
     data: undefined,
   };
-  let type: string | undefined;
-  for (let id = thrift.field(0); id !== 0; id = thrift.field(id)) {
-    if (id === 1) type = PageTypes[thrift.int()];
-    else if (id === 2) header.sizeBytes = thrift.int();
-    else if (id === 3) header.storedBytes = thrift.int();
-    else if (id === 4) header.crc = thrift.int();
-    else if (id === 5) header.data = firstVersion(thrift.numbers());
-    else if (id === 7) header.dictionarySize = thrift.numbers()[1];
-    else if (id === 8) header.data = secondVersion(thrift.numbers());
-    else thrift.skip();
-  }
-  if (!type?.startsWith("DATA_PAGE")) header.data = undefined;
+  const isData = type?.startsWith("DATA_PAGE") === true;
+  const second = isData ? given(fields[8]) : undefined;
+  const inner = second ?? given(fields[isData ? 5 : 7]);
+  if (inner === undefined) return header;
+  thrift.at = inner;
+  if (!isData) header.dictionarySize = given(thrift.numbers()[1]);
+  else header.data = (second === undefined ? firstVersion : secondVersion)(thrift.numbers());
+  thrift.at = end;
   return header;
 }
 
-function firstVersion(fields: readonly (number | undefined)[]): DataHeader {
+function given(field: number | undefined): number | undefined {
+  return Number.isNaN(field) ? undefined : field;
+}
+
+function firstVersion(fields: Fields): DataHeader {
   return {
-    entries: fields[1] ?? 0,
+    entries: fields[1] || 0,
     encoding: Encodings[fields[2]!]!,
     repetitions: Encodings[fields[4]!],
     definitions: Encodings[fields[3]!],
     compressed: "all",
-    statisticsOffset: fields[5] ?? 0,
+    statisticsOffset: fields[5] || 0,
   };
 }
 
-function secondVersion(fields: readonly (number | undefined)[]): DataHeader {
+function secondVersion(fields: Fields): DataHeader {
   return {
-    entries: fields[1] ?? 0,
+    entries: fields[1] || 0,
     encoding: Encodings[fields[4]!]!,
-    repetitions: fields[6],
-    definitions: fields[5],
+    repetitions: given(fields[6]),
+    definitions: given(fields[5]),
     compressed: fields[7] === 0 ? "nothing" : "values",
-    statisticsOffset: fields[8] ?? 0,
+    statisticsOffset: fields[8] || 0,
   };
 }

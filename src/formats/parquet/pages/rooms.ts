@@ -11,6 +11,8 @@ import type { DataPage } from "./data-page.ts";
 export class Rooms {
   /** Bytes of the file. */
   readonly stored: Room;
+  /** The fields of a structure in a header or a footer. */
+  readonly header: Room;
   /** The current page: its bytes, its definition levels, and its indices or decoded values. */
   readonly page: Room;
   readonly levels: Room;
@@ -35,6 +37,7 @@ export class Rooms {
 
   constructor(memory: PageMemory) {
     this.stored = new Room(memory);
+    this.header = new Room(memory);
     this.page = new Room(memory);
     this.levels = new Room(memory);
     this.indices = new Room(memory);

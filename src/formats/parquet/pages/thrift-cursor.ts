@@ -4,6 +4,13 @@
  * It makes no object for what its caller skips, which is most of a footer.
  */
 
+import { kernelOf } from "../../../kernels/page-memory.ts";
+
+/** The result of `ThriftCursor.numbers`. A missing field is undefined or NaN. */
+export type Fields = ArrayLike<number | undefined>;
+/** The kernel gives the fields with lower ids. */
+export const KERNEL_FIELDS = 16;
+
 const [TRUE, FALSE, BYTE, I64, DOUBLE, BINARY, LIST, SET, STRUCT] = [1, 2, 3, 6, 7, 8, 9, 10, 12];
 /** A list of this many elements or more has its size in a varint. */
 const LONG_LIST = 15;
@@ -12,10 +19,13 @@ const DEPTH_MAX = 64;
 export class ThriftCursor {
   at: number;
   readonly #bytes: Buffer;
+  readonly #room: Float64Array | undefined;
   /** The type of the current field. */
   #type = STRUCT;
 
-  constructor(bytes: Buffer, at = 0) {
+  /** With room for `KERNEL_FIELDS` numbers beside the bytes, a kernel reads structures. */
+  constructor(bytes: Buffer, at = 0, room?: Float64Array) {
+    this.#room = room;
     this.#bytes = bytes;
     this.at = at;
   }
@@ -70,9 +80,19 @@ export class ThriftCursor {
 
   /**
    * The fields of a structure by their ids: integers and booleans, the lengths of binaries, and
-   * where inner structures begin.
+   * where inner structures begin. They are valid until the next call.
    */
-  numbers(): (number | undefined)[] {
+  numbers(): Fields {
+    const [bytes, room] = [this.#bytes, this.#room];
+    const kernel = room && kernelOf(bytes, room);
+    const end = kernel?.structNumbers(bytes.byteOffset, this.at, bytes.length, room!.byteOffset);
+    // If the structure is damaged, the code below says how.
+    if (!end) return this.#numbers();
+    this.at = end;
+    return room!;
+  }
+
+  #numbers(): Fields {
     const numbers: (number | undefined)[] = [];
     for (let id = this.field(0); id !== 0; id = this.field(id)) {
       if (this.#type === STRUCT) numbers[id] = this.at;

@@ -5,11 +5,11 @@
  */
 
 import { statSync } from "node:fs";
-import { useCodeCache } from "../base/cache/code-cache.ts";
+import { saveCodeCache, useCodeCache } from "../base/cache/code-cache.ts";
 import { ALL_SLOTS_BYTES } from "../base/limits.ts";
 import { type SlotSizes, slotSizes } from "../base/machine.ts";
 import { startThreadAhead } from "../engine/slot/start-thread.ts";
-import { compileInPlace, heapMiBFor, saveAllCode } from "../engine/slot/v8-settings.ts";
+import { compileInPlace, heapMiBFor } from "../engine/slot/v8-settings.ts";
 import { isDetached } from "./detached.ts";
 
 /**
@@ -31,7 +31,7 @@ export async function launch(): Promise<void> {
   if (hasThreads) startAhead(words, sizes);
   useCodeCache(roleOf(words));
   process.once("exit", (code) => {
-    if (code === 0) saveAllCode();
+    if (code === 0) saveCodeCache();
   });
   const { start } = await import("./main.ts");
   if (hasThreads && sizes.slots > 1 && namesLargeFile(words)) startAhead(words, sizes);

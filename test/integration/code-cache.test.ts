@@ -1,6 +1,8 @@
 /** The cache of Sheaf's compiled code. */
 
+import { execFileSync } from "node:child_process";
 import { readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Command } from "./support/command.ts";
 import { RunFolder } from "./support/run-folder.ts";
@@ -23,6 +25,27 @@ test("it gets the functions of a new kind of job, and stays as it is for a known
   const joined = ["a.csv", 'rows.join(rows.take(1), "id", "id").count()'] as const;
   const forJoin = await savedAfter(...joined);
   expect(forJoin.size).toBeGreaterThan(forBoth.size);
+});
+
+test("a file that was saved under other flags of V8 is taken", () => {
+  using folder = new RunFolder({});
+  const chunks = join(import.meta.dirname, "../../dist/chunks");
+  const savedAfter = (flags: string) => {
+    const script = `const launch = require(${JSON.stringify(join(chunks, "launch.cjs"))});
+      launch.useCodeCache("test");
+      require("node:v8").setFlagsFromString("${flags}");
+      require(${JSON.stringify(join(chunks, "engine.cjs"))});
+      launch.saveCodeCache();`;
+    const env = { ...process.env, SHEAF_CACHE: folder.at("code") };
+    execFileSync(process.execPath, ["-e", script], { env });
+    return readdirSync(env.SHEAF_CACHE).map((name) => [
+      name,
+      statSync(folder.at(`code/${name}`)).ino,
+    ]);
+  };
+  const first = savedAfter("--no-allocation-site-pretenuring");
+  expect(first.length).toBeGreaterThan(0);
+  expect(savedAfter("--heap-growing-percent=50")).toEqual(first);
 });
 
 test("a job with a large package runs from it as it does without it", async () => {

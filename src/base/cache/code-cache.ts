@@ -6,7 +6,8 @@
  *     file   [the hashes of the latest uses that its code has seen, padded with zeros][V8's data]
  *
  * What always holds: the name of a cache file depends on the source text, on its path, which stacks
- * show, and on the version and flags of V8. V8 itself compares only the length of the source.
+ * show, on the version of V8, and on the flags with which the thread has started. V8 itself compares
+ * only the length of the source.
  */
 
 import { isAscii } from "node:buffer";
@@ -20,8 +21,7 @@ import { crc32 } from "node:zlib";
 import { userCache } from "./user-cache.ts";
 
 interface LoadedScript {
-  readonly stem: string;
-  /** Of its cache file, under the flags with which it was loaded. */
+  /** Of its cache file. */
   readonly name: string;
   readonly script: Script;
   /** The uses whose functions that file has. Undefined if there is no file. */
@@ -32,12 +32,15 @@ interface LoadedScript {
 const USES_MAX = 511;
 const USES_BYTES = 4 * USES_MAX;
 const WRAPPER = ["(function (exports, require, module, __filename, __dirname) {", "\n})"] as const;
+/** Where the header of V8's data has the hash of its flags. */
+const FLAGS_HASH = { start: 12, end: 16 };
 const ROOM_BYTES_MIN = 2 * 1024 * 1024;
 
 const scripts: LoadedScript[] = [];
 /** The hashes of what this thread has done. */
 const uses = new Set<number>();
 let ownRole = "";
+let tagAtStart = 0;
 let cache: ReturnType<typeof userCache>;
 /** Node's table of loaded modules. */
 let modules: NodeJS.Dict<NodeJS.Module> = {};
@@ -53,6 +56,7 @@ export function useCodeCache(role: string): void {
   cache = process.sourceMapsEnabled ? undefined : userCache();
   if (cache === undefined) return;
   ownRole = role;
+  tagAtStart = cachedDataVersionTag();
   const build = dirname(dirname(fileURLToPath(import.meta.url))) + sep;
   // Node calls this handler for ".cjs" files, too.
   const { extensions, cache: loaded } = createRequire(build);
@@ -86,26 +90,18 @@ export function noteUseOfCode(parts: string): void {
   if (cache !== undefined && uses.size < USES_MAX) uses.add(crc32(parts));
 }
 
-/**
- * Stores the code that was compiled so far. Call it when the usual functions have run. A file that
- * was loaded with other flags of V8 is left for a later call, and the result is then false.
- */
-export function saveCodeCache(which: "all" | "new" = "all"): boolean {
-  const isSaved = ({ uses: seen }: LoadedScript) =>
-    seen !== undefined && (which === "new" || [...uses].every((use) => seen.includes(use)));
+/** Stores the code that was compiled so far. Call it when the usual functions have run. */
+export function saveCodeCache(): void {
   for (const each of scripts) {
-    const { stem, name, script, uses: seen = [] } = each;
-    if (isSaved(each) || name !== nameFor(stem)) continue;
-    each.uses = [...new Set([...uses, ...seen])].slice(0, USES_MAX);
+    const { name, script, uses: seen } = each;
+    if (seen !== undefined && [...uses].every((use) => seen.includes(use))) continue;
+    each.uses = [...new Set([...uses, ...(seen ?? [])])].slice(0, USES_MAX);
     const header = new Uint32Array(USES_MAX);
     header.set(each.uses);
-    cache?.write(name, () => {
-      const data = script.createCachedData();
-      if (name !== nameFor(stem)) throw new Error("Another thread has changed the flags.");
-      return Buffer.concat([new Uint8Array(header.buffer), data]);
-    });
+    cache?.write(name, () =>
+      Buffer.concat([new Uint8Array(header.buffer), script.createCachedData()]),
+    );
   }
-  return scripts.every(isSaved);
 }
 
 /**
@@ -142,14 +138,27 @@ export function runCached(source: string, filename: string, hash: string): unkno
 }
 
 function compile(source: string, filename: string, stem: string): Script {
-  const name = nameFor(stem);
+  const name = `${stem}-${process.version}-${process.arch}-${tagAtStart}-u`;
   const file = cache?.read(name, readIntoRoom);
-  const script = new Script(source, { filename, cachedData: file?.subarray(USES_BYTES) });
+  const script = new Script(source, {
+    filename,
+    cachedData: file && withCurrentFlags(file.subarray(USES_BYTES)),
+  });
   const isKept = file !== undefined && !script.cachedDataRejected;
   const header = isKept && new Uint32Array(new Uint8Array(file.subarray(0, USES_BYTES)).buffer);
   const uses = header ? [...header.subarray(0, header.indexOf(0) >>> 0)] : undefined;
-  scripts.push({ stem, name, script, uses });
+  scripts.push({ name, script, uses });
   return script;
+}
+
+/**
+ * V8 refuses data that it has made under other flags, and Sheaf changes some while threads load and
+ * save their files. These flags leave the bytecode valid, as they do that of files which are loaded
+ * already.
+ */
+function withCurrentFlags(data: Buffer): Buffer {
+  new Script("").createCachedData().copy(data, FLAGS_HASH.start, FLAGS_HASH.start, FLAGS_HASH.end);
+  return data;
 }
 
 function load(module: NodeJS.Module, path: string, role: string): void {
@@ -198,10 +207,6 @@ function requireIn(folder: string, role: string): (name: string) => unknown {
     module.loaded = true;
     return module.exports;
   };
-}
-
-function nameFor(stem: string): string {
-  return `${stem}-${process.version}-${process.arch}-${cachedDataVersionTag()}-u`;
 }
 
 /** This file changes with each installation and each build of Sheaf. */

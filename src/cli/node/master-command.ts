@@ -19,7 +19,7 @@ export async function masterCommand(
 ): Promise<number> {
   const { cwd, env, stderr } = dependencies;
   const options = readMasterFlags(flags, cwd);
-  // The next start loads this code before it changes the flags of V8.
+  // A node may never exit by itself.
   saveCodeCache();
   allocateYoung();
   const log = new NodeLog(stderr, { theme: themeFor(stderr, env), json: flags.json === true });

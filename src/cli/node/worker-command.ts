@@ -23,7 +23,7 @@ export async function workerCommand(
   const theme = themeFor(stderr, env);
   const log = new NodeLog(stderr, { theme, json: flags.json === true });
   const interrupts = new Interrupts(dependencies);
-  // The next start loads this code before it changes the flags of V8.
+  // A node may never exit by itself.
   saveCodeCache();
   compileInPlace();
   optimiseLater();

@@ -3,7 +3,7 @@
 import type { Site } from "../../api/dataset/nodes.ts";
 import { type RawParams, validateParams } from "../../api/params.ts";
 import { assert } from "../../base/assert.ts";
-import { noteUseOfCode } from "../../base/cache/code-cache.ts";
+import { noteUseOfCode, saveCodeCache } from "../../base/cache/code-cache.ts";
 import { type JobBundle, mayMakeDataset } from "../bundle/job-bundle.ts";
 import type { LoadedJob } from "../bundle/load-bundle.ts";
 import { compileAhead } from "../bundle/program/cached-script.ts";
@@ -13,7 +13,6 @@ import type { StreamJob } from "../stream/stream-job.ts";
 import { codeOfJob, type StepCode } from "../task/step-code.ts";
 import type { AnyTaskSpec, TaskSpec } from "../task/task-spec.ts";
 import type { SlotJob } from "./slot-message.ts";
-import { saveAllCode, saveLateCode } from "./v8-settings.ts";
 
 /** Loads what every task of a dataset needs. */
 export async function loadOperators(): Promise<void> {
@@ -39,8 +38,7 @@ export async function prepareAhead(
 /** Keeps the thread's compiled code, once it has called most of the functions that the job needs. */
 export function saveCodeAfter(spec: AnyTaskSpec, { shape = "", isIntermediate }: StepCode): void {
   noteUseOfCode(`${spec.kind} ${shape}`);
-  if (!isIntermediate && (spec.kind === "reduce" || spec.partitions === 0)) saveAllCode();
-  else saveLateCode();
+  if (!isIntermediate && (spec.kind === "reduce" || spec.partitions === 0)) saveCodeCache();
 }
 
 export async function loadedStep(

@@ -4,9 +4,8 @@
  */
 
 import process from "node:process";
-import { cachedDataVersionTag, setFlagsFromString } from "node:v8";
+import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { saveCodeCache } from "../../base/cache/code-cache.ts";
 import { thisMachine } from "../../base/machine.ts";
 
 /**
@@ -39,24 +38,6 @@ let ownsProcess = false;
  */
 export function optimiseLater(): void {
   if (ownsProcess && IS_NODE_20) change(LATE);
-}
-
-/** Like `saveCodeCache`, but also for the files that were loaded before `optimiseLater`. */
-export function saveAllCode(): void {
-  if (saveCodeCache() || !IS_NODE_20) return;
-  setFlagsFromString(LATE.usual);
-  saveCodeCache();
-  setFlagsFromString(LATE.ours);
-}
-
-const TAG_AT_START = cachedDataVersionTag();
-
-/**
- * Saves only the new files that were loaded after `optimiseLater`. Call it after any other task than
- * the last kind, which the thread that has loaded them may not get.
- */
-export function saveLateCode(): void {
-  if (cachedDataVersionTag() !== TAG_AT_START) saveCodeCache("new");
 }
 
 /**

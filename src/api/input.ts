@@ -21,7 +21,7 @@ import type { BatchReader, DecodeChunk, LookedAt } from "./batch.ts";
 import type { AnyCodec } from "./codec/codec.ts";
 import type { InputFile } from "./input-file.ts";
 import type { LineCounts } from "./results/counters.ts";
-import type { FileStatistics, RecordGuarantee, ScanFilter } from "./scan.ts";
+import type { ByteRange, FileStatistics, RecordGuarantee, ScanFilter } from "./scan.ts";
 
 export * from "./input-file.ts";
 
@@ -225,6 +225,8 @@ export interface InputFormat<K, V> {
   readonly statisticsOf?: (file: InputFile) => Promise<FileStatistics>;
   /** Returns a format that may skip the records which a filter rules out. @internal */
   readonly pruning?: (filter: ScanFilter) => InputFormat<K, V>;
+  /** For such a format: some or all of what it will skip of a file, in ascending order. @internal */
+  readonly skippedIn?: (file: InputFile) => Promise<readonly ByteRange[]>;
   /** Set if the format can carry columns to an output as they are stored. @internal */
   readonly verbatim?: {
     /** Whether the values of a column lose something that this format of output can hold. */

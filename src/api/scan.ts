@@ -46,6 +46,9 @@ export interface FileStatistics {
   readonly seekBytes: number;
 }
 
+/** The bytes [start, end) of a file. */
+export type ByteRange = readonly [start: number, end: number];
+
 /** Which of some rows may pass a predicate. It is "some" wherever that is not known. */
 export type Verdict = "none" | "some" | "all";
 

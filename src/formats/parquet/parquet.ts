@@ -129,6 +129,14 @@ function parquetFormat(selection: Selection): InputFormat<Position, unknown> {
     prunesItems: true,
     withScales: (scales) => parquetFormat({ ...selection, scales }),
     pruning: (filter) => parquetFormat({ ...selection, filter }),
+    async skippedIn(file) {
+      const { ParquetFile } = await import("./parquet-file.ts");
+      const { selectedFields } = await import("./parquet-fields.ts");
+      const { Pruner } = await import("./pruning/pruner.ts");
+      const opened = await ParquetFile.open(file, READING);
+      const fields = await selectedFields(file, opened, selection);
+      return selection.filter ? new Pruner(opened, fields, selection.filter).skippedEnds() : [];
+    },
     withFineTimes: (fine = wanted.map(({ name }) => name)) => parquetFormat({ ...selection, fine }),
     verbatim: {
       isNeeded: (type, output) =>

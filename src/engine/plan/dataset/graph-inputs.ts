@@ -7,11 +7,14 @@ import { MIB } from "../../../base/limits.ts";
 import type { ReadSource, WholeGraph } from "../../query/physical/add-writers.ts";
 import type { Operator } from "../../query/physical/operators.ts";
 import { withCutPoints } from "../input/cut-points.ts";
+import { mayBalance, type SkippedRanges, skippedRangesOf } from "../input/skipped-ranges.ts";
 
 export interface GraphInput extends ReadSource {
   readonly files: readonly InputFile[];
   /** How many files a filter has ruled out. */
   readonly ruledOut: number;
+  /** What a filter lets its readers skip of the other files, as far as that is known. */
+  readonly skipped: SkippedRanges;
   /** About how many bytes its records have. The planner's choices follow from it. */
   readonly weightBytes: number;
 }
@@ -40,7 +43,13 @@ export async function graphInputs(
     let weightBytes = unpackedBytes(files);
     if (format.pieces !== undefined)
       weightBytes = records === undefined ? files.length * PIECE_BYTES : records * RECORD_BYTES;
-    inputs.push({ ...source, files, ruledOut: all.length - files.length, weightBytes });
+    inputs.push({
+      ...source,
+      files,
+      ruledOut: all.length - files.length,
+      skipped: await skippedOf(graph, source, files),
+      weightBytes,
+    });
   }
   return inputs;
 }
@@ -50,28 +59,48 @@ export function unpackedBytes(files: readonly InputFile[]): number {
   return sizeOf(files) + (COMPRESSION_FACTOR - 1) * sizeOf(files.filter((it) => !mayBeCut(it)));
 }
 
+/** Undefined if the operator's records are also needed whole. */
+function readersOf({ operators }: WholeGraph, operator: Operator): Operator[] | undefined {
+  const isWhole = operators.some(
+    (each) => each.needs.includes(operator) || (each.kind === "repeat" && each.after === operator),
+  );
+  return isWhole ? undefined : operators.filter(({ parents }) => parents.includes(operator));
+}
+
+async function scanFilterOf(graph: WholeGraph, source: ReadSource) {
+  if (!readersOf(graph, source.operator)?.every(({ kind }) => kind === "filter")) return undefined;
+  const { scanFilter } = await import("../../query/physical/pruning/scan-predicate.ts");
+  return scanFilter(graph, source, (it) => readersOf(graph, it));
+}
+
+async function skippedOf(
+  graph: WholeGraph,
+  source: ReadSource,
+  files: readonly InputFile[],
+): Promise<SkippedRanges> {
+  const { pruning } = source.format;
+  const filter = pruning && mayBalance(files) ? await scanFilterOf(graph, source) : undefined;
+  const counts = { skippedRows: 0, skippedGroups: 0, groups: 0 };
+  const skippedIn = filter && pruning!({ ...filter, counts }).skippedIn;
+  return skippedIn ? await skippedRangesOf(files, skippedIn) : new Map();
+}
+
 async function withoutRuledOut(
   graph: WholeGraph,
   read: ReadSource,
   files: readonly InputFile[],
   sharesInstance: boolean,
 ): Promise<readonly InputFile[]> {
-  const [{ operators, effects }, { format, withKeys, operator: source }] = [graph, read];
+  const [{ effects }, { format, withKeys, operator: source }] = [graph, read];
   const { folderValue } = format;
   if (folderValue === undefined || withKeys || !files.some(({ path }) => path.includes("=")))
     return files;
-  const readersOf = (operator: Operator) =>
-    operators.filter(({ parents }) => parents.includes(operator));
-  const isWhole = (operator: Operator) =>
-    operators.some(
-      (each) =>
-        each.needs.includes(operator) || (each.kind === "repeat" && each.after === operator),
-    );
 
   /** Whether each branch has a `filter(field, f)` that drops the file. Here `f` may be opaque. */
   async function isRuledOut(file: InputFile, operator: Operator): Promise<boolean> {
-    if (isWhole(operator)) return false;
-    for (const reader of readersOf(operator)) {
+    const readers = readersOf(graph, operator);
+    if (readers === undefined) return false;
+    for (const reader of readers) {
       if (reader.kind !== "filter") return false;
       const mayTry = !sharesInstance || effects.get(reader.f)?.isPure === true;
       const isByName = mayTry && reader.field !== undefined && reader.sides.length === 0;
@@ -82,8 +111,7 @@ async function withoutRuledOut(
     return true;
   }
 
-  const { scanFilter } = await import("../../query/physical/pruning/scan-predicate.ts");
-  const filter = scanFilter(graph, read, (it) => (isWhole(it) ? undefined : readersOf(it)));
+  const filter = await scanFilterOf(graph, read);
   // To ask for a value opens its file, so only the partition columns of one file are asked for.
   const model =
     files.find(({ path, sizeBytes }) => path.includes("=") && sizeBytes > 0) ?? files[0]!;

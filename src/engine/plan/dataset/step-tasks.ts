@@ -19,6 +19,7 @@ import { isRangeSort, type Operator } from "../../query/physical/operators.ts";
 import type { SampleWindow } from "../../task/task-spec.ts";
 import { splitsByCost } from "../input/file-splits.ts";
 import { planSplits } from "../input/plan-splits.ts";
+import { balancedSplits } from "../input/skipped-ranges.ts";
 import { firstAdder } from "../input/step-input.ts";
 import type { ResolvedOptions } from "../options.ts";
 import type { GraphInput } from "./graph-inputs.ts";
@@ -205,7 +206,7 @@ function isOneGroup(operator: Operator): boolean {
 
 /** `free` is set if the splits may suit the slots. Otherwise there are about `count`. */
 function splitsOfInput(
-  { format, files, records }: GraphInput,
+  { format, files, records, skipped }: GraphInput,
   { count, isGiven, hasCalls }: Readonly<{ count: number; isGiven: boolean; hasCalls: boolean }>,
   free: { readonly step: GraphStep; readonly options: ResolvedOptions } | undefined,
 ): Split[] {
@@ -214,16 +215,27 @@ function splitsOfInput(
     const segments = files.map((file) => ({ file, start: 0, end: 0 }));
     return packed(segments, records === undefined ? files.length : count, () => 1);
   }
-  const isFolded = free?.step.shuffles.every(folds) === true;
   const evenBytes = Math.max(1, Math.ceil(sizeOf(files) / count));
   // With few sizes, the splits of the other files mostly stay when one is added, as a cache needs.
   const splitBytes = isGiven
     ? evenBytes
     : Math.ceil(2 ** (Math.ceil(2 * Math.log2(evenBytes)) / 2));
   const splits = free
-    ? splitsByCost(format, files, { isFolded }, free.options)
+    ? freeSplits({ format, files, skipped }, free.step, free.options)
     : planSplits(files, { splittable, slots: 1, splitBytes, usesCutPoints: !isGiven && !hasCalls });
   return splits.map(firstAdder(format, files));
+}
+
+function freeSplits(
+  { format, files, skipped }: Pick<GraphInput, "format" | "files" | "skipped">,
+  { shuffles }: GraphStep,
+  options: ResolvedOptions,
+): Split[] {
+  const cost = { isFolded: shuffles.every(folds) };
+  const cut = (all: readonly InputFile[]) => splitsByCost(format, all, cost, options);
+  // A cache needs borders that stay when a file is added or the filter changes.
+  const mayMove = options.cache === undefined && options.splitBytes === undefined;
+  return mayMove && skipped.size > 0 ? balancedSplits(files, skipped, cut) : cut(files);
 }
 
 /** Whether a map task sends little for each group, so that few large tasks are best. */

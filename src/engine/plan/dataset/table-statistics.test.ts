@@ -33,6 +33,31 @@ test("tableStatistics takes rows and ranges from footers, and samples several pl
   expect((await tableStatistics(parquet(), [broken], ID)).sample).toEqual([]);
 });
 
+test("tableStatistics spreads the sample of a table that is in the order of time", async () => {
+  using folder = new InputFolder();
+  const [first, hourMs] = [Date.UTC(2020, 0), 3_600_000];
+  const timesAfter = (hours: number) => ids.map((_, at) => new Date(first + (at + hours) * hourMs));
+  const columnData = [
+    { name: "begun", data: timesAfter(0) },
+    { name: "ended", data: timesAfter(3) },
+    // Its long values leave bytes for only one place.
+    { name: "note", data: ids.map((id) => `${id}`.repeat(40)) },
+  ];
+  const bytes = parquetWriteBuffer({ columnData, rowGroupSize: 5000, codec: "UNCOMPRESSED" });
+  const columns = new Map(columnData.map(({ name }) => [name, "values" as const]));
+  const { sample } = await tableStatistics(
+    parquet(),
+    [fileIn(folder, "a.parquet", Buffer.from(bytes))],
+    columns,
+  );
+  const rows = sample as { begun: Date; ended: Date }[];
+  const late = rows.filter(({ begun }) => begun.getTime() >= first + 35_000 * hourMs);
+  expect(late.length / rows.length).toBeCloseTo(0.3, 1);
+  expect(new Set(rows.map((it) => it.ended.getTime() - it.begun.getTime()))).toEqual(
+    new Set([3 * hourMs]),
+  );
+});
+
 test("tableStatistics extrapolates the rows of text, and passes over bad records", async () => {
   using folder = new InputFolder();
   const format = csv({ columns: { id: "int" } });

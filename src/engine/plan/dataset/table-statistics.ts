@@ -20,6 +20,7 @@ import { KIB, MIB } from "../../../base/limits.ts";
 import { isBroken } from "../../../files/read/checked-file.ts";
 import { isDense } from "../../query/logical/cardinality.ts";
 import { openReader } from "../../task/read/open-reader.ts";
+import { spreadOverZones } from "./clustered-sample.ts";
 import { PIECE_BYTES, RECORD_BYTES, unpackedBytes } from "./graph-inputs.ts";
 
 type Format = InputFormat<unknown, unknown>;
@@ -83,7 +84,12 @@ async function fromMetadata(
   const seekBytes = Math.max(...found.map((it) => it.seekBytes));
   const narrow = format.only?.(names) ?? format;
   const { sample } = await sampleOf(narrow, chosen, seekBytes, Math.ceil(SAMPLE_ROWS * rowBytes));
-  return { ...known, sample };
+  const valued = names.filter((it) => columns.get(it) === "values");
+  const zonesOf = (name: string) => found.flatMap(({ zones }) => zones.get(name) ?? [undefined]);
+  return {
+    ...known,
+    sample: spreadOverZones(sample, new Map(valued.map((it) => [it, zonesOf(it)]))),
+  };
 }
 
 function rangesOf(files: readonly FileStatistics[]): TableStatistics["ranges"] {

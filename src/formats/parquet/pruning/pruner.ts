@@ -5,7 +5,7 @@
  * What always holds: rows are not skipped if their statistics show a bad record among them.
  */
 
-import type { ScanFilter, Verdict, Zone } from "../../../api/scan.ts";
+import type { ByteRange, ScanFilter, Verdict, Zone } from "../../../api/scan.ts";
 import type { FileRooms } from "../pages/rooms.ts";
 import type { ParquetField, ParquetFile, RowGroup } from "../parquet-file.ts";
 import { RowSelector } from "./row-selector.ts";
@@ -50,6 +50,21 @@ export class Pruner {
       this.#verdicts.set(group, verdict);
     }
     return this.#verdicts.get(group)!;
+  }
+
+  /**
+   * The bytes of the groups without matches at both ends of the file. For a file that has no useful
+   * order, it judges only two groups.
+   */
+  skippedEnds(): ByteRange[] {
+    const { groups } = this.#file;
+    const isRead = (group: RowGroup) => this.verdictOn(group) !== "none";
+    const first = groups.findIndex(isRead);
+    const ends =
+      first < 0
+        ? [groups]
+        : [groups.slice(0, first), groups.slice(groups.findLastIndex(isRead) + 1)];
+    return ends.filter((it) => it.length > 0).map((it) => [it[0]!.start, it.at(-1)!.end]);
   }
 
   /** The parts of `rows` that may have matches, in ascending order. */

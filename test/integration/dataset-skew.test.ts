@@ -54,6 +54,16 @@ test.each([
   expectEven(parts);
 });
 
+test("the sample of a sort into few partitions maps few records, and makes them even", async () => {
+  const { csv } = tableOf(100_000, (n) => (n * 7919) % 100_003, "some text");
+  const noted = `.map((it) => (it.n % 10 || process.getBuiltinModule("fs").appendFileSync(CALLS_FILE, "."), it))`;
+  using folder = new RunFolder({ "a.csv": csv });
+  const job = `${HEAD}table("a.csv")${noted}.sortBy("k").map((it) => it.text);`;
+  folder.write("job.ts", job.replace("CALLS_FILE", JSON.stringify(folder.at("calls"))));
+  expectEven(await partsOf(folder, 4));
+  expect(folder.read("calls").length).toBeLessThan(11_000);
+});
+
 test("a shuffle join divides hot keys of both sides, and missing keys", async () => {
   const left = tableOf(20_000, (n) => [7, 7, undefined, n + 10][n % 4]);
   const right = tableOf(20_000, (n) => (n % 2 === 0 ? 13 : n));

@@ -44,3 +44,35 @@ test("a failure names the row", async () => {
   using folder = new RunFolder({ "job.ts": JOB, "in/a.parquet": fileOf(["a", "b", "FAIL"]) });
   await expect(folder.run({ partitions: 1 })).rejects.toThrow(/a\.parquet, at row 2/);
 });
+
+/** More than 16 MB, in the order of `id`. */
+function clusteredFile(rows: number): Uint8Array {
+  const ids = Array.from({ length: rows }, (_, id) => id);
+  const columnData = [
+    { name: "id", data: ids, type: "INT32" as const },
+    { name: "name", data: ids.map((id) => String(id).padEnd(220)), type: "STRING" as const },
+  ];
+  return new Uint8Array(
+    parquetWriteBuffer({ columnData, rowGroupSize: 2000, codec: "UNCOMPRESSED" }),
+  );
+}
+
+test("the rows that a filter leaves of a clustered file are divided evenly", async () => {
+  const late = `import { from, parquet } from "sheaf";
+    export default from(parquet()).filter((it) => it.id >= 48_000)`;
+  using folder = new RunFolder({
+    "job.ts": `${late}.groupBy((it) => ({ odd: it.id % 2 })).count();`,
+    "sort.ts": `${late}.sortBy({ descending: "id" }).map((it) => it.id);`,
+    "in/a.parquet": clusteredFile(80_000),
+  });
+  const { text, result } = await folder.run({ slots: 2, splitBytes: undefined, partitions: 1 });
+  expect(text).toBe('{"odd":0,"count":16000}\n{"odd":1,"count":16000}\n');
+  // Each of the two map tasks sends both groups.
+  expect(result.counters.task.MAP_OUTPUT_RECORDS).toBe(4);
+
+  const sorted = await folder.run({ job: "sort.ts", partitions: 3 });
+  expect(sorted.text).toBe(Array.from({ length: 32_000 }, (_, at) => `${79_999 - at}\n`).join(""));
+  for (const { records } of sorted.result.parts) expect(records).toBeGreaterThan(5000);
+  const unpruned = await folder.run({ job: "sort.ts", partitions: 3, optimize: false });
+  expect(unpruned.parts).toEqual(sorted.parts);
+});

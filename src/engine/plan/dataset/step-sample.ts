@@ -16,6 +16,8 @@ import type { GraphInput } from "./graph-inputs.ts";
 /** The sample of a sort takes at most this many records of a split, and this many in all. */
 const WINDOW_RECORDS = 1000;
 const SAMPLE_RECORDS = 50_000;
+/** A window in a row group costs a page of each column, which may be all of that group. */
+const ROW_GROUP_WINDOWS = { least: 12, perPartition: 2, bytesEach: 16 * MIB };
 /** A sample runs before all tasks, and most joins have no hot key. So theirs is small. */
 const JOIN_WINDOWS = { least: 4, most: 12, ofRowGroups: 4 };
 /** It is prime, so that it does not follow a period of the data. */
@@ -25,6 +27,7 @@ const JOIN_STRIDE = 7;
 export function sortWindows(
   input: GraphInput | undefined,
   splits: readonly Split[],
+  partitions: number,
 ): SampleWindow[] {
   if (input === undefined) {
     const counts = splits.map(recordsOf);
@@ -35,7 +38,7 @@ export function sortWindows(
   const { format, files } = input;
   const withFirst = firstAdder(format, files);
   const windows =
-    format.pieces === undefined ? fileWindows(files, format.splittable) : pieceWindows(splits);
+    format.pieces === undefined ? windowsOfFiles(input, partitions) : pieceWindows(splits);
   let index = 0;
   return windows.map(({ split, stride }) => {
     const [own] = split.segments;
@@ -44,6 +47,14 @@ export function sortWindows(
     while (index + 1 < splits.length && hasBegun(splits[index + 1]!.segments[0]!)) index++;
     return { split: withFirst({ ...split, index }), stride };
   });
+}
+
+function windowsOfFiles({ format, files }: GraphInput, partitions: number): SampleWindow[] {
+  const all = fileWindows(files, format.splittable);
+  const { least, perPartition, bytesEach } = ROW_GROUP_WINDOWS;
+  if (format.cutPoints === undefined || sizeOf(files) < MIB) return all;
+  const bySize = Math.floor(sizeOf(files) / bytesEach);
+  return evenly(all, Math.max(least, perPartition * partitions, bySize));
 }
 
 /** Whether the records of an input reach a shuffle join that a sample can reach too. */

@@ -154,7 +154,8 @@ export function tasksOf(
   const windows = roots.flatMap((root, input) => {
     const own = splits.filter((split) => split.input === input);
     const files = "files" in root ? root : undefined;
-    return sampled[input] ? (isSort ? sortWindows : joinWindows)(files, own) : [];
+    if (!sampled[input]) return [];
+    return isSort ? sortWindows(files, own, partitions) : joinWindows(files, own);
   });
   return { splits, windows, partitions, mayDivide };
 }

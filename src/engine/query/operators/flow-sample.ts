@@ -21,12 +21,14 @@ import { JoinSample } from "./join/hot-keys.ts";
 import { joinKeys } from "./join/join-keys.ts";
 import { RecordUnits } from "./record-units.ts";
 import type { ShuffleOutput } from "./shuffle/shuffle-writer.ts";
-import { SortSample } from "./shuffle/sort-ranges.ts";
+import { isWholeSplit, SortSample } from "./shuffle/sort-ranges.ts";
 import { changesNothing, formatOf, isSort } from "./step-facts.ts";
 import type { Work, WorkLink } from "./work.ts";
 
 /** So many records of each input show a key that has half of a partition's share. */
 const RECORDS_PER_PARTITION = 80;
+/** So many make the partitions of a sort even, also behind a filter that few of them pass. */
+const SORTED_RECORDS_PER_PARTITION = 2000;
 /** A `flatMap` may make any number of rows of one record. The sample of a join stops it here. */
 const WINDOW_KEYS_MAX = 4000;
 const ENOUGH = new SheafError("USER_CODE", "The sample has enough keys.");
@@ -74,8 +76,12 @@ async function sampleSort(task: FlowTask, spec: SampleTaskSpec): Promise<Uint8Ar
     recordBytesMax: Number.POSITIVE_INFINITY,
     collect: (_partition, key, start, end) => sample.add(key.subarray(start, end), current),
   };
+  const wanted = Math.ceil((SORTED_RECORDS_PER_PARTITION * spec.partitions) / spec.windows.length);
+  // The stride of a stored result is chosen so that the usual number reaches its end.
+  const isUsual = wanted > WINDOW_RECORDS_MAX || spec.windows.some(isWholeSplit);
   await sampleInput(task, spec, (operator, port) => channelSink(task, operator, port, shuffle), {
     sample,
+    recordsMax: isUsual ? WINDOW_RECORDS_MAX : wanted,
     begin(window) {
       current = window;
     },

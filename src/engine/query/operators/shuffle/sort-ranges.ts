@@ -70,7 +70,7 @@ export class SortSample {
 }
 
 /** How many records come before a piece of a file is not known. */
-function isWholeSplit({ split }: SampleWindow): boolean {
+export function isWholeSplit({ split }: SampleWindow): boolean {
   return split.segments.every(({ run, end }) => run !== undefined || end === 0);
 }
 

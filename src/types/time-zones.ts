@@ -14,10 +14,12 @@ const CACHED_MAX = 50_000;
 type DayOffsets = readonly [beforeMs: number, afterMs: number, changeMs: number];
 
 export class TimeZone {
-  readonly #format: Intl.DateTimeFormat;
+  /** UTC has none, since the first one takes a thread 15 ms to make. */
+  readonly #format: Intl.DateTimeFormat | undefined;
   readonly #days = new Map<number, DayOffsets>();
 
   constructor(timeZone: string) {
+    if (timeZone === "UTC") return;
     try {
       const options = { timeZone: String(timeZone), timeZoneName: "longOffset" } as const;
       this.#format = new Intl.DateTimeFormat("en-US", options);
@@ -28,6 +30,7 @@ export class TimeZone {
 
   /** How far the zone's clocks are ahead of UTC at an instant. */
   offsetMs(ms: number): number {
+    if (this.#format === undefined) return 0;
     const day = Math.floor(ms / DAY_MS);
     const offsets = this.#days.get(day) ?? keep(this.#days, day, this.#offsetsOf(day));
     return ms < offsets[2] ? offsets[0] : offsets[1];
@@ -78,7 +81,7 @@ export class TimeZone {
   #ask(given: number): number {
     const ms = Math.max(-DATE_MS_MAX, Math.min(given, DATE_MS_MAX));
     const [, sign, hours = 0, minutes = 0, seconds = 0] =
-      /GMT(.)(\d+):(\d+)(?::(\d+))?/.exec(this.#format.format(ms)) ?? [];
+      /GMT(.)(\d+):(\d+)(?::(\d+))?/.exec(this.#format!.format(ms)) ?? [];
     const size = ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;
     return sign === "+" ? size : 0 - size;
   }

@@ -553,6 +553,11 @@ const QUERIES: Query[] = [
     (rows) => rows.groupBy((it) => ({ day: localDay("Australia/Lord_Howe", it.at) })).count(),
   ],
   [
+    "compiled loop",
+    "days of UTC",
+    (rows) => rows.groupBy((it) => ({ day: localDay("UTC", it.at) })).count(),
+  ],
+  [
     "batch",
     "groups without their unread fields",
     (rows) =>

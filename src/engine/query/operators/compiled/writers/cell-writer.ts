@@ -286,7 +286,7 @@ export class CellWriter extends CodeWriter {
   }
 
   protected wallTime(e: Expression, zone: string | undefined): string {
-    if (zone === undefined) return this.time(e);
+    if (zone === undefined || zone === "UTC") return this.time(e);
     if (!this.#clocks.has(zone)) this.#clocks.set(zone, new WallClock(zone));
     return this.shared(`${this.constant(this.#clocks.get(zone))}.at(${this.time(e)})`);
   }

@@ -1,11 +1,12 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { seededNumbers } from "../../../../../test/support/random-source.ts";
 import { rowRange } from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { FineDate } from "../../../../base/fine-date.ts";
 import { Decimal } from "../../../../types/decimal.ts";
 import { writeOrderedKey } from "../encoding/keys.ts";
-import { Budget } from "../vectors/store.ts";
+import { Budget, ReusingBudget } from "../vectors/store.ts";
 import { Vector } from "../vectors/vector.ts";
 import { joinKeys } from "./join-keys.ts";
 import { KeyFilter } from "./key-filter.ts";
@@ -68,6 +69,59 @@ it("an index finds exactly the equal keys, and a filter passes them, as rows and
     { numRuns: 1500 },
   );
   expect(Math.min(matches, dropped)).toBeGreaterThan(300);
+});
+
+it("an index finds integers of any range and order, also in used or shared memory", () => {
+  const next = seededNumbers(1);
+  const pick = <T>(...all: T[]) => all[Math.floor(next() * all.length)]!;
+  let matches = 0;
+  for (let round = 0; round < 250; round++) {
+    const size = pick(1, 31, 32, 33, 1000, 2 ** 16, 2 ** 16 + 1, 200_000, 2 ** 32);
+    const start = pick(-(2 ** 31), -size, -7, 0, 2 ** 31 - size);
+    const least = Math.max(-(2 ** 31), Math.min(start, 2 ** 31 - size));
+    const some = (length: number) =>
+      Array.from({ length }, () => least + Math.floor(next() * size));
+    const drawn = [least + size - 1, least, ...some(round % 25 ? pick(0, 40, 3000) : 110_000)];
+    const build: unknown[] = pick([...drawn], [...new Set(drawn.toSorted((a, b) => a - b))]);
+    if (next() < 0.3) build.splice(pick(0, build.length >> 1, build.length), 0, undefined);
+    const [budget, isSet] = [new ReusingBudget(pick(0, 50, build.length)), next() < 0.3];
+    const [own, shared] = [new KeyIndex(budget), new KeyIndex(new Budget())];
+    const expected = new Map<unknown, number[]>();
+    for (let first = 0; first < build.length; first += 1001) {
+      const [column, all] = columnOf(build.slice(first, first + 1001));
+      const rows = pick(all, all.subarray(1), round % 2 ? all : all.filter((row) => row % 9 > 0));
+      for (const [at, row] of rows.entries()) {
+        const key = build[first + row];
+        if (!expected.has(key)) expected.set(key, []);
+        expected.get(key)!.push(own.count + at);
+      }
+      own.add(joinKeys.ofColumn(column, rows), rows);
+    }
+    own.finish(pick(0, 2 ** 20), isSet);
+    shared.adopt(own.share());
+    const near = [least, least + size - 1].flatMap((key) =>
+      [0, -1, 1, 0.5, 32, 2 ** 31, 2 ** 32, -(2 ** 32)].map((step) => key + step),
+    );
+    const probe = [...near, -0, Infinity, ...drawn.slice(0, 40), ...some(41)];
+    const [[column, rows], index] = [columnOf(probe), pick(own, shared)];
+    const [firsts, to] = [rows.slice(), rows.slice()];
+    const numbers = { values: Float64Array.from(probe), shift: 0 };
+    const count =
+      pick(index, undefined)?.findNumbers(numbers, rows, firsts, to) ??
+      index.find(joinKeys.ofColumn(column, rows), rows, firsts, to);
+    const wanted = probe.map((key) => expected.get(key) ?? []);
+    const found = Array.from(firsts, (first) => {
+      const all: number[] = [];
+      for (let at = first; at >= 0; at = index.nexts?.[at] ?? -1) all.push(at);
+      return all;
+    });
+    const shown = (all: number[][]) => (isSet ? all.map((it) => it.length > 0) : all).join(" ");
+    expect(shown(found), `round ${round}`).toBe(shown(wanted));
+    expect(to.subarray(0, count)).toEqual(rows.filter((row) => wanted[row]!.length > 0));
+    matches += count;
+    budget.release();
+  }
+  expect(matches).toBeGreaterThan(5000);
 });
 
 it("a filter passes few other keys, and any value that is no key", () => {

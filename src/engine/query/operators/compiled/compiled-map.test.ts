@@ -1,13 +1,16 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { onFastPath } from "../../../../../test/support/fast-paths.ts";
 import { lifted } from "../../../../../test/support/lifted.ts";
+import { seededNumbers } from "../../../../../test/support/random-source.ts";
 import { rowRange, valueAt } from "../../../../api/batch.ts";
 import { ProgressCells } from "../../../task/progress.ts";
 import { asBatch, asColumn } from "../batches/columns.ts";
 import { Vector } from "../vectors/vector.ts";
 import { compiledFlatMap } from "./compiled-flat-map.ts";
 import { compiledMap } from "./compiled-map.ts";
+import { ResultDictionary } from "./runtime/result-dictionary.ts";
 import { mayCompareObjects } from "./writers/identities.ts";
+import { PERIODS } from "./writers/memos.ts";
 
 const host = { progress: new ProgressCells(), scope: {} };
 afterEach(() => vi.unstubAllEnvs());
@@ -39,6 +42,47 @@ test.each([
   const usual = [1, 2].map((floor) => ({ floor, code: 7, address: { city: "Bern" } }));
   const odd = usual.map((it) => ({ ...it, code: "7" }));
   await expectResults("", source, usual, [...odd, { ...odd[0], address: undefined }], usual);
+});
+
+test.each([
+  "r.n > 1 ? r.s : 'none'",
+  "r.n > 1 ? r.s : r.t",
+  "r.n > 1 ? r.t.toUpperCase() : r.t.normalize('NFD')",
+  "r.n > 1 ? r.s?.toUpperCase() : null",
+  "({ a: 'one', b: null })[r.s]",
+  "r.n > 1 ? r.inner?.s : r.t",
+  "r.n > 1 ? r.all[r.n - 2] : r.t",
+  "r.n > 1 ? r.all.find((it) => it !== 'a') : r.t",
+])("%s follows the dictionary of each batch", async (value) => {
+  const next = seededNumbers(1);
+  const pick = <T>(...all: T[]) => all[Math.floor(next() * all.length)]!;
+  const text = () => pick("a", "b", "", "é");
+  const record = () => ({
+    n: pick(1, 2, 3),
+    s: pick(text(), text(), undefined),
+    t: text(),
+    inner: pick({ s: text() }, undefined),
+    all: Array.from({ length: pick(0, 1, 2) }, text),
+  });
+  const batches = Array.from({ length: 4 }, () => Array.from({ length: 1001 }, record));
+  using byEntry = vi.spyOn(ResultDictionary.prototype, "codesByEntry");
+  await expectResults("", `(r) => ({ value: ${value} })`, ...batches);
+  expect(byEntry).toHaveBeenCalled();
+});
+
+test.each([
+  "r.at.getUTCDay() === 3",
+  "r.n > 0 && r.at.getUTCMonth() % 2 === 0",
+  "r.at.toISOString().endsWith('1T00:00:00.000Z')",
+  "new Date(r.time).getUTCDate() > 15",
+])("%s is right for days that share a place in its memo", async (test) => {
+  const next = seededNumbers(1);
+  const around = (most: number) => Math.round((2 * next() - 1) * most);
+  const records = Array.from({ length: 2001 }, (_, row) => {
+    const time = (around(40) + around(2) * PERIODS) * 86_400_000;
+    return { n: around(2), at: new Date(time), time: row % 50 ? time : 9e15 };
+  });
+  await expectResults("", `(r) => ({ is: ${test} })`, records, records.toReversed());
 });
 
 test.each(["JST-9", "Asia/Tokyo"])("a formatter shows the local day with TZ=%s", async (zone) => {

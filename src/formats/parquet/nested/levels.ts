@@ -54,7 +54,8 @@ export function findRows({ repetitions }: Levels, rowsMax: number, starts: Int32
 
 /**
  * Writes two numbers for each list: the items before it, and the level of its first entry. It
- * writes one pair too many. Returns the number of items; -1 if a list also has other entries.
+ * writes one pair too many. Returns the number of items; -1 if a list also has other entries,
+ * or an empty one has several.
  */
 export function findLists(
   { repetitions, definitions }: Levels,
@@ -64,7 +65,7 @@ export function findLists(
 ): number {
   let items = 0;
   let misfits = 0;
-  for (let entry = 0, at = 0, wasItem = 0; entry < repetitions.length; entry++) {
+  for (let entry = 0, at = 0, wasItem = 0, wasEmpty = 0; entry < repetitions.length; entry++) {
     const depth = repetitions[entry]! - repetition;
     const level = definitions[entry]!;
     const begins = (depth - 1) >>> 31;
@@ -73,8 +74,10 @@ export function findLists(
     places[at + 1] = level;
     at += (begins & ((definition - 1 - level) >>> 31)) << 1;
     items += isItem & ((depth - 2) >>> 31);
-    misfits |= (isItem ^ wasItem) & ~begins;
+    const isEmpty = ((itemLevel - 2 - level) >>> 31) ^ isItem;
+    misfits |= ((isItem ^ wasItem) | ((isEmpty | wasEmpty) & ((depth - 2) >>> 31))) & ~begins;
     wasItem = isItem;
+    wasEmpty = isEmpty;
   }
   return misfits === 0 ? items : -1;
 }

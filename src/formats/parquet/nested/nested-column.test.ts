@@ -216,3 +216,14 @@ test("NestedColumn reads a missing array of fixed size as DuckDB writes it", asy
     [1, 2],
   ]);
 });
+
+test.each([
+  [1, 0],
+  [0, 1],
+  [1, 1],
+])("an empty list with a second entry is refused: levels %i, %i", async (...levels) => {
+  const fields = [group("v", "OPTIONAL", 1, "LIST"), group("list", "REPEATED", 1), A];
+  const repetitions = [0, 1, 0, 0, 0];
+  const pages = [dataPage(5, [repetitions, [...levels, 0, 2, 2]], int32s(3, 4))];
+  await expect(valuesOfV(parquet(), parquetOfPages(fields, 4, [pages]))).rejects.toThrow("levels");
+});

@@ -65,7 +65,7 @@ test("the rows that a filter leaves of a clustered file are divided evenly", asy
     "sort.ts": `${late}.sortBy({ descending: "id" }).map((it) => it.id);`,
     "in/a.parquet": clusteredFile(80_000),
   });
-  const { text, result } = await folder.run({ slots: 2, splitBytes: undefined, partitions: 1 });
+  const { text, result } = await folder.run({ splitBytes: undefined as never, partitions: 1 });
   expect(text).toBe('{"odd":0,"count":16000}\n{"odd":1,"count":16000}\n');
   // Each of the two map tasks sends both groups.
   expect(result.counters.task.MAP_OUTPUT_RECORDS).toBe(4);

@@ -10,6 +10,7 @@ import { isCheapToRepeat, isHashJoin } from "../../query/physical/operators.ts";
 import type { Feed } from "../../query/physical/remaining.ts";
 import type { SampleWindow } from "../../task/task-spec.ts";
 import { fileWindows, pieceWindows } from "../input/sample-windows.ts";
+import type { SkippedRanges } from "../input/skipped-ranges.ts";
 import { firstAdder } from "../input/step-input.ts";
 import type { GraphInput } from "./graph-inputs.ts";
 
@@ -49,12 +50,25 @@ export function sortWindows(
   });
 }
 
-function windowsOfFiles({ format, files }: GraphInput, partitions: number): SampleWindow[] {
+function windowsOfFiles(
+  { format, files, skipped }: GraphInput,
+  partitions: number,
+): SampleWindow[] {
   const all = fileWindows(files, format.splittable);
   const { least, perPartition, bytesEach } = ROW_GROUP_WINDOWS;
   if (format.cutPoints === undefined || sizeOf(files) < MIB) return all;
   const bySize = Math.floor(sizeOf(files) / bytesEach);
-  return evenly(all, Math.max(least, perPartition * partitions, bySize));
+  const chosen = evenly(all, Math.max(least, perPartition * partitions, bySize));
+  return chosen.map((window) => emptyIfSkipped(window, skipped));
+}
+
+/** No record of such a window passes the filter. It keeps its place, so the sample is the same. */
+function emptyIfSkipped(window: SampleWindow, skipped: SkippedRanges): SampleWindow {
+  const own = window.split.segments[0]!;
+  if (!skipped.get(own.file)?.some(([start, end]) => start <= own.start && own.end <= end))
+    return window;
+  const segments = [{ ...own, end: own.start }];
+  return { ...window, split: { ...window.split, segments, sizeBytes: 0 } };
 }
 
 /** Whether the records of an input reach a shuffle join that a sample can reach too. */

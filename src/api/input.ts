@@ -225,7 +225,7 @@ export interface InputFormat<K, V> {
   readonly statisticsOf?: (file: InputFile) => Promise<FileStatistics>;
   /** Returns a format that may skip the records which a filter rules out. @internal */
   readonly pruning?: (filter: ScanFilter) => InputFormat<K, V>;
-  /** For such a format: some or all of what it will skip of a file, in ascending order. @internal */
+  /** For such a format: some or all of what it skips of a file, in ascending order. @internal */
   readonly skippedIn?: (file: InputFile) => Promise<readonly ByteRange[]>;
   /** Set if the format can carry columns to an output as they are stored. @internal */
   readonly verbatim?: {

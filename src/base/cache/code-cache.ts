@@ -1,13 +1,13 @@
 /**
  * Keeps the code that V8 has compiled from Sheaf's own files, so that later processes and threads
- * start without compiling it. Node's compile cache is not used: Node 20 lacks it, and it stores only
- * the top level of a file, not the functions that have run.
+ * start without compiling it. Node's compile cache is not used: Node 20 lacks it, and it stores
+ * only the top level of a file, not the functions that have run.
  *
  *     file   [the hashes of the latest uses that its code has seen, padded with zeros][V8's data]
  *
  * What always holds: the name of a cache file depends on the source text, on its path, which stacks
- * show, on the version of V8, and on the flags with which the thread has started. V8 itself compares
- * only the length of the source.
+ * show, on the version of V8, and on the flags with which the thread has started. V8 itself
+ * compares only the length of the source.
  */
 
 import { isAscii } from "node:buffer";

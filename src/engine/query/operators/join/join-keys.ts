@@ -222,13 +222,10 @@ class JoinKeys {
       // Most strings begin with a letter, and add no type.
       if (length > 0 && this.allTypes !== 0 && bytes[start]! > NINE) continue;
       if (length < 0) this.#set(row, MISSING, 0, 0, 0);
-      else
-        this.#setText(
-          row,
-          KEY_TYPE.string | (length === 0 ? KEY_TYPE.empty : 0),
-          start,
-          start + length,
-        );
+      else {
+        const types = KEY_TYPE.string | (length === 0 ? KEY_TYPE.empty : 0);
+        this.#setText(row, types, start, start + length);
+      }
     }
   }
 

@@ -103,8 +103,8 @@ export function findInRange(
 }
 
 /**
- * The same for a table with 1 more than the first row of each integer, or 0, and a last 0. It has no
- * branch, which a filtered table would often mispredict.
+ * The same for a table with 1 more than the first row of each integer, or 0, and a last 0. It has
+ * no branch, which a filtered table would often mispredict.
  */
 export function findInTable(
   { values, shift }: Numbers,

@@ -23,7 +23,7 @@ export interface AsciiMatcher {
   readonly isSeparator: boolean;
   /** V8 is faster for a longer text. */
   readonly bytesMax: number;
-  /** Whether it also takes any UTF-8, since the pattern matches only ASCII. It takes long to ask. */
+  /** Whether it also takes any UTF-8, as the pattern matches only ASCII. It is slow to ask. */
   takesAnyText(): boolean;
   /** After a match, `places` has the start and the length of each capture, as a column has them. */
   readonly matches: (bytes: DataView, start: number, end: number, places: Int32Array) => boolean;
@@ -114,7 +114,7 @@ class MatcherWriter {
     return either(body.map((terms) => terms.reduceRight((it, term) => this.#term(term, it), rest)));
   }
 
-  /** Whether no byte beyond ASCII passes a test of the code, and no such character the pattern's. */
+  /** Whether nothing beyond ASCII passes a test, as a byte in the code or in V8's own pattern. */
   matchesOnlyAscii(): boolean {
     const isNegated = (table: Uint8Array) => table.indexOf(0) === table.lastIndexOf(0);
     if (this.#flags.includes("u") || this.tables.some(isNegated)) return false;

@@ -79,9 +79,10 @@ async function skippedOf(
   files: readonly InputFile[],
 ): Promise<SkippedRanges> {
   const { pruning } = source.format;
-  const filter = pruning && mayBalance(files) ? await scanFilterOf(graph, source) : undefined;
+  if (pruning === undefined || !mayBalance(files)) return new Map();
+  const filter = await scanFilterOf(graph, source);
   const counts = { skippedRows: 0, skippedGroups: 0, groups: 0 };
-  const skippedIn = filter && pruning!({ ...filter, counts }).skippedIn;
+  const skippedIn = filter && pruning({ ...filter, counts }).skippedIn;
   return skippedIn ? await skippedRangesOf(files, skippedIn) : new Map();
 }
 

@@ -76,17 +76,21 @@ async function sampleSort(task: FlowTask, spec: SampleTaskSpec): Promise<Uint8Ar
     recordBytesMax: Number.POSITIVE_INFINITY,
     collect: (_partition, key, start, end) => sample.add(key.subarray(start, end), current),
   };
-  const wanted = Math.ceil((SORTED_RECORDS_PER_PARTITION * spec.partitions) / spec.windows.length);
-  // The stride of a stored result is chosen so that the usual number reaches its end.
-  const isUsual = wanted > WINDOW_RECORDS_MAX || spec.windows.some(isWholeSplit);
   await sampleInput(task, spec, (operator, port) => channelSink(task, operator, port, shuffle), {
     sample,
-    recordsMax: isUsual ? WINDOW_RECORDS_MAX : wanted,
+    recordsMax: sortedRecordsPerWindow(spec),
     begin(window) {
       current = window;
     },
   });
   return sample.boundaries(spec.partitions);
+}
+
+function sortedRecordsPerWindow({ windows, partitions }: SampleTaskSpec): number {
+  // With fewer, the stride of a stored result would not reach its end.
+  if (windows.some(isWholeSplit)) return WINDOW_RECORDS_MAX;
+  const wanted = Math.ceil((SORTED_RECORDS_PER_PARTITION * partitions) / windows.length);
+  return Math.min(wanted, WINDOW_RECORDS_MAX);
 }
 
 async function sampleJoins(task: FlowTask, spec: SampleTaskSpec): Promise<Uint8Array[]> {

@@ -95,6 +95,8 @@ const PAGES_MAX = 2 ** 15 - 1;
 const STEP_PAGES = 256;
 /** Kernels read and write up to this many bytes after their data. */
 const MARGIN_BYTES = 2 * READ_BEYOND_BYTES;
+/** The address 0 stands for "none", and the tables of Snappy follow. */
+const RESERVED_BYTES = 4096;
 
 let module: object | undefined;
 /** Whether the system has no address space for a memory. Asking again would take long. */
@@ -112,8 +114,7 @@ export class PageMemory {
   readonly isSwitchedOff = isSwitchedOff();
   readonly #memory: WebAssemblyMemory | undefined;
   readonly #kernel: ParquetKernel | undefined;
-  /** Nothing is at the address 0, which stands for "none". */
-  #end = MARGIN_BYTES;
+  #end = RESERVED_BYTES;
 
   constructor() {
     if (this.isSwitchedOff || isRefused) return;
@@ -143,7 +144,7 @@ export class PageMemory {
 
   /** Takes back all bytes. */
   clear(): void {
-    this.#end = MARGIN_BYTES;
+    this.#end = RESERVED_BYTES;
   }
 }
 

@@ -27,6 +27,7 @@ export {
 } from "./parquet/numbers";
 export { decodeRuns } from "./parquet/runs";
 export { gatherRows, selectCodes, selectKeys } from "./parquet/selection";
-export { compress, uncompress } from "./parquet/snappy";
+// An exported loop stays a function, which keeps its variables in registers.
+export { compress, takeAny, takeWords, uncompress } from "./parquet/snappy";
 export { structNumbers } from "./parquet/thrift";
 export { spellUuids } from "./parquet/uuids";

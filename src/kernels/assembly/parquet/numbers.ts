@@ -3,6 +3,8 @@
  * has no exact double, or is unusual in another way. JavaScript then converts them one by one.
  */
 
+import { pinned } from "../parts/pinned";
+
 const SAFE_MAX: i64 = 0x1f_ffff_ffff_ffff;
 const DAY_MS: i64 = 86_400_000;
 const DATE_DAYS_MAX: i64 = 100_000_000;
@@ -22,7 +24,30 @@ export function fromInt32(at: usize, to: usize, count: u32, isSigned: bool): boo
   return true;
 }
 
+/** Adding an integer in [-2^51, 2^51) to the bits of this double adds it to the double. */
+const SHIFTER: f64 = 6755399441055744;
+
+/** Four at a time. False if one is beyond that range, or negative although it has no sign. */
+function fromSmallInt64(at: usize, to: usize, count: u32, isSigned: bool): bool {
+  const stop = to + 8 * count;
+  const shifter = pinned(f64x2.splat(SHIFTER), stop);
+  let changed = i64x2.splat(0);
+  for (; to < stop; to += 32, at += 32) {
+    const low = i64x2.add(v128.load(at), shifter);
+    const high = i64x2.add(v128.load(at, 16), shifter);
+    v128.store(to, f64x2.sub(low, shifter));
+    v128.store(to, f64x2.sub(high, shifter), 16);
+    changed = v128.or(changed, v128.or(v128.xor(low, shifter), v128.xor(high, shifter)));
+  }
+  return !v128.any_true(i64x2.shr_u(changed, isSigned ? 52 : 51));
+}
+
 export function fromInt64(at: usize, to: usize, count: u32, isSigned: bool): bool {
+  const done = fromSmallInt64(at, to, count & ~3, isSigned) ? count & ~3 : 0;
+  return fromAnyInt64(at + 8 * done, to + 8 * done, count - done, isSigned);
+}
+
+function fromAnyInt64(at: usize, to: usize, count: u32, isSigned: bool): bool {
   const least: i64 = isSigned ? -SAFE_MAX : 0;
   for (const stop = to + 8 * count; to < stop; to += 8, at += 8) {
     const number = load<i64>(at);
@@ -100,7 +125,8 @@ function storeFine(to: usize, ms: i64, nanos: i64): bool {
 /** The milliseconds of times. Unless `mayRound` is set, microseconds are their fraction. */
 export function fromTicks(at: usize, to: usize, count: u32, perMs: u32, mayRound: bool): bool {
   // The greatest number of ticks may stand for infinity.
-  const most = min<i64>(DATE_DAYS_MAX * DAY_MS, i64.MAX_VALUE / perMs - 1) * perMs;
+  const msMax = min<i64>(DATE_DAYS_MAX * DAY_MS, i64.MAX_VALUE / perMs - 1);
+  const most = pinned(msMax * perMs, to + 8 * count);
   for (const stop = to + 8 * count; to < stop; to += 8, at += 8) {
     const ticks = load<i64>(at);
     if (!isWithin(ticks, most)) return false;
@@ -131,11 +157,14 @@ export function fromInt96(at: usize, to: usize, count: u32, mayRound: bool): boo
 export function scale(at: usize, count: u32, most: f64, factor: f64, divisor: f64): bool {
   let isBeyond = i32x4.splat(0);
   const stop = at + 8 * count;
+  const bounds = pinned(f64x2.splat(most), stop);
+  const factors = pinned(f64x2.splat(factor), stop);
+  const divisors = pinned(f64x2.splat(divisor), stop);
   store<f64>(stop, 0);
   for (; at < stop; at += 16) {
     const two = v128.load(at);
-    isBeyond = v128.or(isBeyond, f64x2.gt(f64x2.abs(two), f64x2.splat(most)));
-    v128.store(at, f64x2.div(f64x2.mul(two, f64x2.splat(factor)), f64x2.splat(divisor)));
+    isBeyond = v128.or(isBeyond, f64x2.gt(f64x2.abs(two), bounds));
+    v128.store(at, f64x2.div(f64x2.mul(two, factors), divisors));
   }
   return !v128.any_true(isBeyond);
 }

@@ -5,6 +5,8 @@
  *     [2 * groups + 1 | groups of eight numbers, from the lowest bit on]
  */
 
+import { pinned } from "../parts/pinned";
+
 /**
  * Decodes the runs in [at, end) to `total` numbers of 32 bits. Each is stored in 1 to 25 bits.
  * False if the runs end too early, or if a number is above `most`.
@@ -23,10 +25,10 @@ export function decodeRuns(
   const half = (4 * bits) >> 3;
   const lowBits = i32x4.mul(i32x4(0, 1, 2, 3), i32x4.splat(bits));
   const highBits = i32x4.add(lowBits, i32x4.splat((4 * bits) & 7));
-  const lowBytes = bytesAt(lowBits);
-  const highBytes = bytesAt(highBits);
-  const lowFactors = factorsOf(lowBits, bits);
-  const highFactors = factorsOf(highBits, bits);
+  const lowBytes = pinned(bytesAt(lowBits), limit);
+  const highBytes = pinned(bytesAt(highBits), limit);
+  const lowFactors = pinned(factorsOf(lowBits, bits), limit);
+  const highFactors = pinned(factorsOf(highBits, bits), limit);
   let greatest = i32x4.splat(0);
   while (to < limit) {
     let header: u32 = 0;

@@ -6,6 +6,12 @@
  *     1  copy      [length - 4 (3 bits), distance (11 bits)]
  *     2  copy      [length - 1 (6 bits), distance (16 bits)]
  *     3  copy      [length - 1 (6 bits), distance (32 bits)]
+ *
+ * Five tables at the start of the memory say what an element's first byte, its *tag*, means:
+ *
+ *     steps, lengths      the bytes that it takes of the input, and gives                   u8
+ *     masks, upper bits   the bits of its distance after the tag, and those within it       u32
+ *     least distances     from this distance on, one load of 16 bytes has all that it gives u32
  */
 
 import { copyBytes } from "../parts/copy-bytes";
@@ -13,51 +19,120 @@ import { copyBytes } from "../parts/copy-bytes";
 /** A longer literal has its length in bytes of its own. */
 const SHORT_LITERAL_MAX: u32 = 60;
 
+/** The tables begin after the bytes that stand for "none". */
+const STEPS: usize = 128;
+const LENGTHS: usize = STEPS + 256;
+const MASKS: usize = LENGTHS + 256;
+const UPPER_BITS: usize = MASKS + 1024;
+const LEAST_DISTANCES: usize = UPPER_BITS + 1024;
+
+/** `takeWords` pays if it takes so many bytes each time. Otherwise it rests for some input. */
+const STREAK_BYTES = 24;
+const CREDIT_MAX = 512;
+const REST_BYTES: usize = 8192;
+
+/** Where the next element goes. Each function that takes some returns the address of the next. */
+let output: usize = 0;
+
+function fillTables(): void {
+  for (let tag: u32 = 0; tag < 256; tag++) {
+    const kind = tag & 3;
+    const length = kind === 1 ? ((tag >> 2) & 7) + 4 : (tag >> 2) + 1;
+    const isShort = kind !== 3 && length <= 16;
+    store<u8>(tag, 1 + (kind === 0 ? length : kind === 3 ? 4 : kind), STEPS);
+    store<u8>(tag, length, LENGTHS);
+    store<u32>(4 * tag, (1 << (8 * kind)) - 1, MASKS);
+    store<u32>(4 * tag, kind === 1 ? (tag >> 5) << 8 : 0, UPPER_BITS);
+    store<u32>(4 * tag, !isShort ? u32.MAX_VALUE : kind === 0 ? 0 : length, LEAST_DISTANCES);
+  }
+}
+
+/** For the kinds 0 to 2. `next` has the bytes after the tag. A literal has the distance 0. */
+function distanceOf(tag: u32, next: u32): u32 {
+  return (next & load<u32>(4 * tag, MASKS)) | load<u32>(4 * tag, UPPER_BITS);
+}
+
 /** Decompresses [at, end) to [start, limit). False if the data is damaged, or has another size. */
 export function uncompress(at: usize, end: usize, start: usize, limit: usize): bool {
+  if (load<u8>(STEPS) === 0) fillTables();
   while (at < end && load<u8>(at++) >= 0x80) {}
-  let to = start;
+  output = start;
+  let credit = CREDIT_MAX;
   while (at < end) {
-    const word = load<u32>(at);
-    const kind = word & 3;
-    let length: u32 = ((word & 0xff) >> 2) + 1;
-    if (kind === 0) {
-      at++;
-      if (length <= 16) {
-        v128.store(to, v128.load(at));
-      } else {
-        if (length > SHORT_LITERAL_MAX) {
-          const bytes = length - SHORT_LITERAL_MAX;
-          length = (load<u32>(at) & (u32.MAX_VALUE >> (32 - 8 * bytes))) + 1;
-          at += bytes;
-        }
-        if (at > end || length - 1 >= end - at || length > limit - to) return false;
-        copyBytes(at, length, to);
-      }
-      at += length;
+    const before = output;
+    at = takeWords(at, end, start, limit);
+    credit = min(credit + <i32>(output - before) - STREAK_BYTES, CREDIT_MAX);
+    at = takeAny(at, min(end, at + (credit < 0 ? REST_BYTES : 1)), end, start, limit);
+    if (credit < 0) credit = CREDIT_MAX >> 2;
+  }
+  return output === limit && at === end;
+}
+
+/**
+ * Takes 8-byte values that are a literal of 1 to 4 bytes and a copy, as most 64-bit numbers are.
+ * One load has both elements, and a later copy need not wait for two stores.
+ */
+export function takeWords(at: usize, end: usize, start: usize, limit: usize): usize {
+  let to = output;
+  while (at < end) {
+    const both = load<u64>(at);
+    if ((<u32>both & 0xf3) !== 0) break;
+    const bits = 2 * (<u32>both & 0xc) + 8;
+    const copy = <u32>((both >> 8) >> bits);
+    const tag = copy & 0xff;
+    const distance = inline.always(distanceOf(tag, copy >> 8));
+    if (8 * <u32>load<u8>(tag, LENGTHS) + bits !== 64) break;
+    if (distance < load<u32>(4 * tag, LEAST_DISTANCES)) break;
+    if (<i32>((distance - 8) | (to - start - distance) | (limit - 8 - to)) < 0) break;
+    const literal = both >> 8;
+    store<u64>(to, literal ^ ((literal ^ load<u64>(to - distance)) & (u64.MAX_VALUE << bits)));
+    to += 8;
+    at += (bits >> 3) + 2 + (copy & 3);
+  }
+  output = to;
+  return at;
+}
+
+const DAMAGED: usize = usize.MAX_VALUE;
+
+/** Takes the elements that begin before `stop`. */
+export function takeAny(at: usize, stop: usize, end: usize, start: usize, limit: usize): usize {
+  let to = output;
+  while (at < stop) {
+    const tag: u32 = load<u8>(at);
+    const next = load<u32>(at, 1);
+    let distance = inline.always(distanceOf(tag, next));
+    let length: u32 = load<u8>(tag, LENGTHS);
+    let step: u32 = load<u8>(tag, STEPS);
+    if (distance >= load<u32>(4 * tag, LEAST_DISTANCES)) {
+      // Short literals and copies take the same steps, since their order cannot be predicted.
+      if (distance > to - start) return DAMAGED;
+      v128.store(to, v128.load(select<usize>(to - distance, at + 1, distance)));
+    } else if ((tag & 3) === 0) {
+      const bytes = max(length, SHORT_LITERAL_MAX) - SHORT_LITERAL_MAX;
+      if (bytes > 0) length = (next & (u32.MAX_VALUE >> (32 - 8 * bytes))) + 1;
+      at += 1 + bytes;
+      if (at > end || length - 1 >= end - at || length > limit - to) return DAMAGED;
+      inline.always(copyBytes(at, length, to));
+      step = length;
     } else {
-      const isNear = kind === 1;
-      const low = (word >> 8) & 0xffff;
-      let distance = select<u32>(((word & 0xe0) << 3) | (low & 0xff), low, isNear);
-      length = select<u32>(((word >> 2) & 7) + 4, length, isNear);
-      if (kind === 3) distance = load<u32>(at++, 1);
-      at += kind + 1;
-      if (distance - 1 >= to - start) return false;
+      if ((tag & 3) === 3) distance = next;
+      if (distance - 1 >= to - start) return DAMAGED;
       repeat(to - distance, length, to);
     }
+    at += step;
     // No element writes more than 64 bytes before this check.
     to += length;
-    if (to > limit) return false;
+    if (to > limit) return DAMAGED;
   }
-  return to === limit && at === end;
+  output = to;
+  return at;
 }
 
 /** Copies at most 64 bytes. They may overlap their copy, and are then repeated. */
 function repeat(from: usize, length: u32, to: usize): void {
   const distance = to - from;
-  if (length <= 8 && distance >= length) {
-    store<u64>(to, load<u64>(from));
-  } else if (distance >= min<u32>(length, 16)) {
+  if (distance >= 16) {
     v128.store(to, v128.load(from));
     for (let i: u32 = 16; i < length; i += 16) v128.store(to + i, v128.load(from + i));
   } else if (distance >= 8) {

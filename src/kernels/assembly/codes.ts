@@ -8,6 +8,8 @@
  *     entries   for each of these rows, the address of its entry                          u32
  */
 
+import { pinned } from "./parts/pinned";
+
 /** Added to a double below 2^51, it leaves the nearest integer in the low bits. */
 const SHIFTER: f64 = 6755399441055744;
 const ASKED = 1;
@@ -20,10 +22,8 @@ export let touched: u32 = 0;
  * the least and the greatest factor to `room`.
  */
 export function rangeOf(count: usize, rows: usize, values: usize, unit: f64, room: usize): bool {
-  // V8 would build a constant anew in each turn.
-  store<f64>(room, SHIFTER);
-  const shifter = load<f64>(room);
-  const inverse = 1 / unit;
+  const shifter = pinned(SHIFTER, room);
+  const inverse = pinned(1 / unit, room);
   let least = i32.MAX_VALUE;
   let most = i32.MIN_VALUE;
   for (const stop = rows + (count << 2); rows < stop; rows += 4) {
@@ -51,8 +51,10 @@ export function addNumbers(
   unit: f64,
   least: f64,
 ): void {
-  const shifter = SHIFTER + 1 - least;
-  const inverse = 1 / unit;
+  const firstCodes = load<u64>(codes);
+  const shifter = pinned(SHIFTER + 1 - least, codes);
+  const inverse = pinned(1 / unit, codes);
+  store<u64>(codes, firstCodes);
   for (let i: usize = 0; i < count << 2; i += 4) {
     const value = load<f64>(values + (load<u32>(rows + i) << 3));
     if (Number.isNaN(value)) continue;

@@ -11,6 +11,7 @@
  */
 
 import { copyBytes } from "./parts/copy-bytes";
+import { pinned } from "./parts/pinned";
 
 const END = 0;
 const SLOTS = 4;
@@ -35,10 +36,9 @@ function maskOf(length: usize, lanes: v128): v128 {
   return i8x16.lt_s(lanes, i8x16.splat(length as i8));
 }
 
-/** 0 to 15. V8 would build a constant vector anew at each use, so it is loaded from `room`. */
+/** 0 to 15, which it also leaves at `room`. */
 function lanesBy(room: usize): v128 {
-  v128.store(room, i8x16(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15));
-  return v128.load(room);
+  return pinned(i8x16(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15), room);
 }
 
 function hashOfShort(bytes: v128, length: usize): u32 {

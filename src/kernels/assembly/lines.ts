@@ -9,6 +9,7 @@
 import { copyBytes } from "./parts/copy-bytes";
 import { writeDecimal, writeInteger, writeNanos, writeTime } from "./parts/digits";
 import { copyJson, ROOM_BYTES } from "./parts/json-copy";
+import { pinned } from "./parts/pinned";
 
 const KIND = 0;
 const BEFORE = 4;
@@ -74,13 +75,9 @@ export function write(
   missingBytes: usize,
 ): usize {
   const isJson = separator < 0;
-  // V8 would build each vector anew at each use, unless it comes from memory.
-  v128.store(limit - 48, i8x16.splat(QUOTE as i8));
-  v128.store(limit - 32, i8x16.splat((isJson ? BACKSLASH : separator) as i8));
-  v128.store(limit - 16, i8x16.splat((BLANK - 1) as i8));
-  const quotes = v128.load(limit - 48);
-  const signs = v128.load(limit - 32);
-  const controls = v128.load(limit - 16);
+  const quotes = pinned(i8x16.splat(QUOTE as i8), limit - 16);
+  const signs = pinned(i8x16.splat((isJson ? BACKSLASH : separator) as i8), limit - 16);
+  const controls = pinned(i8x16.splat((BLANK - 1) as i8), limit - 16);
   let row = load<u32>(rows);
   for (;;) {
     const kind = load<i32>(cell, KIND);

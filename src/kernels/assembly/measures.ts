@@ -20,6 +20,7 @@ import {
   writeNumberKey,
   writeTextKey,
 } from "./parts/keys";
+import { pinned } from "./parts/pinned";
 import {
   DATE,
   FALSE,
@@ -87,12 +88,25 @@ export function sum(
   values: usize,
   rests: usize,
 ): usize {
-  // V8 would build a constant anew in each turn.
-  store<f64>(rests, ADDEND_MAX);
-  store<f64>(rests, 1, 8);
-  const addendMax = load<f64>(rests);
-  const one = load<f64>(rests, 8);
-  for (let i: usize = 0; i < size << 2; i += 4) {
+  const addendMax = pinned(ADDEND_MAX, rests);
+  const one = pinned<f64>(1, rests);
+  let i: usize = 0;
+  // Integers and the digits of decimals lose nothing, which is quicker to check than to compute.
+  for (; i < size << 2; i += 4) {
+    const at = load<u32>(entries + i) + offset;
+    const value = valueAt(values, rows + i);
+    if (!(abs(value) <= addendMax)) {
+      if (Number.isNaN(value)) continue;
+      break;
+    }
+    const old = load<f64>(at, 8);
+    const total = old + value;
+    if (total - old !== value) break;
+    if (total - value !== old) break;
+    store<f64>(at, total, 8);
+    store<f64>(at, load<f64>(at) + one);
+  }
+  for (; i < size << 2; i += 4) {
     const at = load<u32>(entries + i) + offset;
     let rest = valueAt(values, rows + i);
     if (abs(rest) <= addendMax) rest = inline.always(addTo(at + 16, addTo(at + 8, rest)));

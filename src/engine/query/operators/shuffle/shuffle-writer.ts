@@ -145,7 +145,7 @@ export class ChannelWriter {
     const shuffle = this.#shuffle;
     const bytes = memory.scratch;
     const hasGroups = words[LIST.groupEnds / 4]! - words[LIST.starts / 4]! > this.#channelEnd;
-    const partitions = hasGroups ? shuffle.spec.partitions : 1;
+    const partitions = hasGroups && this.#byRange === undefined ? shuffle.spec.partitions : 1;
     const longest = functions.endRecords(
       count,
       LIST.starts,

@@ -32,6 +32,8 @@ export const SORT_SCRATCH: Scratch = area(256);
 export const PARTITIONS_SCRATCH: Scratch = area(Math.ceil((PARTITIONS_MAX * 8) / PAGE) * 64);
 export const RUN_SCRATCH: Scratch = area(1024);
 export const CHECKSUM_SCRATCH: Scratch = area(64);
+/** A piece of a block that lies outside of this memory. */
+export const CHECKSUM_COPY_SCRATCH: Scratch = area(128);
 export const MERGE_SCRATCH: Scratch = area(512);
 export const FOLD_SCRATCH: Scratch = area(64);
 export const SEARCH_SCRATCH: Scratch = area(256);
@@ -47,6 +49,9 @@ export const ROWS_SCRATCH: Scratch = area(1024);
 /** Columns that a reader has outside of this memory; dictionaries come last. */
 export const COLUMNS_SCRATCH: Scratch = area(16384);
 export const DICTIONARIES_SCRATCH: Scratch = area(8192);
+/** The copies of `staging.ts`: arrays for one call, and the tables of joins. */
+export const STAGED_ARRAYS_SCRATCH: Scratch = area(8192 + 1024);
+export const STAGED_TABLES_SCRATCH: Scratch = area(4096);
 /** The packs of a hash shuffle, one for each bucket. */
 export const PACKS_SCRATCH: Scratch = area(8192 + 192);
 /** Three lists with a number for each record that a reduce task has in memory. */

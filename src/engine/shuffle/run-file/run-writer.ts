@@ -306,7 +306,7 @@ export class RunWriter {
     let checksum = crc32(lengths);
     // Not for empty data, for which Node returns 0 instead of the previous checksum.
     if (key.length > 0) checksum = crc32(key, checksum);
-    if (value.length > 0) checksum = crc32(value, checksum);
+    if (value.length > 0) checksum = checksumOfBlock(value, checksum);
     buffer.writeUInt32LE(checksum, this.#blockStart + 4);
     this.#recordBlockSize(BLOCK_HEADER_BYTES + payloadBytes);
     this.#flush(position);

@@ -8,6 +8,7 @@ import {
   withoutNull,
 } from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { Staging, spanOf } from "../../../../kernels/staging.ts";
 import { EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import type { Cast } from "../../physical/operators.ts";
 import { converterOf } from "../../physical/schema/casts.ts";
@@ -62,6 +63,18 @@ const ROUNDER = 1.5 * 2 ** 52;
 
 /** False if a value has more digits than the scale or a number allows. */
 function unscale(from: Float64Array, rows: Int32Array, factor: number, to: Float64Array): boolean {
+  const staging = Staging.ofRows(rows);
+  if (staging === undefined) return unscaleRows(from, rows, factor, to);
+  const span = spanOf(from, rows);
+  const at = staging.put(span);
+  // The kernel also takes the values between the rows, which may be anything.
+  if (!staging.kernel.unscale(at, span.length, factor)) return unscaleRows(from, rows, factor, to);
+  staging.get(at, spanOf(to, rows));
+  noteFastPath("staged digits", rows.length);
+  return true;
+}
+
+function unscaleRows(from: Float64Array, rows: Int32Array, factor: number, to: Float64Array) {
   for (let i = 0; i < rows.length; i++) {
     const row = rows[i]!;
     const value = from[row]!;

@@ -8,6 +8,8 @@ import type { TextColumn } from "../../../../api/batch.ts";
 import { viewOf } from "../../../../base/bytes/byte-views.ts";
 import { copyBytes } from "../../../../base/bytes/copy-bytes.ts";
 import { ownCopy } from "../../../../base/compiled.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { Staging, spanOf } from "../../../../kernels/staging.ts";
 
 /** Kernels and `copyTexts` read and write so many bytes at a time, also beyond their data. */
 export const SPARE_BYTES = 16;
@@ -19,7 +21,20 @@ type Gather<From, To> = (from: From, indices: Int32Array, rows: Int32Array, to: 
 export const gatherInts: Gather<Int32Array, Int32Array> = ownCopy("ints", gather);
 export const gatherShorts: Gather<Uint16Array, Int32Array> = ownCopy("shorts", gather);
 export const gatherDoubles: Gather<Float64Array, Float64Array> = ownCopy("doubles", gather);
-export const gatherWidened: Gather<Int32Array, Float64Array> = ownCopy("widened", gather);
+const widenEach: Gather<Int32Array, Float64Array> = ownCopy("widened", gather);
+
+/** `from` must never change. */
+export const gatherWidened: Gather<Int32Array, Float64Array> = (from, indices, rows, to) => {
+  const staging = Staging.ofRows(rows);
+  const table = staging?.putTable(from, rows.length);
+  if (staging === undefined || table === undefined) return widenEach(from, indices, rows, to);
+  const [first, results] = [rows[0]!, spanOf(to, rows)];
+  const indicesAt = staging.put(spanOf(indices, rows)) - 4 * first;
+  const resultsAt = staging.reserveSpan(results, rows);
+  staging.kernel.gather(staging.put(rows), rows.length, table, indicesAt, resultsAt - 8 * first);
+  staging.get(resultsAt, results);
+  noteFastPath("staged gather", rows.length);
+};
 
 /** With four rows in a turn, more cache misses overlap, which halves the time. */
 function gather(

@@ -6,12 +6,48 @@
  */
 
 import { mixHash } from "../../../../base/bytes/hash.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { Staging } from "../../../../kernels/staging.ts";
 import { BUCKET_BITS_MIN } from "../shuffle/buckets.ts";
 import { INTEGER, type JoinKeys } from "./join-keys.ts";
+
 /** Its highest bits are the bucket. */
 export function bucketHashOf(keys: JoinKeys, row: number): number {
   // The hash is multiplied, because the tables in a bucket use its bits too.
   if (keys.forms[row] !== INTEGER) return Math.imul(keys.hashAt(row), 0x7feb352d);
   const low = keys.lows[row]!;
   return mixHash(low >> BUCKET_BITS_MIN) ^ (low << (32 - BUCKET_BITS_MIN));
+}
+
+/** Fills `buckets` with those of the first keys. */
+export function findBuckets(keys: JoinKeys, bits: number, buckets: Int32Array): void {
+  const { length } = buckets;
+  const staging = keys.areIntegers ? Staging.begin(length, 0) : undefined;
+  if (staging === undefined) {
+    for (let row = 0; row < length; row++) buckets[row] = bucketHashOf(keys, row) >>> (32 - bits);
+    return;
+  }
+  const at = staging.put(keys.lows.subarray(0, length));
+  staging.kernel.toBuckets(at, length, bits, BUCKET_BITS_MIN);
+  staging.get(at, buckets);
+  noteFastPath("staged buckets", length);
+}
+
+/**
+ * Replaces the bucket of each row by its index after a stable sort. `ends` has a zero for each
+ * bucket and one more, and gets the index at which each bucket ends.
+ */
+export function toTargets(buckets: Int32Array, ends: Int32Array): void {
+  const staging = Staging.begin(buckets.length, buckets.byteLength + ends.byteLength);
+  if (staging === undefined) {
+    for (let row = 0; row < buckets.length; row++) ends[buckets[row]! + 1]!++;
+    for (let bucket = 1; bucket < ends.length; bucket++) ends[bucket]! += ends[bucket - 1]!;
+    for (let row = 0; row < buckets.length; row++) buckets[row] = ends[buckets[row]!]!++;
+    return;
+  }
+  const [bucketsAt, endsAt] = [staging.put(buckets), staging.put(ends)];
+  staging.kernel.toTargets(bucketsAt, buckets.length, endsAt, ends.length);
+  staging.get(bucketsAt, buckets);
+  staging.get(endsAt, ends);
+  noteFastPath("staged targets", buckets.length);
 }

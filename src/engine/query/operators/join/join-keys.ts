@@ -28,6 +28,7 @@ import {
   scalarKindOf,
 } from "../batches/columns.ts";
 import { copyTexts, SPARE_BYTES } from "../batches/gather.ts";
+import { narrowRows } from "../batches/integers.ts";
 import { RowBytes } from "../batches/row-bytes.ts";
 import { orderedKeyParts } from "../batches/row-parts.ts";
 import { writeOrderedKey } from "../encoding/keys.ts";
@@ -162,7 +163,7 @@ class JoinKeys {
   }
 
   #setNumbers(values: Float64Array, rows: Int32Array): void {
-    this.areIntegers = toIntegers(values, rows, this.lows);
+    this.areIntegers = narrowRows(values, rows, this.lows);
     if (this.areIntegers) {
       this.highs.fill(0, rows[0], rows.at(-1)! + 1);
       this.#setAll(rows, INTEGER, KEY_TYPE.number);
@@ -243,7 +244,7 @@ class JoinKeys {
     const isNumeric = (part: Column) => /^(number|bigint)$/.test(scalarKindOf(part)!);
     const mayBePair = parts.length === 2 && parts.every(isNumeric);
     if (mayBePair && a?.kind === "number" && b?.kind === "number") {
-      if (toIntegers(a.values, rows, this.lows) && toIntegers(b.values, rows, this.highs)) {
+      if (narrowRows(a.values, rows, this.lows) && narrowRows(b.values, rows, this.highs)) {
         this.#setAll(rows, PAIR, KEY_TYPE.array | KEY_TYPE.number);
         return true;
       }
@@ -334,14 +335,4 @@ export const joinKeys: JoinKeys = new JoinKeys();
 /** `readInt32LE` without its checks. */
 function wordAt(bytes: Uint8Array, at: number): number {
   return bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
-}
-
-function toIntegers(values: Float64Array, rows: Int32Array, to: Int32Array): boolean {
-  for (let i = 0; i < rows.length; i++) {
-    const row = rows[i]!;
-    const integer = values[row]! | 0;
-    if (integer !== values[row]) return false;
-    to[row] = integer;
-  }
-  return true;
 }

@@ -5,13 +5,18 @@
  */
 
 import { grown } from "../../../../base/bytes/key-table.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { Staging, spanOf } from "../../../../kernels/staging.ts";
 import { INTEGER, INVALID, type JoinKeys, MISSING } from "./join-keys.ts";
+import { rangeOf } from "./key-ranks.ts";
 import { KEY_TYPE } from "./key-types.ts";
 
 /** The bitmap may reach 8 MiB, and 32 MiB for many keys. */
 const [BITMAP_BITS_MIN, BITMAP_BITS_MAX, BITMAP_BITS_PER_KEY] = [2 ** 26, 2 ** 28, 1024];
 /** The Bloom filter has at least 16 bits for each key, up to 16 MiB. */
 const BLOOM_WORDS_MAX = 2 ** 22;
+/** To copy more words of the bitmap for each key would take longer than a loop. */
+const STAGED_WORDS_PER_KEY = 16;
 
 export class KeyFilter {
   readonly #bitmapBits: number;
@@ -32,12 +37,12 @@ export class KeyFilter {
   add(keys: JoinKeys, rows: Int32Array): void {
     const { forms, lows } = keys;
     this.#types |= keys.allTypes;
+    if (keys.areIntegers && this.#addStaged(lows, rows)) return;
     for (let i = 0; i < rows.length; i++) {
       const row = rows[i]!;
       const low = lows[row]!;
       if (forms[row] === INTEGER && low >>> 0 < this.#bitmapBits) {
-        if (low >> 5 >= this.#bitmap.length)
-          this.#bitmap = grown(this.#bitmap, 1 << (27 - Math.clz32(low)));
+        if (low >> 5 >= this.#bitmap.length) this.#growFor(low);
         this.#bitmap[low >> 5]! |= 1 << low;
       } else if (forms[row]! >= INTEGER) {
         const hash = keys.hashAt(row);
@@ -52,6 +57,28 @@ export class KeyFilter {
         this.#bloom[hash & (this.#bloomWords - 1)]! |= maskOf(hash);
       }
     }
+  }
+
+  /** False unless a kernel has added all of these integers to the bitmap. */
+  #addStaged(all: Int32Array, rows: Int32Array): boolean {
+    const [lows, count] = [spanOf(all, rows), rows.length];
+    const staging = lows.length === count ? Staging.ofRows(rows) : undefined;
+    if (staging === undefined) return false;
+    const { least, size } = rangeOf({ count, lows, others: undefined });
+    const most = least + size - 1;
+    if (least < 0 || most >= this.#bitmapBits || size > 32 * STAGED_WORDS_PER_KEY * count)
+      return false;
+    if (most >> 5 >= this.#bitmap.length) this.#growFor(most);
+    const words = this.#bitmap.subarray(least >> 5, (most >> 5) + 1);
+    const at = staging.put(words);
+    staging.kernel.markKeys(staging.put(lows), count, least & ~31, at);
+    staging.get(at, words);
+    noteFastPath("staged filter", count);
+    return true;
+  }
+
+  #growFor(key: number): void {
+    this.#bitmap = grown(this.#bitmap, 1 << (27 - Math.clz32(key)));
   }
 
   /** Invalid keys pass, and so do those of another type, so that the join can report them. */

@@ -12,9 +12,7 @@ import { INTEGER, type JoinKeys, joinKeys, TEXT } from "./join-keys.ts";
 import { hintsOf, selectHinted } from "./key-hints.ts";
 import {
   countBits,
-  findInRange,
-  findInTable,
-  findRanks,
+  findKeys,
   type IntegerRange,
   integersOf,
   type Numbers,
@@ -287,13 +285,9 @@ export class KeyIndex {
     matched: Int32Array,
   ): number | undefined {
     if (this.#range === undefined) return undefined;
-    const [bitmap, heads, { least, size }] = [this.#bitmap, this.#heads, this.#range];
-    if (bitmap === undefined)
-      return heads === NONE
-        ? findInRange(values, rows, least, size, firsts, matched)
-        : findInTable(values, rows, least, heads, firsts, matched);
-    const count = findRanks(values, rows, least, bitmap, firsts, matched);
-    if (heads !== NONE) toHeads(heads, matched, count, firsts);
+    const [bitmap, heads] = [this.#bitmap, this.#heads === NONE ? undefined : this.#heads];
+    const count = findKeys({ range: this.#range, bitmap, heads }, values, rows, firsts, matched);
+    if (bitmap && heads) toHeads(heads, matched, count, firsts);
     return count;
   }
 }

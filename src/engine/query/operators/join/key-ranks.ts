@@ -5,6 +5,8 @@
  */
 
 import { BATCH_ROWS_MAX } from "../../../../api/batch.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { Staging, spanOf } from "../../../../kernels/staging.ts";
 import { INTEGER, joinKeys } from "./join-keys.ts";
 
 /** Keys as a column has them. An integer counts without its lowest `shift` bits. */
@@ -30,6 +32,13 @@ export interface IntegerRange {
 }
 
 export function rangeOf({ count, lows, others }: TableKeys): IntegerRange {
+  const staging = others ? undefined : Staging.begin(count, 4 * count);
+  if (staging !== undefined) {
+    const [at, ends] = [staging.put(lows.subarray(0, count)), new Int32Array(2)];
+    const isAscending = staging.kernel.rangeOf(at, count, at) !== 0;
+    staging.get(at, ends);
+    return { least: ends[0]!, size: ends[1]! - ends[0]! + 1, isAscending };
+  }
   let least = 2 ** 31 - 1;
   let most = -(2 ** 31);
   let ascending = 0;
@@ -49,6 +58,13 @@ export function setBits(
   { count, lows, others }: TableKeys,
   least: number,
 ): void {
+  const staging = others ? undefined : Staging.begin(count, 4 * count + bitmap.byteLength);
+  if (staging !== undefined) {
+    const to = staging.put(bitmap);
+    staging.kernel.setBits(staging.put(lows.subarray(0, count)), count, least, to);
+    noteFastPath("staged index", count);
+    return staging.get(to, bitmap);
+  }
   for (let row = count - 1; row >= 0; row--) {
     if (others !== undefined && others[2 * row] !== 0) continue;
     const bit = lows[row]! - least;
@@ -80,8 +96,43 @@ export function integersOf(rows: Int32Array): Numbers {
   return { values: integers, shift: 0 };
 }
 
-/** Sets `ranks[row]`, or -1, and lists the rows that have one. All `size` integers are keys. */
-export function findInRange(
+/** Without a bitmap and heads, all integers of the range are keys. */
+export interface RankIndex {
+  readonly range: IntegerRange;
+  readonly bitmap: Int32Array | undefined;
+  /** See `findInTable`. Used only without a bitmap. */
+  readonly heads: Int32Array | undefined;
+}
+
+/** Sets `ranks[row]`, or -1. Lists the rows that have one in `matched`, and returns how many. */
+export function findKeys(
+  { range: { least, size }, bitmap, heads }: RankIndex,
+  keys: Numbers,
+  rows: Int32Array,
+  ranks: Int32Array,
+  matched: Int32Array,
+): number {
+  const [staging, table] = [Staging.ofRows(rows), bitmap ?? heads];
+  const tableAt = table === undefined ? 0 : staging?.putTable(table, rows.length);
+  if (staging === undefined || tableAt === undefined) {
+    if (bitmap) return findRanks(keys, rows, least, bitmap, ranks, matched);
+    if (heads) return findInTable(keys, rows, least, heads, ranks, matched);
+    return findInRange(keys, rows, least, size, ranks, matched);
+  }
+  const [{ kernel }, first, found] = [staging, rows[0]!, spanOf(ranks, rows)];
+  const find = bitmap ? kernel.findRanks : heads ? kernel.findInTable : kernel.findInRange;
+  const [rowsAt, foundAt] = [staging.put(rows), staging.reserveSpan(found, rows)];
+  const keysAt = staging.put(spanOf(keys.values, rows)) - 8 * first;
+  const ranksAt = foundAt - 4 * first;
+  const count = find(rowsAt, rows.length, keysAt, ranksAt, keys.shift, least, size, tableAt);
+  if (count < rows.length) kernel.keepMatched(rowsAt, rows.length, ranksAt);
+  staging.get(foundAt, found);
+  staging.get(rowsAt, matched.subarray(0, count));
+  noteFastPath("staged probes", rows.length);
+  return count;
+}
+
+function findInRange(
   { values, shift }: Numbers,
   rows: Int32Array,
   least: number,
@@ -103,10 +154,10 @@ export function findInRange(
 }
 
 /**
- * The same for a table with 1 more than the first row of each integer, or 0, and a last 0. It has
+ * `heads` has 1 more than the first row of each integer, or 0, and a last 0. It has
  * no branch, which a filtered table would often mispredict.
  */
-export function findInTable(
+function findInTable(
   { values, shift }: Numbers,
   rows: Int32Array,
   least: number,
@@ -129,8 +180,7 @@ export function findInTable(
   return count;
 }
 
-/** The same for the keys of a bitmap. */
-export function findRanks(
+function findRanks(
   { values, shift }: Numbers,
   rows: Int32Array,
   least: number,

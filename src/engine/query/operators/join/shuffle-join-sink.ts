@@ -23,7 +23,7 @@ import { writeChunk } from "../vectors/chunks.ts";
 import { Projector } from "../vectors/projector.ts";
 import { RowBuffer } from "../vectors/row-buffer.ts";
 import type { Vector } from "../vectors/vector.ts";
-import { bucketHashOf } from "./bucket-keys.ts";
+import { findBuckets, toTargets } from "./bucket-keys.ts";
 import { type HotKey, hotKeysOf } from "./hot-keys.ts";
 import { type JoinKeys, joinKeys, MISSING } from "./join-keys.ts";
 import { keepsUnmatched } from "./join-table.ts";
@@ -145,10 +145,9 @@ class Sender {
     for (let start = 0; start < length; start += BATCH_ROWS_MAX) {
       const end = Math.min(length, start + BATCH_ROWS_MAX);
       const keys = joinKeys.ofColumn(entries.field(0).slice(start, end), rowRange(0, end - start));
-      findBuckets(keys, bits, buckets.subarray(start, end), ends);
-      if (slices > 0) this.#findSlices(keys, buckets.subarray(start, end), ends);
+      findBuckets(keys, bits, buckets.subarray(start, end));
+      if (slices > 0) this.#findSlices(keys, buckets.subarray(start, end), ends.length - 2);
     }
-    for (let bucket = 1; bucket < ends.length; bucket++) ends[bucket]! += ends[bucket - 1]!;
     toTargets(buckets, ends);
     entries.scatter(buckets);
     const bytesMax = CHUNK_BYTES_MAX + Buffer.byteLength(JSON.stringify(entries.layout));
@@ -186,7 +185,7 @@ class Sender {
   }
 
   /** Moves the rows of hot keys out of their buckets. Rows that are copied wait in slice 0. */
-  #findSlices(keys: JoinKeys, buckets: Int32Array, sizes: Int32Array): void {
+  #findSlices(keys: JoinKeys, buckets: Int32Array, unsent: number): void {
     const [first, next, hotIn] = [1 << this.#bits, this.#next, this.#hotIn];
     for (let row = 0; row < buckets.length; row++) {
       const hot = matchIn(hotIn[buckets[row]!], keys, row);
@@ -195,9 +194,7 @@ class Sender {
       const home = first + hot.slicesBefore;
       if (this.#deals(hot)) next[hot.index] = bucket + 1 < home + hot.slices ? bucket + 1 : home;
       // One right row is enough to show that a key exists.
-      else if (this.#isFilter) next[hot.index] = sizes.length - 2;
-      sizes[buckets[row]! + 1]!--;
-      sizes[bucket + 1]!++;
+      else if (this.#isFilter) next[hot.index] = unsent;
       buckets[row] = bucket;
     }
   }
@@ -207,17 +204,4 @@ function matchIn(all: HotKey[] | undefined, keys: JoinKeys, row: number): HotKey
   if (all === undefined) return undefined;
   for (let i = 0; i < all.length; i++) if (keys.equals(row, all[i]!.key)) return all[i];
   return undefined;
-}
-
-function findBuckets(keys: JoinKeys, bits: number, buckets: Int32Array, sizes: Int32Array): void {
-  for (let row = 0; row < buckets.length; row++) {
-    const bucket = bucketHashOf(keys, row) >>> (32 - bits);
-    buckets[row] = bucket;
-    sizes[bucket + 1]!++;
-  }
-}
-
-/** Replaces the bucket of each row by its index after a stable sort. */
-function toTargets(buckets: Int32Array, starts: Int32Array): void {
-  for (let row = 0; row < buckets.length; row++) buckets[row] = starts[buckets[row]!]!++;
 }

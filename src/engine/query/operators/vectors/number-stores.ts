@@ -13,6 +13,7 @@ import { dateAt } from "../../../../base/fine-date.ts";
 import { Decimal, EXACT_DIGITS } from "../../../../types/decimal.ts";
 import { timeOf } from "../batches/column-values.ts";
 import { gatherDoubles, gatherWidened } from "../batches/gather.ts";
+import { narrow } from "../batches/integers.ts";
 import {
   type Budget,
   CACHED_VALUES_MAX,
@@ -117,9 +118,12 @@ export class NumberStore implements Store {
 
   encode(start: number, end: number, to: ByteWriter): void {
     const values = this.#values.subarray(start, end);
-    const form = narrow(values, integers) ? INTEGERS : pack(values, doubles);
-    to.writeByte(form);
-    writeArray(to, doubles, (form === INTEGERS ? 4 : 8) * values.length);
+    if (narrow(values, integers)) {
+      to.writeByte(INTEGERS);
+      return writeArray(to, integers, 4 * values.length);
+    }
+    to.writeByte(this.#isNullable ? pack(values, doubles) : DOUBLES);
+    writeArray(to, this.#isNullable ? doubles : values, values.byteLength);
   }
 
   decode(from: ByteReader, count: number): void {
@@ -173,15 +177,6 @@ export class DecimalStore extends NumberStore {
 
 function copyRows(from: Float64Array, rows: Int32Array, to: Float64Array, start: number): void {
   for (let i = 0; i < rows.length; i++) to[start + i] = from[rows[i]!]!;
-}
-
-function narrow(from: Float64Array, to: Int32Array): boolean {
-  for (let i = 0; i < from.length; i++) {
-    const value = from[i]!;
-    if ((value | 0) !== value || (value === 0 && 1 / value < 0)) return false;
-    to[i] = value;
-  }
-  return true;
 }
 
 /** Gives each NaN the same bits. */

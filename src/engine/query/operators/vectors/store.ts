@@ -4,6 +4,8 @@ import { BATCH_ROWS_MAX, type Column } from "../../../../api/batch.ts";
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { bytesOf, copyBytes } from "../../../../base/bytes/copy-bytes.ts";
 import { zeros } from "../../../../base/bytes/key-table.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { Staging } from "../../../../kernels/staging.ts";
 import { keepSpare, takeSpare } from "./spare-buffers.ts";
 
 /** The type of a store, as a chunk's header has it. */
@@ -141,12 +143,24 @@ export function readArray(from: ByteReader, array: ArrayBufferView, bytes: numbe
   from.position += copyBytes(from.bytes, from.position, from.position + bytes, bytesOf(array), 0);
 }
 
+/** The copies of so many values stay in the processor's caches. */
+const SCATTERED_MAX = 8192;
 let spare = new Int32Array(0);
 
 /** `Store.scatter` for values of 8 bytes. It reads them in order, which spares cache misses. */
 export function scatterWords({ buffer }: ArrayBufferView, targets: Int32Array): void {
   const words = new Int32Array(buffer, 0, 2 * targets.length);
-  scatterPairs(copyOf(words), targets, words);
+  const staging = Staging.begin(targets.length, words.byteLength);
+  if (staging === undefined) return scatterPairs(copyOf(words), targets, words);
+  const [from, indices] = [staging.reserve(8 * SCATTERED_MAX), staging.reserve(4 * SCATTERED_MAX)];
+  const to = staging.reserve(words.byteLength);
+  for (let start = 0; start < targets.length; start += SCATTERED_MAX) {
+    const some = targets.subarray(start, start + SCATTERED_MAX);
+    staging.put(words.subarray(2 * start, 2 * (start + some.length)), from);
+    staging.kernel.scatter(from, some.length, staging.put(some, indices), to);
+  }
+  staging.get(to, words);
+  noteFastPath("staged scatter", targets.length);
 }
 
 export function scatterInts(values: Int32Array, targets: Int32Array): void {

@@ -3,7 +3,7 @@
  * and out. That takes less time than the checks of each access in JavaScript, and V8 need not
  * compile the loop in each thread.
  *
- * What always holds: an address is valid until the next `Staging.begin`, which any operator may call.
+ * What always holds: an address is valid until the next `begin`, which any operator may call.
  */
 
 import { assert } from "../base/assert.ts";
@@ -22,7 +22,7 @@ type VectorKernel = Record<
 /** For fewer values, the calls take longer than a loop. */
 const VALUES_MIN = 256;
 /** If fewer of a batch's rows are left than one in so many, the copies take longer than a loop. */
-const SPAN_PER_ROW_MAX = 6;
+const SPAN_PER_ROW_MAX = 4;
 /** A table is copied once a row has asked for so many of its bytes. */
 const TABLE_BYTES_PER_ROW = 32;
 /** This leaves room for the columns of a batch. */
@@ -33,7 +33,7 @@ export class Staging {
   readonly #bytes: Buffer;
   #end = ARRAYS.offset;
   #tablesEnd = TABLES.offset;
-  #tables = new WeakMap<Int32Array, { askedRows: number; address: number | undefined }>();
+  #tables = new WeakMap<object, { askedRows: number; address: number | undefined }>();
 
   private constructor(kernel: VectorKernel, bytes: Buffer) {
     this.kernel = kernel;
@@ -53,7 +53,7 @@ export class Staging {
     return staging;
   }
 
-  /** As `begin`, for the values of a batch from the first of these rows to the last. */
+  /** As `begin`, for the values of a batch from the first of these ascending rows to the last. */
   static ofRows(rows: Int32Array): Staging | undefined {
     const { length } = rows;
     const isDense = length > 0 && rows[length - 1]! - rows[0]! < SPAN_PER_ROW_MAX * length;
@@ -75,8 +75,9 @@ export class Staging {
   }
 
   /** Room for the results of these rows. The values between them stay those of `span`. */
-  reserveSpan(span: Float64Array | Int32Array, rows: Int32Array): number {
-    return span.length === rows.length ? this.reserve(span.byteLength) : this.put(span);
+  reserveSpan(span: ArrayBufferView, rows: Int32Array): number {
+    const hasGaps = rows[rows.length - 1]! - rows[0]! >= rows.length;
+    return hasGaps ? this.put(span) : this.reserve(span.byteLength);
   }
 
   /** Fills an array with the bytes at this address. */
@@ -84,8 +85,13 @@ export class Staging {
     copyBytes(this.#bytes, address, address + array.byteLength, bytesOf(array), 0);
   }
 
+  /** As `put`, for a table in which so many rows look values up. Undefined unless that pays. */
+  putIfSmall(table: ArrayBufferView, rows: number): number | undefined {
+    return table.byteLength <= TABLE_BYTES_PER_ROW * rows ? this.put(table) : undefined;
+  }
+
   /** As `put`, for an array that never changes. Undefined until enough rows have asked for it. */
-  putTable(table: Int32Array, rows: number): number | undefined {
+  putTable(table: ArrayBufferView, rows: number): number | undefined {
     const known = this.#tables.get(table) ?? { askedRows: 0, address: undefined };
     if (known.address !== undefined) return known.address;
     const bytes = roomFor(table.byteLength);

@@ -9,7 +9,13 @@ import type { FastPath } from "../../../base/fast-paths.ts";
 import { borrowSlotMemory, isSwitchedOff, returnSlotMemory } from "../../../kernels/slot-memory.ts";
 import { castColumn } from "./batches/cast-column.ts";
 import { columnOf, listOf } from "./batches/columns.ts";
-import { gatherWidened } from "./batches/gather.ts";
+import {
+  gatherDoubles,
+  gatherInts,
+  gatherPlaces,
+  gatherShorts,
+  gatherWidened,
+} from "./batches/gather.ts";
 import { narrowRows } from "./batches/integers.ts";
 import { findBuckets, toTargets } from "./join/bucket-keys.ts";
 import { joinKeys } from "./join/join-keys.ts";
@@ -127,6 +133,21 @@ describe.skipIf(isSwitchedOff())("with staged arrays", () => {
       expect(Buffer.from(words.buffer)).toEqual(Buffer.from(expected.buffer));
     }
     expect(staged).toBe(3);
+  });
+
+  it("each gather copies the same values, and leaves those between its rows", () => {
+    const cases = fc.tuple(batches, fc.constantFrom(0, 0, -1, 5000));
+    agree(["staged gather"], cases, ([{ values, rows, all }, odd]) => {
+      const indices = all.map((row) => random(row, all.length)).with(99, odd);
+      const ints = () => new Int32Array(2 * all.length).fill(7);
+      const to = [ints(), ints(), ints(), values.slice(), values.slice()] as const;
+      gatherInts(Int32Array.from(values), indices, rows, to[0]);
+      gatherShorts(Uint16Array.from(values), indices, rows, to[1]);
+      gatherPlaces(new Int32Array(values.buffer), indices, rows, to[2]);
+      gatherDoubles(values, indices, rows, to[3]);
+      gatherWidened(Int32Array.from(values), indices, rows, to[4]);
+      return to.join();
+    });
   });
 
   it("gatherWidened reads the right table when several displace each other", () => {

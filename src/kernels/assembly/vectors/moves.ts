@@ -8,12 +8,41 @@ export function scatter(at: usize, count: u32, targets: usize, to: usize): void 
     store<u64>(to + 8 * load<u32>(targets), load<u64>(at));
 }
 
-/** Sets the double `to[row]` to the int32 `table[indices[row]]`. */
-export function gather(rows: usize, count: u32, table: usize, indices: usize, to: usize): void {
+/**
+ * Sets `to[row]` to `table[indices[row]]`. A value of 2 bytes becomes an int32, and an int32 may
+ * become a double. False if an index is not below `size`.
+ */
+export function gather(
+  rows: usize,
+  count: u32,
+  table: usize,
+  size: u32,
+  indices: usize,
+  to: usize,
+  fromBytes: u32,
+  toBytes: u32,
+): bool {
+  if (fromBytes === 2) return gatherAs<u16, i32>(rows, count, table, size, indices, to);
+  if (fromBytes === 8) return gatherAs<u64, u64>(rows, count, table, size, indices, to);
+  if (toBytes === 8) return gatherAs<i32, f64>(rows, count, table, size, indices, to);
+  return gatherAs<i32, i32>(rows, count, table, size, indices, to);
+}
+
+function gatherAs<From extends number, To extends number>(
+  rows: usize,
+  count: u32,
+  table: usize,
+  size: u32,
+  indices: usize,
+  to: usize,
+): bool {
   for (const stop = rows + 4 * count; rows < stop; rows += 4) {
     const row = load<u32>(rows);
-    store<f64>(to + 8 * row, <f64>load<i32>(table + 4 * load<u32>(indices + 4 * row)));
+    const index = load<u32>(indices + 4 * row);
+    if (index >= size) return false;
+    store<To>(to + sizeof<To>() * row, load<From>(table + sizeof<From>() * index));
   }
+  return true;
 }
 
 /** Replaces int32 by the upper `bits` of their `bucketHashOf` (`join/bucket-keys.ts`). */

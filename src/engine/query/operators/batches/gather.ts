@@ -6,7 +6,7 @@
 
 import type { TextColumn } from "../../../../api/batch.ts";
 import { viewOf } from "../../../../base/bytes/byte-views.ts";
-import { copyBytes } from "../../../../base/bytes/copy-bytes.ts";
+import { bytesOf, copyBytes } from "../../../../base/bytes/copy-bytes.ts";
 import { ownCopy } from "../../../../base/compiled.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { Staging, spanOf } from "../../../../kernels/staging.ts";
@@ -18,23 +18,55 @@ const SHORT_BYTES_MAX = 128;
 
 type Gather<From, To> = (from: From, indices: Int32Array, rows: Int32Array, to: To) => void;
 
-export const gatherInts: Gather<Int32Array, Int32Array> = ownCopy("ints", gather);
-export const gatherShorts: Gather<Uint16Array, Int32Array> = ownCopy("shorts", gather);
-export const gatherDoubles: Gather<Float64Array, Float64Array> = ownCopy("doubles", gather);
-const widenEach: Gather<Int32Array, Float64Array> = ownCopy("widened", gather);
+export const gatherInts: Gather<Int32Array, Int32Array> = staged(ownCopy("ints", gather), 4, 4);
+export const gatherDoubles: Gather<Float64Array, Float64Array> = staged(
+  ownCopy("doubles", gather),
+  8,
+  8,
+);
+/** For the places of texts. */
+export const gatherPlaces: Gather<Int32Array, Int32Array> = staged(gatherPairs, 8, 8);
+/** These two read the narrowed columns of large tables, which must never change. */
+export const gatherShorts: Gather<Uint16Array, Int32Array> = staged(
+  ownCopy("shorts", gather),
+  2,
+  4,
+);
+export const gatherWidened: Gather<Int32Array, Float64Array> = staged(
+  ownCopy("widened", gather),
+  4,
+  8,
+);
 
-/** `from` must never change. */
-export const gatherWidened: Gather<Int32Array, Float64Array> = (from, indices, rows, to) => {
-  const staging = Staging.ofRows(rows);
-  const table = staging?.putTable(from, rows.length);
-  if (staging === undefined || table === undefined) return widenEach(from, indices, rows, to);
-  const [first, results] = [rows[0]!, spanOf(to, rows)];
-  const indicesAt = staging.put(spanOf(indices, rows)) - 4 * first;
-  const resultsAt = staging.reserveSpan(results, rows);
-  staging.kernel.gather(staging.put(rows), rows.length, table, indicesAt, resultsAt - 8 * first);
-  staging.get(resultsAt, results);
-  noteFastPath("staged gather", rows.length);
-};
+/** Lets a kernel take the place of `loop` where that pays. The sizes are those of one value. */
+function staged<From extends ArrayBufferView, To extends ArrayBufferView>(
+  loop: NoInfer<Gather<From, To>>,
+  fromBytes: number,
+  toBytes: number,
+): Gather<From, To> {
+  const isNarrowed = fromBytes < toBytes;
+  return (from, indices, rows, to) => {
+    const [staging, count] = [Staging.ofRows(rows), rows.length];
+    const table = isNarrowed ? staging?.putTable(from, count) : staging?.putIfSmall(from, count);
+    if (staging === undefined || table === undefined) return loop(from, indices, rows, to);
+    const [first, end] = [rows[0]!, rows[count - 1]! + 1];
+    const results = bytesOf(to).subarray(toBytes * first, toBytes * end);
+    const resultsAt = staging.reserveSpan(results, rows);
+    const isDone = staging.kernel.gather(
+      staging.put(rows),
+      count,
+      table,
+      from.byteLength / fromBytes,
+      staging.put(spanOf(indices, rows)) - 4 * first,
+      resultsAt - toBytes * first,
+      fromBytes,
+      toBytes,
+    );
+    if (!isDone) return loop(from, indices, rows, to);
+    staging.get(resultsAt, results);
+    noteFastPath("staged gather", count);
+  };
+}
 
 /** With four rows in a turn, more cache misses overlap, which halves the time. */
 function gather(
@@ -59,8 +91,7 @@ function gather(
   }
 }
 
-/** For the places of texts. */
-export function gatherPlaces(
+function gatherPairs(
   from: Int32Array,
   indices: Int32Array,
   rows: Int32Array,

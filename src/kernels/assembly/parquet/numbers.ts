@@ -1,6 +1,7 @@
 /**
- * Converts `count` stored values at `at` to doubles at `to`. Each function returns false if a value
- * has no exact double, or is unusual in another way. JavaScript then converts them one by one.
+ * Converts `count` stored values at `at` to doubles at `to`, which must not overlap them. Each
+ * function returns false if a value has no exact double, or is unusual in another way. JavaScript
+ * then converts them one by one.
  */
 
 import { pinned } from "../parts/pinned";

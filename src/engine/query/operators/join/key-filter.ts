@@ -62,9 +62,10 @@ export class KeyFilter {
   /** False unless a kernel has added all of these integers to the bitmap. */
   #addStaged(all: Int32Array, rows: Int32Array): boolean {
     const [lows, count] = [spanOf(all, rows), rows.length];
-    const staging = lows.length === count ? Staging.ofRows(rows) : undefined;
-    if (staging === undefined) return false;
+    if (lows.length > count) return false;
     const { least, size } = rangeOf({ count, lows, others: undefined });
+    const staging = Staging.ofRows(rows);
+    if (staging === undefined) return false;
     const most = least + size - 1;
     if (least < 0 || most >= this.#bitmapBits || size > 32 * STAGED_WORDS_PER_KEY * count)
       return false;

@@ -28,7 +28,7 @@ export function gather(
   return gatherAs<i32, i32>(rows, count, table, size, indices, to);
 }
 
-function gatherAs<From extends number, To extends number>(
+function gatherAs<From extends number, To extends From>(
   rows: usize,
   count: u32,
   table: usize,
@@ -40,7 +40,7 @@ function gatherAs<From extends number, To extends number>(
     const row = load<u32>(rows);
     const index = load<u32>(indices + 4 * row);
     if (index >= size) return false;
-    store<To>(to + sizeof<To>() * row, load<From>(table + sizeof<From>() * index));
+    store<To>(to + sizeof<To>() * row, load<From>(table + sizeof<From>() * index) as To);
   }
   return true;
 }

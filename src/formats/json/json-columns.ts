@@ -18,7 +18,7 @@ import {
   type TypeName,
   typeNamed,
 } from "../../types/type-names.ts";
-import { columnTypeAdvice } from "../rows/columns.ts";
+import { columnTypeAdvice, isColumnOptions } from "../rows/columns.ts";
 import { type MakeRow, rowMaker } from "../rows/make-row.ts";
 import { partitionValue } from "../rows/partition-values.ts";
 import { parseLongNumbers } from "./exact-integers.ts";
@@ -200,7 +200,7 @@ export class FolderValues {
 type Properties = Readonly<Record<string, unknown>>;
 
 function wantedProperty(name: string, given: unknown): WantedProperty {
-  const isObject = typeof given === "object" && given !== null;
+  const isObject = isColumnOptions(given);
   const { column = name, type } = isObject ? (given as Partial<NdjsonColumn>) : { type: given };
   if (typeof column !== "string") throw invalid(`"${name}" is ${show(column)}: write its name.`);
   const parsed = parseColumnType(type);

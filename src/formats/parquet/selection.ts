@@ -7,7 +7,7 @@ import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import type { CommonScales } from "../../types/data-type.ts";
 import { parseColumnType, type TypeName } from "../../types/type-names.ts";
-import { columnTypeAdvice } from "../rows/columns.ts";
+import { columnTypeAdvice, isColumnOptions } from "../rows/columns.ts";
 
 /** A field that a job names. */
 export interface WantedField {
@@ -61,8 +61,7 @@ export function selectionOf(
 }
 
 function wantedField(call: string, name: string, given: unknown): WantedField {
-  const isObject = typeof given === "object" && given !== null;
-  const { column = name, type } = isObject
+  const { column = name, type } = isColumnOptions(given)
     ? (given as { readonly column?: string; readonly type?: unknown })
     : { type: given };
   const parsed = parseColumnType(type);

@@ -7,8 +7,14 @@
 import { type DataType, structOf, UNKNOWN } from "../../types/data-type.ts";
 import { parseColumnType, type TypeName, typeAdvice, typeNamed } from "../../types/type-names.ts";
 
+/** Whether a column is declared as `{ column, type }`. Any other value is meant as its type. */
+export function isColumnOptions(given: unknown): given is object {
+  return typeof given === "object" && given !== null && ("type" in given || "column" in given);
+}
+
 /** Lists the valid column types, for the error message about an unknown type. */
 export function columnTypeAdvice(type: unknown, whenOptional: string): string {
+  if (typeof type === "object" && type !== null) return 'Read a list or a struct as "json".';
   return `${typeAdvice(type)}, with a question mark where ${whenOptional}: "string?".`;
 }
 

@@ -3,6 +3,8 @@
  */
 
 import { expect, test } from "vitest";
+import { mixHash } from "../../src/base/bytes/hash.ts";
+import { Cardinality } from "../../src/engine/query/logical/cardinality.ts";
 import { printPlan } from "../../src/engine/query/logical/print.ts";
 import { plansOf, RULES } from "./support/plans.ts";
 
@@ -57,6 +59,9 @@ const QUERIES = {
     .map(([sale, shop]) => ({ ...sale, ...shop })).groupBy("name", "product").count()`,
   "a key that spreads such a record can tell what it lacks": `sales.leftJoin(shops, "shop", "id")
     .map(([sale, shop]) => ({ ...sale, ...shop })).groupBy((row) => ({ town: 0, ...row })).count()`,
+  "a runtime filter tests all strings of a key": `table("sales", { a: "string", b: "string" })
+    .filter(({ a, b }) => a > "x" && b > "y")
+    .antiJoin(table("sales", { c: "string", d: "string" }), (x) => [x.a, x.b], (y) => [y.c, y.d])`,
   "a count runs before the join": `shops.leftJoin(sales, "id", "shop")
     .groupBy(([shop]) => ({ name: shop.name }))
     .aggregate((of) => ({ sales: of.count(([, sale]) => sale !== undefined) }))`,
@@ -115,4 +120,16 @@ test("projections that double an expression sixty times stop the rules", async (
   const queries = [`${doubled}.filter(({ x }) => x > 2)`, `${doubled}.join(towns, "x", "id")`];
   const plans = await plansOf(PRELUDE, queries, () => undefined);
   expect(plans.map(({ optimized }) => optimized.rules)).toEqual([undefined, undefined]);
+});
+
+test("keys that come and go are expected to be many, and those that stay to be few", async () => {
+  const groups = async (keyAt: (row: number) => number) => {
+    const sample = Array.from({ length: 1024 }, (_, row) => ({ note: `s${keyAt(row)}` }));
+    const statistics = () => ({ rows: 1e6, ranges: new Map(), sample });
+    const [plan] = await plansOf(PRELUDE, ['sales.groupBy("note").count()'], statistics);
+    return new Cardinality(plan!.properties, statistics).rowsOf(plan!.written.outputs[0]!.of);
+  };
+  expect(await groups((row) => (row >> 3) + (mixHash(row) & 15))).toBeGreaterThan(100_000);
+  expect(await groups((row) => mixHash(row) & 127)).toBeLessThan(200);
+  expect(await groups((row) => mixHash(row) & 16_383)).toBeLessThan(40_000);
 });

@@ -37,6 +37,8 @@ export interface Domain {
 /** The selectivity of a conjunct that no sample can be asked about. */
 export const SELECTIVITY = 0.5;
 const SAMPLE_ROWS = 1000;
+/** Fewer values that two parts of a sample should share may be absent by chance. */
+const COMMON_MIN = 10;
 
 export class Cardinality {
   readonly #properties: Properties;
@@ -207,9 +209,8 @@ function distinctIn(table: Statistics, value: Expression, column = ""): number {
   // In a clustered column, a run of equal values is one observation.
   const counts = new Map<unknown, number>();
   let [runs, last]: [number, unknown] = [0, counts];
-  for (const row of sample) {
-    const found = get(row);
-    const key = found instanceof Date ? found.getTime() : found;
+  const keys = sample.map((row) => get(row)).map((it) => (it instanceof Date ? it.getTime() : it));
+  for (const key of keys) {
     if (key === last) continue;
     counts.set(key, (counts.get(key) ?? 0) + 1);
     last = key;
@@ -222,5 +223,19 @@ function distinctIn(table: Statistics, value: Expression, column = ""): number {
   // A few frequent values mislead it, but not the lower bound of Chao.
   const twice = [...counts.values()].filter((count) => count === 2).length;
   const least = counts.size + (once * (once - 1)) / (2 * (twice + 1));
-  return Math.max(1, Math.min(bound, sample.length < rows ? Math.max(estimate, least) : estimate));
+  let distinct = sample.length < rows ? Math.max(estimate, least) : estimate;
+  if (sample.length < rows && drifts(keys, distinct))
+    distinct = Math.max(distinct, (counts.size * rows) / sample.length);
+  return Math.max(1, Math.min(bound, distinct));
+}
+
+/**
+ * Whether values come and go, as the sessions of a log do. The first and the last third of a sample
+ * then have far fewer in common than they would among `distinct` values in a random order.
+ */
+function drifts(keys: readonly unknown[], distinct: number): boolean {
+  const third = Math.ceil(keys.length / 3);
+  const [first, last] = [new Set(keys.slice(0, third)), new Set(keys.slice(-third))];
+  const expected = (first.size * last.size) / distinct;
+  return expected >= COMMON_MIN && 4 * [...first].filter((it) => last.has(it)).length < expected;
 }

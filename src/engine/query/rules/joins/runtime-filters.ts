@@ -35,6 +35,8 @@ const SAVED_ROWS_MIN = 100_000;
  * row costs 1. Other probes cost little.
  */
 const PROBE_COST = 0.25;
+/** The same for a test of all items of a key, beyond that of one integer. */
+const COMPOSITE_COST = 0.1;
 const CACHED_ROWS_MAX = 100_000;
 
 /** The sides whose keys may filter the other side. */
@@ -74,19 +76,17 @@ export const runtimeFilters: Rule = {
       isShared: (it: PlanNode) => given.isShared(it) || producers.includes(it),
     };
     let best: Placement = { node: join, rows: SAVED_ROWS_MIN };
-    const pairs = keyPairsOf(join, properties);
-    for (const pair of pairs) {
-      const keys = commonKeys(pair.map((key, port) => cardinality.domainOf(inputs[port]!, key)));
+    for (const { pair, keys, isPart, cost } of candidatesOf(join, given)) {
       for (const port of PRODUCERS[join.how]) {
         const [right, other] = [inputs[port]!, 1 - port];
         const share = cardinality.rowsOf(right) / keys;
         if (!(share <= PASSED_SHARE_MAX)) continue;
         const otherKey = properties.pickerOf(pair[port]!);
         const filter: Join = { ...join, ...AS_FILTER, right, otherKey };
-        const probed = pairs.length > 1 ? PROBE_COST * cardinality.rowsOf(inputs[other]!) : 0;
+        const probed = isPart ? PROBE_COST * cardinality.rowsOf(inputs[other]!) : 0;
         const start = { node: inputs[other]!, rows: storedRows(join, other, context) || probed };
         const found = placed(start, pair[other]!, filter, context);
-        const rows = found.rows * (1 - share) - cardinality.rowsOf(right);
+        const rows = found.rows * (1 - share - cost) - cardinality.rowsOf(right);
         if (rows > best.rows)
           best = {
             node: mapInputs(join, (input, at) => (at === other ? found.node : input)),
@@ -97,6 +97,36 @@ export const runtimeFilters: Rule = {
     return best.node;
   },
 };
+
+interface Candidate {
+  /** What the filter compares, for each side, and how many different values that has. */
+  readonly pair: readonly Expression[];
+  readonly keys: number;
+  readonly isPart: boolean;
+  readonly cost: number;
+}
+
+/** Each item of a composite key, and before them all of it, which no item beats in selectivity. */
+function candidatesOf(join: Join, context: RuleContext): Candidate[] {
+  const [{ properties, cardinality }, inputs] = [context, inputsOf(join)];
+  const pairs = keyPairsOf(join, properties);
+  const parts = pairs.map((pair) => ({
+    pair,
+    keys: commonKeys(pair.map((key, port) => cardinality.domainOf(inputs[port]!, key))),
+    isPart: pairs.length > 1,
+    cost: 0,
+  }));
+  const areScalar = pairs.every((it) => it.every((key, at) => isScalar(key, inputs[at]!, context)));
+  if (pairs.length < 2 || !areScalar) return parts;
+  const left = properties.typeOf(join.left);
+  const whole = {
+    pair: [0, 1].map((port) => properties.evaluatedBy(join, port)[0]!),
+    keys: Math.max(cardinality.keysOf(join), ...parts.map(({ keys }) => keys)),
+    isPart: false,
+    cost: pairs.every(([key]) => typeOf(key!, left).kind === "string") ? 0 : COMPOSITE_COST,
+  };
+  return [whole, ...parts];
+}
 
 /** Other keys may get casts, which depend on both sides of their join. */
 function isScalar(key: Expression, input: PlanNode, { properties }: RuleContext): boolean {

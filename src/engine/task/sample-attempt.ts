@@ -74,11 +74,15 @@ export async function sampleKeys(
     const onAlive = split.sizeBytes <= CHECKED_BYTES_MAX ? () => progress.showAlive() : undefined;
     const reader = openReader(formatOf(split), split, { fetchRun, onAlive });
     const before = sample.count;
+    const chunks = split.segments[0]?.run === undefined ? undefined : reader.batches;
     begin?.({ split, stride });
     try {
       while (left > 0 && (await reader.fill())) {
         for (; left > 0; left--) {
           if (progress.pacer?.isDue()) await progress.pacer.pause();
+          const passed = left % stride > 1 ? chunks?.nextBatch((left % stride) - 1) : undefined;
+          left -= passed?.rows.length ?? 0;
+          steps += passed?.rows.length ?? 0;
           const step = steps++;
           progress.begin(step);
           try {

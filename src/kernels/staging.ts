@@ -15,6 +15,7 @@ import { currentSlotMemory, PerMemory, READ_BEYOND_BYTES } from "./slot-memory.t
 type VectorKernel = Record<
   | ("narrow" | "unscale" | "gather" | "scatter" | "toBuckets" | "toTargets")
   | ("findInRange" | "findInTable" | "findRanks" | "keepMatched")
+  | ("listPlaces" | "measureTexts" | "packTexts" | "placeTexts")
   | ("markKeys" | "rangeOf" | "setBits"),
   (...numbers: number[]) => number
 >;
@@ -58,6 +59,10 @@ export class Staging {
     const { length } = rows;
     const isDense = length > 0 && rows[length - 1]! - rows[0]! < SPAN_PER_ROW_MAX * length;
     return isDense ? Staging.begin(length, 0) : undefined;
+  }
+
+  hasRoom(bytes: number): boolean {
+    return this.#end + bytes <= ARRAYS.offset + STAGED_BYTES_MAX;
   }
 
   /** The address of so many bytes, which hold anything. */

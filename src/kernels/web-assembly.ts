@@ -2,7 +2,8 @@
 
 interface Memory {
   readonly buffer: SharedArrayBuffer;
-  grow(pages: number): void;
+  /** Returns how many it had. */
+  grow(pages: number): number;
 }
 
 interface WebAssemblyApi {

@@ -48,8 +48,8 @@ export function bytesOf({ buffer, byteOffset, byteLength }: ArrayBufferView): Ui
 }
 
 /** Sets bytes[start, end) to 0. */
-export function clearBytes(bytes: Buffer, start: number, end: number): void {
-  bytes.fill(ZEROS, start, end);
+export function clearBytes(bytes: Uint8Array, start: number, end: number): void {
+  fill.call(bytes, ZEROS, start, end);
 }
 
 /** Copies to one target. It is faster while the source stays the same. */

@@ -11,3 +11,4 @@ export {
 } from "./vectors/key-ranks";
 export { gather, scatter, toBuckets, toTargets } from "./vectors/moves";
 export { narrow, unscale } from "./vectors/numbers";
+export { listPlaces, measureTexts, packTexts, placeTexts } from "./vectors/texts";

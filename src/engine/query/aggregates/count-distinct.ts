@@ -8,9 +8,10 @@ import { rowRange } from "../../../api/batch.ts";
 import { writeWtf8 } from "../../../api/codec/wtf8.ts";
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { longKeyHash } from "../../../base/bytes/key-hash.ts";
-import { grown, KeyTable } from "../../../base/bytes/key-table.ts";
+import { grown } from "../../../base/bytes/key-table.ts";
 import { restNanos, timeValue } from "../../../base/fine-date.ts";
 import { lacksLong, wordsOf } from "../../../base/longs.ts";
+import { BatchKeyTable } from "../../../kernels/batch-key-table.ts";
 import { INT64 } from "../../../types/data-type.ts";
 import { Decimal, exactNumber, powerOfTen } from "../../../types/decimal.ts";
 import type {
@@ -48,7 +49,7 @@ class CountDistinct implements Accumulator {
   readonly #context: AggregateContext;
   /** By form. A value of bytes is its number in `#keys`. */
   readonly #values: (GroupedValues | undefined)[] = [];
-  readonly #keys = new KeyTable();
+  readonly #keys = new BatchKeyTable();
   readonly #key = new ByteWriter();
   /** For each entry of the latest dictionary: its number in `#keys`, plus 1, once it is known. */
   #dictionary: { readonly places: Int32Array; readonly numbers: Int32Array } | undefined;
@@ -154,7 +155,7 @@ class CountDistinct implements Accumulator {
         unknown[count++] = i;
       }
     }
-    this.#keys.addAll(bytes, starts, ends, unknown.subarray(0, count), starts);
+    this.#keys.addAll({ bytes, starts, ends }, unknown.subarray(0, count), starts);
     for (let at = 0; at < count; at++) {
       const i = unknown[at]!;
       values.add(groups[i]!, starts[i]!, 0);

@@ -4,11 +4,12 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { onFastPath } from "../../../../test/support/fast-paths.ts";
 import { type Column, rowRange, valueAt } from "../../../api/batch.ts";
+import { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
 import { mixHash } from "../../../base/bytes/hash.ts";
 import type { FastPath } from "../../../base/fast-paths.ts";
 import { borrowSlotMemory, isSwitchedOff, returnSlotMemory } from "../../../kernels/slot-memory.ts";
 import { castColumn } from "./batches/cast-column.ts";
-import { columnOf, listOf } from "./batches/columns.ts";
+import { columnOf, listOf, textAt } from "./batches/columns.ts";
 import {
   gatherDoubles,
   gatherInts,
@@ -22,6 +23,7 @@ import { joinKeys } from "./join/join-keys.ts";
 import { JoinTable, Probe } from "./join/join-table.ts";
 import { KeyFilter } from "./join/key-filter.ts";
 import { scatterWords } from "./vectors/store.ts";
+import { Vector } from "./vectors/vector.ts";
 
 function inSlot<T>(run: () => T): T {
   const memory = borrowSlotMemory(1024 * 1024);
@@ -84,6 +86,42 @@ describe.skipIf(isSwitchedOff())("with staged arrays", () => {
       const cast = castColumn(decimals, rows, { to: "unscaled", scale });
       const digits = cast.kind === "values" ? cast.padded?.unscaled : cast;
       return [cast.kind, digits && Array.from(rows, (row) => valueAt(digits, row))];
+    });
+  });
+
+  it("strings give the chunk that they give one by one", () => {
+    const sizes = [
+      fc.constantFrom(5, 100_000),
+      fc.constantFrom(0, 0, 2, 300),
+      fc.boolean(),
+    ] as const;
+    const paths: FastPath[] = ["staged texts", "packed texts", "batch dictionary"];
+    agree(paths, fc.tuple(batches, ...sizes), ([{ all, rows }, different, gap, isCoded]) => {
+      const texts = Array.from(all, (row) => `${random(row, different)}`.repeat(row % 6));
+      const bytes = Buffer.from(texts.join("-".repeat(gap)));
+      const places = new Int32Array(2 * all.length);
+      for (let row = 0, start = 0; row < all.length; start += texts[row++]!.length + gap)
+        places.set([start, row % 12 ? texts[row]!.length : -1], 2 * row);
+      const codes = isCoded ? all.toReversed() : undefined;
+      const at = (row: number) => textAt(bytes, places, codes?.[row] ?? row);
+      const [batched, single] = [new Vector(), new Vector()];
+      for (const some of [rows, all]) {
+        // So many different ones end a dictionary.
+        for (let n = 0; some === rows && different > 5 && n < 600; n++)
+          for (const it of [batched, single]) it.add(`${n}`);
+        batched.append({ kind: "text", bytes, places, codes, at }, some);
+        for (const row of some) single.add(at(row));
+      }
+      const [chunk, plain] = [batched, single].map((vector) => {
+        const to = new ByteWriter();
+        if (gap === 2) vector.scatter(rowRange(0, vector.length).toReversed());
+        vector.encode(0, vector.length, to);
+        return Buffer.from(to.written());
+      });
+      expect(chunk!.equals(plain!)).toBe(true);
+      const decoded = Vector.of(batched.layout);
+      decoded.decode(new ByteReader(chunk), batched.length);
+      return [chunk, Array.from(all, (row) => decoded.at(row)).join()];
     });
   });
 

@@ -14,7 +14,7 @@ import { ByteViews } from "../../../../base/bytes/byte-views.ts";
 import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { bytesOf } from "../../../../base/bytes/copy-bytes.ts";
 import { hashBytes } from "../../../../base/bytes/hash.ts";
-import { KeyTable } from "../../../../base/bytes/key-table.ts";
+import { BatchKeyTable } from "../../../../kernels/batch-key-table.ts";
 import type { AggregateContext, Spill } from "../aggregate.ts";
 import { PIECE_BYTES } from "./grouped-values.ts";
 import { WordSet } from "./word-set.ts";
@@ -34,7 +34,7 @@ export class DistinctSet {
   readonly #room: Room;
   readonly #level: number;
   readonly #words: (WordSet | undefined)[] = [];
-  #keys = new KeyTable();
+  #keys = new BatchKeyTable();
   #count = 0;
   #spills: Spill[] | undefined;
 
@@ -78,7 +78,7 @@ export class DistinctSet {
       at = ends[i] = at + 1 + bytes[at]!;
     }
     this.#count -= this.#keys.count;
-    this.#keys.addAll(bytes, starts, ends, rowRange(0, count), starts);
+    this.#keys.addAll({ bytes, starts, ends }, rowRange(0, count), starts);
     this.#count += this.#keys.count;
     return at;
   }
@@ -118,7 +118,7 @@ export class DistinctSet {
     if (this.#spills === undefined) return this.#count;
     this.#spill();
     this.#words.length = 0;
-    this.#keys = new KeyTable();
+    this.#keys = new BatchKeyTable();
     const [part, piece] = [new DistinctSet(this.#room, this.#level + 1), new ByteReader()];
     let count = 0;
     for (const spill of this.#spills) {

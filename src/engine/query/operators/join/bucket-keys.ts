@@ -5,16 +5,20 @@
  * bucket. So its table can drop these bits, and ids are as dense there as in the whole input.
  */
 
+import { rowRange } from "../../../../api/batch.ts";
 import { mixHash } from "../../../../base/bytes/hash.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { Staging } from "../../../../kernels/staging.ts";
 import { BUCKET_BITS_MIN } from "../shuffle/buckets.ts";
 import { INTEGER, type JoinKeys } from "./join-keys.ts";
+import { hashKeys, keyHashes } from "./key-hashes.ts";
+
+/** A hash is multiplied by it, because the tables in a bucket use its bits too. */
+const MIXER = 0x7feb352d;
 
 /** Its highest bits are the bucket. */
 export function bucketHashOf(keys: JoinKeys, row: number): number {
-  // The hash is multiplied, because the tables in a bucket use its bits too.
-  if (keys.forms[row] !== INTEGER) return Math.imul(keys.hashAt(row), 0x7feb352d);
+  if (keys.forms[row] !== INTEGER) return Math.imul(keys.hashAt(row), MIXER);
   const low = keys.lows[row]!;
   return mixHash(low >> BUCKET_BITS_MIN) ^ (low << (32 - BUCKET_BITS_MIN));
 }
@@ -24,7 +28,12 @@ export function findBuckets(keys: JoinKeys, bits: number, buckets: Int32Array): 
   const { length } = buckets;
   const staging = keys.areIntegers ? Staging.begin(length, 0) : undefined;
   if (staging === undefined) {
-    for (let row = 0; row < length; row++) buckets[row] = bucketHashOf(keys, row) >>> (32 - bits);
+    hashKeys(rowRange(0, length));
+    for (let row = 0; row < length; row++) {
+      const isInteger = keys.forms[row] === INTEGER;
+      const hash = isInteger ? bucketHashOf(keys, row) : Math.imul(keyHashes[row]!, MIXER);
+      buckets[row] = hash >>> (32 - bits);
+    }
     return;
   }
   const at = staging.put(keys.lows.subarray(0, length));

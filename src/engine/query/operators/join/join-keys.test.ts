@@ -124,6 +124,42 @@ it("an index finds integers of any range and order, also in used or shared memor
   expect(matches).toBeGreaterThan(5000);
 });
 
+it("an index finds strings that are unique up to any batch, in used or shared memory", () => {
+  const odd = fc.constantFrom<unknown>("new", "k7", undefined, 7, ["k7", 1]);
+  const property = fc.property(odd, fc.nat(4000), fc.boolean(), (other, place, isShared) => {
+    const build: unknown[] = Array.from({ length: 4000 }, (_, at) => `k${at}`);
+    build.splice(place, 0, other);
+    const budget = new ReusingBudget(place % 2 ? build.length : 0);
+    const [own, shared] = [new KeyIndex(budget), new KeyIndex(new Budget())];
+    const filter = new KeyFilter(build.length);
+    for (let first = 0; first < build.length; first += 700) {
+      const [column, rows] = columnOf(build.slice(first, first + 700));
+      own.add(joinKeys.ofColumn(column, rows), rows);
+      filter.add(joinKeys, rows);
+    }
+    own.finish();
+    if (isShared) shared.adopt(own.share());
+    const [index, names] = [isShared ? shared : own, build.map(String)];
+    const many = Array.from({ length: 2100 }, (_, at) => (at % 7 ? `no${at}` : `k${2 * at}`));
+    for (const probe of [["k7"], [other], many, [...many, other]]) {
+      const [column, rows] = columnOf(probe);
+      const firsts = rows.slice();
+      index.find(joinKeys.ofColumn(column, rows), rows, firsts, rows.slice());
+      const expected = probe.map((it) =>
+        it && !/^no/.test(`${it}`) ? names.indexOf(`${it}`) : -1,
+      );
+      expect([...firsts]).toEqual(expected);
+      const passed = firsts.subarray(0, filter.select(joinKeys, rows, firsts));
+      expect(passed).toEqual(rows.filter((row) => filter.mayHave(joinKeys, row)));
+      expect(rows.every((row) => expected[row]! < 0 || passed.includes(row))).toBe(true);
+    }
+    const second = other === "k7" ? names.lastIndexOf("k7") : undefined;
+    expect(index.nexts?.[names.indexOf("k7")]).toBe(second);
+    budget.release();
+  });
+  fc.assert(property, { numRuns: 40 });
+});
+
 it("a filter passes few other keys, and any value that is no key", () => {
   const filter = new KeyFilter(20_000);
   for (let n = 0; n < 20_000; n++) filter.add(joinKeys.ofValue([n, n % 7]), rowRange(0, 1));

@@ -3,13 +3,7 @@
  * equal by value (`encoding/keys.ts`) have the same form, and the same two words or bytes.
  */
 
-import {
-  BATCH_ROWS_MAX,
-  type Column,
-  rowRange,
-  type TextColumn,
-  valueAt,
-} from "../../../../api/batch.ts";
+import { BATCH_ROWS_MAX, type Column, type TextColumn, valueAt } from "../../../../api/batch.ts";
 import { writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import { ByteViews } from "../../../../base/bytes/byte-views.ts";
@@ -17,7 +11,8 @@ import { ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
 import { hashView, hashWords } from "../../../../base/bytes/hash.ts";
 import { restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { lacksLong, wordsOf } from "../../../../base/longs.ts";
-import { LIST, SLICE_ROWS } from "../../../../kernels/row-lists.ts";
+import type { KeyRanges } from "../../../../kernels/key-memory.ts";
+import { LIST } from "../../../../kernels/row-lists.ts";
 import {
   asKeyColumn,
   columnOf,
@@ -27,7 +22,6 @@ import {
   presentRows,
   scalarKindOf,
 } from "../batches/columns.ts";
-import { copyTexts, SPARE_BYTES } from "../batches/gather.ts";
 import { narrowRows } from "../batches/integers.ts";
 import { RowBytes } from "../batches/row-bytes.ts";
 import { orderedKeyParts } from "../batches/row-parts.ts";
@@ -49,8 +43,8 @@ const LONG = 6;
 export const TEXT = 7;
 const ENCODED = 8;
 const NINE = 0x39;
+const CLOSE_KEY_BYTES = 192;
 
-const slicePlaces = new Int32Array(2 * SLICE_ROWS);
 const views = new ByteViews();
 const double = new Float64Array(1);
 const long = new BigInt64Array(double.buffer);
@@ -68,6 +62,8 @@ class JoinKeys {
   allTypes = 0;
   /** Set only if all rows have an integer. */
   areIntegers = false;
+  /** Set only if all rows have the same form, which is one of bytes. */
+  areBytes = false;
   #invalid: unknown;
 
   /** Takes one key, as row 0. */
@@ -95,9 +91,14 @@ class JoinKeys {
   /** Drops the lowest bits of the integers. */
   shifted(rows: Int32Array, bits: number): this {
     const { forms, lows } = joinKeys;
-    if (bits === 0) return this;
+    if (bits === 0 || this.areBytes) return this;
     for (let i = 0; i < rows.length; i++) if (forms[rows[i]!] === INTEGER) lows[rows[i]!]! >>= bits;
     return this;
+  }
+
+  /** Of the keys that are bytes. */
+  get ranges(): KeyRanges {
+    return { bytes: this.bytes, starts: this.lows, ends: this.highs };
   }
 
   get areValid(): boolean {
@@ -151,7 +152,7 @@ class JoinKeys {
   #begin(): void {
     this.#writer.position = this.allTypes = 0;
     this.#invalid = undefined;
-    this.areIntegers = false;
+    this.areIntegers = this.areBytes = false;
   }
 
   #set(row: number, form: number, types: number, low: number, high: number): void {
@@ -190,6 +191,7 @@ class JoinKeys {
     this.forms.fill(form, rows[0], rows.at(-1)! + 1);
     this.types.fill(types, rows[0], rows.at(-1)! + 1);
     this.allTypes = types;
+    this.areBytes = form >= TEXT;
   }
 
   #setNumber(row: number, key: number): void {
@@ -209,7 +211,7 @@ class JoinKeys {
   }
 
   #setTexts({ bytes, places, codes }: TextColumn, rows: Int32Array): void {
-    const { lows, highs } = this;
+    const { lows, highs } = joinKeys;
     this.bytes = bytes;
     this.#setAll(rows, TEXT, KEY_TYPE.string);
     this.allTypes = 0;
@@ -222,8 +224,10 @@ class JoinKeys {
       highs[row] = start + length;
       // Most strings begin with a letter, and add no type.
       if (length > 0 && this.allTypes !== 0 && bytes[start]! > NINE) continue;
-      if (length < 0) this.#set(row, MISSING, 0, 0, 0);
-      else {
+      if (length < 0) {
+        this.#set(row, MISSING, 0, 0, 0);
+        this.areBytes = false;
+      } else {
         const types = KEY_TYPE.string | (length === 0 ? KEY_TYPE.empty : 0);
         this.#setText(row, types, start, start + length);
       }
@@ -272,19 +276,23 @@ class JoinKeys {
 
   /** Takes the bytes that the kernel has written for these rows. */
   #copyKeys({ bytes, words }: RowBytes, rows: Int32Array): void {
-    const [to, { lows, highs }] = [this.#writer, this];
-    const start = to.position;
-    let end = start;
+    const [to, { lows, highs }] = [this.#writer, joinKeys];
+    const [starts, ends] = [LIST.starts >> 2, LIST.ends >> 2];
+    const [first, last] = [words[starts]!, words[ends + rows.length - 1]!];
+    // Each key has room for the longest one. Small gaps are copied along.
+    const areClose = last - first <= CLOSE_KEY_BYTES * rows.length;
+    let distance = to.position - first;
+    if (areClose) to.writeBytes(bytes, first, last);
     for (let i = 0; i < rows.length; i++) {
-      slicePlaces[2 * i] = words[LIST.starts / 4 + i]!;
-      slicePlaces[2 * i + 1] = words[LIST.ends / 4 + i]! - slicePlaces[2 * i]!;
-      lows[rows[i]!] = end;
-      end += slicePlaces[2 * i + 1]!;
-      highs[rows[i]!] = end;
+      const start = words[starts + i]!;
+      const end = words[ends + i]!;
+      if (!areClose) {
+        distance = to.position - start;
+        to.writeBytes(bytes, start, end);
+      }
+      lows[rows[i]!] = start + distance;
+      highs[rows[i]!] = end + distance;
     }
-    to.reserve(end - start + SPARE_BYTES);
-    copyTexts({ bytes, places: slicePlaces }, rowRange(0, rows.length), to.bytes, start);
-    to.position = end;
     this.bytes = to.bytes;
   }
 

@@ -7,7 +7,8 @@
 import { grown } from "../../../../base/bytes/key-table.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { Staging, spanOf } from "../../../../kernels/staging.ts";
-import { INTEGER, INVALID, type JoinKeys, MISSING } from "./join-keys.ts";
+import { INTEGER, INVALID, type JoinKeys, joinKeys, MISSING, TEXT } from "./join-keys.ts";
+import { hashKeys, keyHashes } from "./key-hashes.ts";
 import { rangeOf } from "./key-ranks.ts";
 import { KEY_TYPE } from "./key-types.ts";
 
@@ -38,6 +39,7 @@ export class KeyFilter {
     const { forms, lows } = keys;
     this.#types |= keys.allTypes;
     if (keys.areIntegers && this.#addStaged(lows, rows)) return;
+    hashKeys(rows);
     for (let i = 0; i < rows.length; i++) {
       const row = rows[i]!;
       const low = lows[row]!;
@@ -45,7 +47,7 @@ export class KeyFilter {
         if (low >> 5 >= this.#bitmap.length) this.#growFor(low);
         this.#bitmap[low >> 5]! |= 1 << low;
       } else if (forms[row]! >= INTEGER) {
-        const hash = keys.hashAt(row);
+        const hash = keyHashes[row]!;
         const number = keys.numberAt(row);
         if (number < this.#min) this.#min = number;
         if (number > this.#max) this.#max = number;
@@ -108,8 +110,21 @@ export class KeyFilter {
 
   /** Lists the rows that pass in `to`, and returns their number. */
   select(keys: JoinKeys, rows: Int32Array, to: Int32Array): number {
+    const { forms, types } = joinKeys;
+    const hasBytes = keys.areBytes || (keys.allTypes & KEY_TYPE.string) !== 0;
+    const bloom = hasBytes ? this.#bloom : undefined;
+    const otherTypes = ~(this.#types | KEY_TYPE.empty);
+    if (bloom) {
+      hashKeys(rows);
+      toLackingBits(bloom, rows);
+    }
     let count = 0;
-    for (let i = 0; i < rows.length; i++) if (this.mayHave(keys, rows[i]!)) to[count++] = rows[i]!;
+    for (let i = 0; i < rows.length; i++) {
+      const row = rows[i]!;
+      const isTested = bloom !== undefined && forms[row]! >= TEXT && !(types[row]! & otherTypes);
+      to[count] = row;
+      count += isTested ? Math.clz32(keyHashes[row]!) >> 5 : Number(this.mayHave(keys, row));
+    }
     return count;
   }
 
@@ -134,6 +149,14 @@ function selectByBitmap(bits: Int32Array, values: Float64Array, rows: Int32Array
     count += (bits[key >>> 5]! >> key) & 1;
   }
   return count;
+}
+
+/** Replaces each hash by the bits that the filter lacks. In so short a loop, the misses overlap. */
+function toLackingBits(bloom: Int32Array, rows: Int32Array): void {
+  for (let i = 0; i < rows.length; i++) {
+    const hash = keyHashes[rows[i]!]!;
+    keyHashes[rows[i]!] = maskOf(hash) & ~bloom[hash & (bloom.length - 1)]!;
+  }
 }
 
 function maskOf(hash: number): number {

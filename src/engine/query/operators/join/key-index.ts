@@ -6,9 +6,11 @@
 import { BATCH_ROWS_MAX } from "../../../../api/batch.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { hashWords } from "../../../../base/bytes/hash.ts";
-import { grown, KeyTable, type SharedKeys } from "../../../../base/bytes/key-table.ts";
+import { grown } from "../../../../base/bytes/key-table.ts";
+import type { BatchKeyTable, SharedKeys } from "../../../../kernels/batch-key-table.ts";
 import type { Budget } from "../vectors/store.ts";
 import { INTEGER, type JoinKeys, joinKeys, TEXT } from "./join-keys.ts";
+import { selectForm } from "./key-hashes.ts";
 import { hintsOf, selectHinted } from "./key-hints.ts";
 import {
   countBits,
@@ -29,7 +31,7 @@ const CACHED_RANGE_MAX = 2 ** 16;
 /** The most that a row takes, without the bytes of its key. */
 const ROW_BYTES = 40;
 const NONE = new Int32Array(0);
-const [selected, numbers] = [new Int32Array(BATCH_ROWS_MAX), new Int32Array(BATCH_ROWS_MAX)];
+const numbers = new Int32Array(BATCH_ROWS_MAX);
 
 export interface SharedIndex {
   readonly count: number;
@@ -51,8 +53,10 @@ export class KeyIndex {
   /** Set if the keys are integers that are found without hashing. */
   #range: IntegerRange | undefined;
   /** For strings, and for encoded keys: their numbers, and the first row of each, plus 1. */
-  readonly #interned = [new KeyTable(), new KeyTable()];
+  readonly #interned: readonly BatchKeyTable[];
   #internedHeads: Int32Array[] = [];
+  /** While each row has bytes of its own as its key: their form. A key's number is then its row. */
+  #uniqueForm: number | undefined;
   /** Undefined if an integer is found by its distance from the least one. */
   #bitmap: Int32Array | undefined;
   /** The first row plus 1: by distance, by rank, or in a hash table with linear probing. */
@@ -65,6 +69,7 @@ export class KeyIndex {
   /** It takes its arrays from the budget, but counts them itself. */
   constructor(budget: Budget) {
     this.#budget = budget;
+    this.#interned = [budget.takeTable(), budget.takeTable()];
     this.#lows = budget.takeInts(budget.capacity);
   }
 
@@ -85,6 +90,8 @@ export class KeyIndex {
     if (rows.length === 0) return;
     const [start, first, end] = [this.count, rows[0]!, rows.at(-1)! + 1];
     this.count += rows.length;
+    if (start === 0 && given.areBytes) this.#uniqueForm = given.forms[first];
+    if (this.#uniqueForm !== undefined && this.#addUnique(given, rows, this.#uniqueForm)) return;
     this.#lows = grown(this.#lows, this.count);
     if (given.areIntegers && end - first === rows.length && this.#others === undefined) {
       this.#lows.set(given.lows.subarray(first, end), start);
@@ -96,17 +103,36 @@ export class KeyIndex {
     for (let form = TEXT; this.#forms >> form !== 0; form++) this.#intern(given, rows, form);
   }
 
+  /** False if the keys are no longer unique. The earlier rows then get their words. */
+  #addUnique(given: JoinKeys, rows: Int32Array, form: number): boolean {
+    const start = this.count - rows.length;
+    this.#forms = 1 << form;
+    if (this.#numberKeys(given, rows, form) === this.count) return true;
+    this.#uniqueForm = undefined;
+    this.#lows = grown(this.#lows, start);
+    this.#others = this.#othersOfIntegers(start).fill(form ^ INTEGER, 0, 2 * start);
+    for (let row = 0; row < start; row++) this.#lows[row] = row;
+    return false;
+  }
+
   #othersOfIntegers(count: number): Int32Array {
     const budget = this.#budget;
     return budget.takeInts(2 * Math.max(count, budget.capacity)).fill(0, 0, 2 * count);
   }
 
-  /** Numbers the keys of this form among the rows that were just added. */
-  #intern({ forms, lows, highs, bytes }: JoinKeys, rows: Int32Array, form: number): void {
-    const [table, own] = [this.#interned[form - TEXT]!, this.#lows];
-    table.addAll(bytes, lows, highs, selectForm(forms, form, rows, selected), numbers);
+  /** Fills `numbers` for the keys of this form, and returns how many different ones it knows. */
+  #numberKeys(keys: JoinKeys, rows: Int32Array, form: number): number {
+    const table = this.#interned[form - TEXT]!;
+    table.addAll(keys.ranges, selectForm(keys, form, rows), numbers);
     // If the first keys are nearly all different, the others are expected to be so too.
     if (table.count > 0.9 * this.count) table.reserve(this.#budget.capacity);
+    return table.count;
+  }
+
+  /** For the rows that were just added. */
+  #intern(keys: JoinKeys, rows: Int32Array, form: number): void {
+    const [{ forms }, own] = [keys, this.#lows];
+    this.#numberKeys(keys, rows, form);
     for (let i = 0, at = this.count - rows.length; i < rows.length; i++, at++)
       if (forms[rows[i]!] === form) own[at] = numbers[rows[i]!]!;
   }
@@ -116,6 +142,11 @@ export class KeyIndex {
    * With `isSet`, `find` need only say whether there is a match.
    */
   finish(rangeMin = 0, isSet = false): void {
+    if (this.#uniqueForm !== undefined) {
+      this.#lows = NONE;
+      this.#internedHeads = [NONE, NONE];
+      return;
+    }
     const keys = { count: this.count, lows: this.#lows, others: this.#others };
     const range = this.#forms >> INTEGER === 1 ? rangeOf(keys) : undefined;
     const rangeMax = Math.min(2 ** 30, Math.max(rangeMin, RANGE_PER_ROW * keys.count));
@@ -210,7 +241,7 @@ export class KeyIndex {
   find(keys: JoinKeys, rows: Int32Array, firsts: Int32Array, matched: Int32Array): number {
     if (this.#range) return this.findNumbers(integersOf(rows), rows, firsts, matched)!;
     const form = 31 - Math.clz32(this.#forms);
-    if (form >= TEXT && this.#forms >> INTEGER === 1 << (form - INTEGER) && rows.length > 1)
+    if (form >= TEXT && this.#forms >> INTEGER === 1 << (form - INTEGER))
       return this.#findBytes(form, keys, rows, firsts, matched);
     if (this.#hints === NONE) return this.#findAny(keys, rows, firsts, matched);
     const likely = selectHinted(this.#hints, keys, rows, firsts, matched);
@@ -244,19 +275,19 @@ export class KeyIndex {
     firsts: Int32Array,
     matched: Int32Array,
   ): number {
-    const [{ forms, lows, highs, bytes }, heads] = [keys, this.#internedHeads[form - TEXT]!];
-    const { length } = selectForm(forms, form, rows, matched);
-    firsts.fill(-1, rows[0], rows.at(-1)! + 1);
-    this.#interned[form - TEXT]!.findAll(bytes, lows, highs, matched.subarray(0, length), firsts);
+    const table = this.#interned[form - TEXT]!;
+    const own = selectForm(keys, form, rows);
+    if (own.length < rows.length) firsts.fill(-1, rows[0], rows.at(-1)! + 1);
+    table.findAll(keys.ranges, own, firsts);
     let count = 0;
-    for (let i = 0; i < length; i++) {
-      const row = matched[i]!;
+    for (let i = 0; i < own.length; i++) {
+      const row = own[i]!;
       matched[count] = row;
       count += ~firsts[row]! >>> 31;
     }
     // If each row has a key of its own, a key's number is its row.
-    if (heads.length === this.count) return count;
-    for (let i = 0; i < count; i++) firsts[matched[i]!] = heads[firsts[matched[i]!]!]! - 1;
+    if (table.count < this.count)
+      toHeads(this.#internedHeads[form - TEXT]!, matched, count, firsts);
     return count;
   }
 
@@ -311,10 +342,4 @@ function copyKeys(rows: Int32Array, toLows: Int32Array, others: Int32Array, star
 
 function toHeads(heads: Int32Array, rows: Int32Array, count: number, firsts: Int32Array): void {
   for (let i = 0; i < count; i++) firsts[rows[i]!] = heads[firsts[rows[i]!]!]! - 1;
-}
-
-function selectForm(forms: Uint8Array, form: number, rows: Int32Array, to: Int32Array): Int32Array {
-  let count = 0;
-  for (let i = 0; i < rows.length; i++) if (forms[rows[i]!] === form) to[count++] = rows[i]!;
-  return to.subarray(0, count);
 }

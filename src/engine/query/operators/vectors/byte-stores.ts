@@ -9,11 +9,13 @@ import { copyBytes } from "../../../../base/bytes/copy-bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
 import { MIB } from "../../../../base/limits.ts";
+import { Staging } from "../../../../kernels/staging.ts";
 import { ColumnDecoder } from "../batches/column-decoder.ts";
 import { copyTexts, SPARE_BYTES, type Texts } from "../batches/gather.ts";
 import { RecordDecoder } from "../encoding/record-decoder.ts";
 import { RecordEncoder } from "../encoding/record-encoder.ts";
 import { TAG } from "../encoding/record-format.ts";
+import { StagedTexts } from "./staged-texts.ts";
 import {
   type Budget,
   type Layout,
@@ -56,7 +58,8 @@ export class ByteStore {
   /** Appends these rows. */
   protected copy({ bytes, places, codes }: Texts, rows: Int32Array, length: number): void {
     const [values, { data, budget }, all] = [{ bytes, places, codes }, this, length + rows.length];
-    const total = findLengths(values, rows);
+    const staged = StagedTexts.ofRows(values, rows);
+    const total = staged?.total ?? findLengths(values, rows);
     budget.spend(total);
     const end = data.position + total + SPARE_BYTES;
     if (end > data.bytes.length) {
@@ -66,12 +69,19 @@ export class ByteStore {
       data.bytes = bytes;
     }
     this.places = grown(this.places, 2 * all);
-    placeValues(rows.length, this.places, length, data.position);
-    copyValues(values, rows, total, data);
+    const { position } = data;
+    copyValues(values, rows, total, data, staged);
+    if (staged) staged.getPlaces(this.places.subarray(2 * length), position);
+    else placeValues(rows.length, this.places, length, position);
   }
 
+  /** If a kernel can, it moves the bytes too, so that each chunk is one copy. */
   scatter(targets: Int32Array): void {
-    scatterWords(this.places, targets);
+    const [{ places }, { bytes, position }] = [this, this.data];
+    scatterWords(places, targets);
+    const staged = StagedTexts.ofAll(places.subarray(0, 2 * targets.length));
+    if (staged && staged.total <= position && staged.pack(bytes, bytes, 0))
+      staged.getPlaces(places, 0);
   }
 
   share(length: number): SharedBytes {
@@ -107,10 +117,13 @@ export function writeValues(
   codes?: Int32Array,
 ): void {
   const [values, rows] = [{ bytes, places, codes }, rowRange(0, count)];
-  const total = findLengths(values, rows);
-  if (adjacent.start < 0 && codes === undefined) readAhead(bytes, places, count);
+  const staged = StagedTexts.ofRows(values, rows);
+  const total = staged?.total ?? findLengths(values, rows);
+  staged?.getLengths(lengths);
+  const areAdjacent = staged?.areAdjacent ?? adjacent.start >= 0;
+  if (!areAdjacent && codes === undefined) readAhead(bytes, places, count);
   writeArray(to, lengths, 4 * count);
-  copyValues(values, rows, total, to);
+  copyValues(values, rows, total, to, staged);
 }
 
 /** V8 would drop reads whose values go nowhere. */
@@ -146,6 +159,13 @@ function findLengths({ places, codes }: Texts, rows: Int32Array): number {
 
 /** Puts values of these `lengths` one after the other. Returns where they end. */
 function placeValues(count: number, places: Int32Array, first: number, start: number): number {
+  const staging = Staging.begin(count, 0);
+  if (staging) {
+    const [from, to] = [staging.put(lengths.subarray(0, count)), staging.reserve(8 * count)];
+    const last = staging.kernel.placeTexts(from, count, to, start);
+    staging.get(to, places.subarray(2 * first, 2 * (first + count)));
+    return last;
+  }
   let end = start;
   for (let i = 0; i < count; i++) {
     places[2 * (first + i)] = end;
@@ -155,12 +175,19 @@ function placeValues(count: number, places: Int32Array, first: number, start: nu
   return end;
 }
 
-/** Appends the values that `findLengths` has just seen. */
-function copyValues(values: Texts, rows: Int32Array, total: number, to: ByteWriter): void {
-  const { start } = adjacent;
+/** Appends the values that are staged, or else that `findLengths` has just seen. */
+function copyValues(
+  values: Texts,
+  rows: Int32Array,
+  total: number,
+  to: ByteWriter,
+  staged: StagedTexts | undefined,
+): void {
+  const start = staged ? -1 : adjacent.start;
   to.reserve(total + SPARE_BYTES);
-  if (start < 0) copyTexts(values, rows, to.bytes, to.position);
-  else copyBytes(values.bytes, start, start + total, to.bytes, to.position);
+  if (start >= 0) copyBytes(values.bytes, start, start + total, to.bytes, to.position);
+  else if (!staged?.pack(values.bytes, to.bytes, to.position))
+    copyTexts(values, rows, to.bytes, to.position);
   to.position += total;
 }
 

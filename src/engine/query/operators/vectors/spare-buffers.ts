@@ -4,6 +4,7 @@
  */
 
 import { KIB, MIB } from "../../../../base/limits.ts";
+import { BatchKeyTable } from "../../../../kernels/batch-key-table.ts";
 
 const SPARE_BYTES_MAX = 24 * MIB;
 /** Smaller ones are cheap to make. */
@@ -29,4 +30,19 @@ export function keepSpare(buffer: ArrayBuffer): void {
   spare.push(buffer);
   spareBytes += buffer.byteLength;
   while (spareBytes > SPARE_BYTES_MAX) spareBytes -= spare.shift()!.byteLength;
+}
+
+/** An index has two tables. */
+const [SPARE_TABLES_MAX, TABLE_BYTES_MAX] = [2, 16 * MIB];
+const tables: BatchKeyTable[] = [];
+
+/** An empty one. */
+export function takeSpareTable(): BatchKeyTable {
+  return tables.shift() ?? new BatchKeyTable();
+}
+
+export function keepSpareTable(table: BatchKeyTable): void {
+  if (tables.length === SPARE_TABLES_MAX || table.heldBytes > TABLE_BYTES_MAX) return;
+  table.clear();
+  tables.push(table);
 }

@@ -5,8 +5,9 @@ import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { bytesOf, copyBytes } from "../../../../base/bytes/copy-bytes.ts";
 import { zeros } from "../../../../base/bytes/key-table.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { BatchKeyTable } from "../../../../kernels/batch-key-table.ts";
 import { Staging } from "../../../../kernels/staging.ts";
-import { keepSpare, takeSpare } from "./spare-buffers.ts";
+import { keepSpare, keepSpareTable, takeSpare, takeSpareTable } from "./spare-buffers.ts";
 
 /** The type of a store, as a chunk's header has it. */
 export type Layout =
@@ -102,6 +103,10 @@ export class Budget {
     return zeros(length);
   }
 
+  takeTable(): BatchKeyTable {
+    return new BatchKeyTable();
+  }
+
   /** About how many values have items for half a batch, if this is the budget of so many. */
   rowsForItems(length: number): number {
     return Math.ceil((length * BATCH_ROWS_MAX) / 2 / this.items);
@@ -116,6 +121,7 @@ export class Budget {
 /** That of one vector in a series. Each gets the memory of the one before. */
 export class ReusingBudget extends Budget {
   readonly #taken: ArrayBuffer[] = [];
+  readonly #tables: BatchKeyTable[] = [];
 
   override takeBuffer(bytes: number = 8 * this.capacity): ArrayBuffer {
     this.#taken.push(takeSpare(bytes));
@@ -126,9 +132,15 @@ export class ReusingBudget extends Budget {
     return this.takeInts(length).fill(0);
   }
 
+  override takeTable(): BatchKeyTable {
+    this.#tables.push(takeSpareTable());
+    return this.#tables.at(-1)!;
+  }
+
   /** Its vectors and their columns are no longer valid. */
   release(): void {
     for (const buffer of this.#taken.splice(0)) keepSpare(buffer);
+    for (const table of this.#tables.splice(0)) keepSpareTable(table);
   }
 }
 

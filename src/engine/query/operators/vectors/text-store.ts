@@ -23,6 +23,7 @@ import {
   scatterInts,
   writeArray,
 } from "./store.ts";
+import { withDictionary } from "./text-dictionary.ts";
 
 const ENTRIES_MAX = 2048;
 /** A small chunk would never fill a dictionary, so it is judged when it has so many. */
@@ -32,6 +33,8 @@ const ROWS_PER_ENTRY_MIN = 4;
 const DICTIONARY_BYTES_MAX = 64 * 1024;
 /** The entries of a larger dictionary of a batch are looked up for each row. */
 const TRANSLATED_ENTRIES_MAX = 65_536;
+/** A batch with so many rows, and so many for each known entry, first gets its own dictionary. */
+const [CODED_ROWS_MIN, CODED_ROWS_PER_ENTRY] = [512, 4];
 
 const shortCodes = new Uint16Array(BATCH_ROWS_MAX);
 /** For a chunk: the code of each of the store's entries, plus 1, and the places of its own. */
@@ -105,7 +108,10 @@ export class TextStore extends ByteStore implements Store {
   }
 
   /** Returns for how many rows the dictionary had room. */
-  #appendCodes({ bytes, places, codes }: Texts, rows: Int32Array, length: number): number {
+  #appendCodes(texts: Texts, rows: Int32Array, length: number): number {
+    const repeats = rows.length >= CODED_ROWS_MIN + CODED_ROWS_PER_ENTRY * this.#entryCount;
+    const coded = length > 0 && repeats && !texts.codes ? withDictionary(texts, rows) : undefined;
+    const { bytes, places, codes } = coded ?? texts;
     this.#codes = grown(this.#codes!, length + rows.length);
     if (this.#source?.places !== places)
       this.#source =

@@ -101,6 +101,9 @@ export class GroupTable {
     if (this.combinesLittle) return isFull || end - this.first > SHRUNK_BYTES;
     // Among n equally likely keys, 300,000 are 98 % distinct if n is 7 million, which never fit.
     this.combinesLittle = count > keys * (isFull ? 0.8 : 0.98) && (isFull || keys > TRIAL_KEYS);
+    // A small table also combines the keys that repeat soon, so only the others count.
+    this.combinesLittle ||=
+      keys > TRIAL_KEYS && count > 0.6 * keys && 50 * this.#oldHits < this.#hits;
     return isFull || this.combinesLittle;
   }
 
@@ -129,7 +132,7 @@ export class GroupTable {
     );
   }
 
-  /** Looks at the entries in `LIST.entries`, for `isStale`. */
+  /** Looks at the entries in `LIST.entries`, for `isFull` and `isStale`. */
   noteHits(count: number): void {
     const recent = this.end - SHRUNK_BYTES;
     for (let i = 0; recent > this.first && i < count; i += HIT_STRIDE, this.#hits++)

@@ -87,6 +87,36 @@ const QUERIES: Query[] = [
           last: of.max("at"),
         })),
   ],
+  ...(["written digits", "merged digits"] as const).map(
+    (path): Query => [
+      path,
+      "sums of decimals and bigints, also empty, large and of two scales",
+      (rows) => {
+        const priced = (scale: number) =>
+          rows.map(({ id, shop, price }) => ({
+            key: id % 5000,
+            cents: LocalDecimal.from(price ?? 0)
+              .round(0)
+              .times("0.01"),
+            some: shop === undefined ? undefined : LocalDecimal.from(shop).times("0.5"),
+            mixed: new LocalDecimal(BigInt(id), scale),
+            whole: BigInt(id - 4000),
+            large: id % 1000 ? 1n : 2n ** 53n - BigInt(id + 1),
+          }));
+        return priced(1)
+          .concat(priced(2))
+          .groupBy("key")
+          .aggregate((of) => ({
+            cents: of.sum("cents"),
+            some: of.sum("some"),
+            mixed: of.sum("mixed"),
+            whole: of.sum("whole"),
+            large: of.sum("large"),
+          }))
+          .map((sums) => Object.values(sums).map((it) => `${typeof it} ${it}`));
+      },
+    ],
+  ),
   [
     "merged choices",
     "keys that tie, are missing, or are numbers here and dates there",

@@ -11,7 +11,7 @@
  */
 
 import { copyBytes } from "./parts/copy-bytes";
-import { ADDEND_MAX, addTo } from "./parts/exact-sum";
+import { ADDEND_MAX, addTo, DIGITS } from "./parts/exact-sum";
 import {
   KEY_DATE,
   KEY_FALSE,
@@ -224,10 +224,12 @@ const ENCODED_STEP = -9;
 const COUNT_STEP = 1;
 /** This step, less the doubles that it skips, copies a state that JavaScript has written. */
 const WRITTEN_STEP = -16;
+/** This step, plus a scale, writes the count and the sum of decimals or bigints as digits. */
+const DIGITS_STEP = 16;
 
 /**
  * Writes the states at `states` as `plan`, a list of i32, says. Returns their end. `written` has
- * `[u32 length][bytes]` for each that is copied.
+ * `[u32 length][bytes]` for each that is copied. Returns 0 if a double does not hold some digits.
  */
 export function writeStates(states: usize, plan: usize, written: usize, start: usize): usize {
   let end = start;
@@ -236,6 +238,14 @@ export function writeStates(states: usize, plan: usize, written: usize, start: u
       end = copyBytes(written + 4, load<u32>(written), end);
       written += 4 + load<u32>(written);
       states += 8 * (WRITTEN_STEP - step);
+      continue;
+    }
+    if (step >= DIGITS_STEP - 1) {
+      const digits = load<f64>(states, 8) + load<f64>(states, 16);
+      if (!(abs(digits) <= f64.MAX_SAFE_INTEGER)) return 0;
+      if (load<f64>(states) === 0) end = writeNumber(writeNumber(end, 0), 0);
+      else end = writeNumber(writeNumber(writeNumber(end, DIGITS), step - DIGITS_STEP), digits);
+      states += 24;
       continue;
     }
     if (step === ENCODED_STEP) {
@@ -269,7 +279,7 @@ export let stopped: usize = 0;
 
 /**
  * Writes the entries in [first, last) as records, from `out` on, and stops before one that
- * `writeKey` cannot write or that may pass `limit`. `heads` has the bytes that begin each key and,
+ * it cannot write or that may pass `limit`. `heads` has the bytes that begin each key and,
  * 16 bytes later, each value. `borders` has four lists of `rowsMax` u32: where each record begins,
  * and where its group, its key and its value end. `object` is 0 unless the keys are objects.
  * `copied` is 0, or lists where each entry's copied states begin. Returns how many it has written.
@@ -308,6 +318,7 @@ export function writeRecords(
     store<u32>(border + 8 * rowsMax, groupEnd + 1);
     out = copyBytes(key, length, copyBytes(heads + 16, valueHeadBytes, groupEnd + 1));
     out = writeStates(stopped + 8, plan, own, out);
+    if (out === 0) break;
     store<u32>(border + 12 * rowsMax, out);
     stopped = (key + length + 7) & ~7;
   }

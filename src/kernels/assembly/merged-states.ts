@@ -7,7 +7,7 @@
  *     counts    for each group, how many values a sum has                                    f64
  */
 
-import { ADDEND_MAX, addTo } from "./parts/exact-sum";
+import { ADDEND_MAX, addTo, DIGITS } from "./parts/exact-sum";
 import { DATE, isNumber, numberAt, numberBytes } from "./parts/values";
 
 /** The results. A state is refused if doubles cannot hold it. */
@@ -60,6 +60,28 @@ export function sum(
     store<f64>(low, values);
   }
   return NUMBERS;
+}
+
+/**
+ * For sums that are all digits of one scale, or empty. Returns that scale; NaN if there is none, or
+ * a total has more than 15 digits.
+ */
+export function digits(groups: usize, starts: usize, cursors: usize, totals: usize): f64 {
+  let scale: f64 = NaN;
+  for (let group: usize = 0, cursor = cursors; group < groups; group++) {
+    let total: f64 = NaN;
+    for (const end = cursors + 4 * load<u32>(starts + 4 * group, 4); cursor < end; cursor += 4) {
+      const first = inline.always(take(cursor));
+      const second = inline.always(take(cursor));
+      if (first === 0 && second === 0) continue;
+      if (first !== DIGITS || second < scale || second > scale) return NaN;
+      scale = second;
+      total = (Number.isNaN(total) ? 0 : total) + inline.always(take(cursor));
+      if (abs(total) >= 1e15) return NaN;
+    }
+    store<f64>(totals + 8 * group, total);
+  }
+  return scale;
 }
 
 export function least(groups: usize, starts: usize, cursors: usize, totals: usize): i32 {

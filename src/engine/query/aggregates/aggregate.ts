@@ -75,6 +75,8 @@ export interface Accumulator {
   write(group: number, to: StateWriter): void;
   /** Writes a sum of decimals, or with a negative scale of bigints, as a state. */
   writeDigits?(digits: number, scale: number, to: StateWriter): void;
+  /** Whether digits with this scale are its results. With `mayLack`, some groups have none. */
+  givesDigits?(scale: number, mayLack: boolean): boolean;
   /** Whether the latest state has left out values. `writeMore` writes a state with the next ones. */
   readonly hasMore?: boolean;
   writeMore?(to: StateWriter): void;

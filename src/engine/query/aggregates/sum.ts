@@ -86,6 +86,10 @@ class Sum extends Moments {
     to.number(digits);
   }
 
+  givesDigits(scale: number, mayLack: boolean): boolean {
+    return scale >= (this.measure.scale ?? -1) && (!mayLack || this.measure.isNullable === true);
+  }
+
   #mergeDigits(scale: number, digits: number): void {
     if (scale !== this.#scale || !Number.isSafeInteger(this.#digits + digits)) this.#addDigits();
     this.#digits = this.#scale === undefined ? digits : this.#digits + digits;

@@ -11,3 +11,6 @@ export function addTo(at: usize, value: f64): f64 {
   store<f64>(at, total);
   return old - (total - taken) + (value - taken);
 }
+
+/** In the place of a sum's count: a scale and digits follow. See `aggregates/sum.ts`. */
+export const DIGITS: f64 = -2;

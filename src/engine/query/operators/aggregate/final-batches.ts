@@ -3,7 +3,7 @@
  * each measure becomes a column. `final-rows.ts` defines the result.
  */
 
-import { type Column, rowRange, valueAt } from "../../../../api/batch.ts";
+import { type Column, columnOfDecimals, rowRange, valueAt } from "../../../../api/batch.ts";
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
@@ -63,6 +63,7 @@ export function finalInBatches(
       const [result, own] = [results[index]!, starts.subarray(0, count + 1)];
       const column =
         mergedByKernel(measures[index]!, accumulator, keys.cursors, own, result.numbers) ??
+        mergedDigits(accumulator, keys.cursors, own, result) ??
         choices[index]?.merge(bytes, keys.cursors, own, decoder);
       if (column !== undefined) return column;
       mergeAll(accumulator, states, keys.cursors, own, result);
@@ -123,6 +124,17 @@ const [REFUSED, DATES] = [0, 2];
 /** Three lists, in a room that is free between two batches. */
 const [CURSORS, TOTALS, COUNTS] = [SLOTS, SLOTS + SLOTS_BYTES / 4, SLOTS + SLOTS_BYTES / 2];
 
+/** It moves a copy of the cursors. */
+function runKernel(name: Kernel | "digits", cursors: Int32Array, starts: Int32Array) {
+  const [memory, count] = [currentSlotMemory()!, starts.length - 1];
+  const moved = new Int32Array(memory.buffer, CURSORS, starts[count]);
+  moved.set(cursors.subarray(0, moved.length));
+  const merge = memory.kernel<Record<typeof name, (...numbers: number[]) => number>>(code)![name];
+  const found = merge(count, starts.byteOffset, CURSORS, TOTALS, COUNTS);
+  const totals = new Float64Array(memory.buffer, TOTALS, count);
+  return { found, moved, totals, counts: new Float64Array(memory.buffer, COUNTS, count) };
+}
+
 /** As `mergeAll`, into `values`. Undefined if a state is unusual; the cursors then stay. */
 function mergedByKernel(
   { kind }: MeasureNode,
@@ -131,18 +143,36 @@ function mergedByKernel(
   starts: Int32Array,
   values: Float64Array,
 ): Column | undefined {
-  const [{ kernel }, memory, count] = [AGGREGATES[kind], currentSlotMemory()!, starts.length - 1];
+  const [{ kernel }, count] = [AGGREGATES[kind], starts.length - 1];
   if (kernel === undefined || accumulator.finishAll === undefined) return undefined;
-  const moved = new Int32Array(memory.buffer, CURSORS, starts[count]);
-  moved.set(cursors.subarray(0, moved.length));
-  const merge = memory.kernel<Record<Kernel, (...numbers: number[]) => number>>(code)![kernel];
-  const found = merge(count, starts.byteOffset, CURSORS, TOTALS, COUNTS);
-  const totals = new Float64Array(memory.buffer, TOTALS, count);
-  const counts = new Float64Array(memory.buffer, COUNTS, count);
+  const { found, moved, totals, counts } = runKernel(kernel, cursors, starts);
   if (found === REFUSED || !accumulator.finishAll(totals, counts)) return undefined;
   cursors.set(moved);
   values.set(totals);
   noteFastPath("merged states", count);
   const mayLack = kernel !== "count" && values.subarray(0, count).includes(Number.NaN);
   return { kind: found === DATES ? "date" : "number", values, mayLack };
+}
+
+/** As `mergedByKernel`, for sums of decimals or bigints. */
+function mergedDigits(
+  accumulator: Accumulator,
+  cursors: Int32Array,
+  starts: Int32Array,
+  result: ResultColumn,
+): Column | undefined {
+  if (accumulator.givesDigits === undefined) return undefined;
+  const { found: scale, moved, totals } = runKernel("digits", cursors, starts);
+  if (Number.isNaN(scale)) return undefined;
+  const mayLack = totals.includes(Number.NaN);
+  if (!accumulator.givesDigits(scale, mayLack)) return undefined;
+  cursors.set(moved);
+  noteFastPath("merged digits", totals.length);
+  if (scale >= 0) {
+    result.numbers.set(totals);
+    return columnOfDecimals({ kind: "number", values: result.numbers, mayLack }, scale);
+  }
+  for (let group = 0; group < totals.length; group++)
+    result.keep(group, Number.isNaN(totals[group]) ? undefined : BigInt(totals[group]!));
+  return result.take(rowRange(0, totals.length));
 }

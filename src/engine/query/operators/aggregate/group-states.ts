@@ -29,6 +29,7 @@ import { givesOwnValues } from "./input-values.ts";
 import {
   accumulates,
   BIGINTS,
+  doublesOf,
   exactOf,
   initialOf,
   offsetsOf,
@@ -36,6 +37,7 @@ import {
   STEPS,
   type StateForm,
   safeSumAt,
+  sentStepsOf,
   stepsOf,
   type TableStates,
   writeSteps,
@@ -45,7 +47,7 @@ import { type SentMeasure, StateSender } from "./state-sender.ts";
 type Keys = Column | RowPlan;
 type Functions = Record<Kernel | "encoded", (...numbers: number[]) => number>;
 
-const { COUNT, CHOSEN, CHOSEN_DATE, SUM } = STEP;
+const { COUNT, CHOSEN, SUM } = STEP;
 /** About the size of an accumulator's state for one group. */
 const STATE_BYTES = 32;
 const MEASURES_MAX = 256;
@@ -178,7 +180,6 @@ export class GroupStates {
     others: readonly (Column | undefined)[],
     base = 0,
   ): void {
-    const functions = this.#functions;
     this.table.noteHits(count);
     if (others.some(Boolean)) this.#foldPlainly(rows, count, others, base);
     for (const [index, { kind }] of this.#operator.measures.entries()) {
@@ -186,13 +187,13 @@ export class GroupStates {
       if (values === undefined) continue;
       const kernel = AGGREGATES[kind].kernel!;
       if (STEPS[kernel].length === 1) {
-        functions[kernel](count, LIST.entries, offset, rows, values);
+        this.#functions[kernel](count, LIST.entries, offset, rows, values);
         continue;
       }
-      this.#addRests(functions.sum(count, LIST.entries, offset, rows, values, RESTS));
+      this.#addRests(this.#functions.sum(count, LIST.entries, offset, rows, values, RESTS));
       if (kernel !== "squares") continue;
       const squares = offset + 8 * (COUNT + SUM);
-      this.#addRests(functions.squares(count, LIST.entries, squares, rows, values, RESTS));
+      this.#addRests(this.#functions.squares(count, LIST.entries, squares, rows, values, RESTS));
     }
   }
 
@@ -303,11 +304,10 @@ export class GroupStates {
     counters.COMBINE_INPUT_RECORDS += table.keys;
     counters.COMBINE_OUTPUT_RECORDS += table.count;
     const measures = this.#operator.measures.map(({ kind }, index): SentMeasure => {
-      const steps = this.#kinds[index] === "date" ? [CHOSEN_DATE] : stepsOf(kind);
-      const hasRests = this.#rests.size > 0 && steps.length > 1;
-      const isUsual = !this.#fed.has(index) && typeof this.#forms[index] !== "number" && !hasRests;
-      const doubles = stepsOf(kind).flatMap(initialOf).length;
-      return { steps, doubles, isUsual, write: this.#writerOf(index) };
+      const hasRests = this.#rests.size > 0 && stepsOf(kind).length > 1;
+      const isUsual = !this.#fed.has(index) && !hasRests && this.#zeros[index] === undefined;
+      const steps = isUsual ? sentStepsOf(kind, this.#forms[index], this.#kinds[index]) : undefined;
+      return { steps, doubles: doublesOf(kind), write: this.#writerOf(index) };
     });
     if (table.count > 0) this.#sender.sendAll(measures);
     table.clear();

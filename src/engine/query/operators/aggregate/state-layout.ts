@@ -3,6 +3,7 @@
 import type { ExactSum } from "../../../../api/aggregates/exact-sum.ts";
 import type { MeasureKind } from "../../../../api/dataset/nodes.ts";
 import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { ENTRY_HEAD_BYTES } from "../../../../kernels/group-table.ts";
 import { Decimal, powerOfTen } from "../../../../types/decimal.ts";
 import type { Kernel } from "../../aggregates/aggregate.ts";
@@ -21,6 +22,8 @@ export const STEP = {
 const { COUNT, CHOSEN, ENCODED, SUM, SQUARES } = STEP;
 /** This step, less the doubles that it skips, copies a state that JavaScript has written. */
 export const WRITTEN_STEP = -16;
+/** This step, plus a scale, writes the count and the sum of decimals or bigints as digits. */
+const DIGITS_STEP = 16;
 /** What the step `ENCODED` holds after its key and its length. */
 export const ENCODED_BYTES_MAX = 63;
 /** In the place of a scale: the digits are those of bigints. Each step below it adds a zero. */
@@ -38,15 +41,30 @@ export function stepsOf(kind: MeasureKind): readonly number[] {
   return kernel ? STEPS[kernel] : chooses ? [ENCODED] : [];
 }
 
+/** How the kernel writes such states; undefined if it cannot. */
+export function sentStepsOf(
+  kind: MeasureKind,
+  form: StateForm,
+  chosen: "number" | "date" | undefined,
+): readonly number[] | undefined {
+  if (typeof form !== "number") return chosen === "date" ? [STEP.CHOSEN_DATE] : stepsOf(kind);
+  if (kind !== "sum" || form < BIGINTS) return undefined;
+  noteFastPath("written digits", 1);
+  return [DIGITS_STEP + form];
+}
+
 export function initialOf(step: number): number[] {
   return step === CHOSEN ? [Number.NaN] : new Array<number>(Math.abs(step)).fill(0);
+}
+
+export function doublesOf(kind: MeasureKind): number {
+  return stepsOf(kind).flatMap(initialOf).length;
 }
 
 /** Where the states of each measure begin in an entry. */
 export function offsetsOf(measures: readonly { readonly kind: MeasureKind }[]): number[] {
   const offsets = [ENTRY_HEAD_BYTES];
-  for (const { kind } of measures)
-    offsets.push(offsets.at(-1)! + 8 * stepsOf(kind).flatMap(initialOf).length);
+  for (const { kind } of measures) offsets.push(offsets.at(-1)! + 8 * doublesOf(kind));
   return offsets.slice(0, -1);
 }
 

@@ -30,11 +30,10 @@ import { sendGroup, stateWriterOf } from "./accumulators.ts";
 import { WRITTEN_STEP } from "./state-layout.ts";
 
 export interface SentMeasure {
-  readonly steps: readonly number[];
+  /** Undefined if the kernel cannot write its state. */
+  readonly steps: readonly number[] | undefined;
   /** How many it has in an entry. */
   readonly doubles: number;
-  /** Whether the kernel can write its state from these. */
-  readonly isUsual: boolean;
   readonly write: (entry: number, to: StateWriter) => void;
 }
 
@@ -77,14 +76,14 @@ export class StateSender {
     const { operator, writer, rows, table } = this.#parts;
     const { keyHead, valueHead } = writer;
     const functions = rows.memory.kernel<Functions>(code)!;
-    const steps = measures.flatMap((it) => (it.isUsual ? it.steps : WRITTEN_STEP - it.doubles));
+    const steps = measures.flatMap((it) => it.steps ?? WRITTEN_STEP - it.doubles);
     rows.bytes.set(keyHead, HEADS);
     rows.bytes.set(valueHead, HEADS + 16);
     rows.words.set([...steps, 0], PLAN / 4);
     const layout = [table.statesBytes, PLAN, HEADS, keyHead.length, valueHead.length];
     const room = [SLOTS, SLOTS + SLOTS_BYTES, LIST.starts, SLICE_ROWS];
     const object = operator.grouping?.names === undefined ? this.#placeObject() : 0;
-    const staged = measures.filter((it) => !it.isUsual);
+    const staged = measures.filter((it) => it.steps === undefined);
     for (let entry = table.first; entry < table.end; ) {
       const end = object === undefined ? entry : staged[0] ? this.#stage(entry, staged) : table.end;
       if (end === entry) entry = this.#sendOne(entry, measures);

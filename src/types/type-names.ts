@@ -137,8 +137,9 @@ export function isInstant(name: TypeName): boolean {
 export function parseColumnType(
   declared: unknown,
 ): { readonly kind: TypeName; readonly isOptional: boolean } | undefined {
-  const name = String(declared).replace(/\?$/, "");
-  return typeNamed(name) && { kind: name as TypeName, isOptional: name !== String(declared) };
+  if (typeof declared !== "string") return undefined;
+  const name = declared.replace(/\?$/, "");
+  return typeNamed(name) && { kind: name as TypeName, isOptional: name !== declared };
 }
 
 /** Lists the types, for the message about an unknown one. The sentence is left open. */

@@ -12,6 +12,7 @@ export type FastPath =
   | "beaten rows"
   | "best values"
   | "candidates"
+  | "chosen owners"
   | "chosen records"
   | "collected probes"
   | "collected rows"

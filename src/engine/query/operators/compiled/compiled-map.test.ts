@@ -9,6 +9,7 @@ import { Vector } from "../vectors/vector.ts";
 import { compiledFlatMap } from "./compiled-flat-map.ts";
 import { compiledMap } from "./compiled-map.ts";
 import { ResultDictionary } from "./runtime/result-dictionary.ts";
+import { ResultTexts } from "./runtime/result-texts.ts";
 import { mayCompareObjects } from "./writers/identities.ts";
 import { PERIODS } from "./writers/memos.ts";
 
@@ -138,4 +139,46 @@ test("an item and its list are columns only if no later function compares object
   expect(resultWith(true)).toBeUndefined();
   expect(resultWith(false)).toBeDefined();
   expect(listed).toBe(2);
+});
+
+/** Pairs as a full join gives them. */
+const pairs = (count: number) =>
+  Array.from({ length: count }, (_, n) => {
+    const side = (mark: string) => ({
+      id: n % 11 ? `${mark}${n}` : undefined,
+      x: [n, -0, 0.5, undefined, 1e21][n % 5],
+      y: n % 7 ? `é${n}` : null,
+      inner: { ok: n % 4 === 0 },
+    });
+    const [a, b] = [n % 3 ? side("a") : undefined, n % 3 < 2 ? side("b") : undefined];
+    return { n, at: new Date(n * 864e5), a, b };
+  });
+
+test.each([
+  "({ a, b }) => { const { id, x } = b ?? a; return { id, x }; }",
+  "({ a, b }) => ({ y: (a || b).y, ok: (a ?? b).inner.ok })",
+  "({ a, b, n }) => ({ id: (n % 2 ? a : b)?.id })",
+])("%s reads the columns of either record", async (source) => {
+  let rewrites = 0;
+  onFastPath("chosen owners", () => rewrites++);
+  const all = pairs(900);
+  await expectResults("", source, all, all.slice(0, 1), all.slice(1, 2), all.slice(2, 3));
+  expect(rewrites).toBeGreaterThan(0);
+});
+
+test.each([
+  "[a?.id, b?.id, a?.x, n > 5, null, n].join('|')",
+  "[a?.id, n % 2 ? null : b?.id + ':' + n, [b?.id, n].join('')].join(' → ').toUpperCase()",
+  "n % 4 ? [b?.id, n % 3 ? null : 'x'].join('\"') : null",
+])("%s is built as bytes", async (value) => {
+  using take = vi.spyOn(ResultTexts.prototype, "take");
+  await expectResults("", `({ a, b, n }) => ({ value: ${value} })`, pairs(6000));
+  expect(take).toHaveBeenCalled();
+});
+
+test("labels and other outcomes of one choice keep their codes apart", async () => {
+  using byParts = vi.spyOn(ResultDictionary.prototype, "noteParts");
+  const value = "n % 2 ? at.toISOString().slice(0, 4) : JSON.stringify([n % 1000])";
+  await expectResults("", `({ at, n }) => ({ value: ${value} })`, pairs(9000), pairs(9000));
+  expect(byParts).toHaveBeenCalled();
 });

@@ -18,6 +18,7 @@ import { DATA } from "../../expressions/value-type.ts";
 import { childrenOf, nodesOf, transform } from "../../expressions/walk.ts";
 import { CALL_ROWS } from "../batches/batch-loops.ts";
 import type { Slot } from "./layout.ts";
+import { withoutChosenOwners } from "./rewrites/chosen-owners.ts";
 import { withoutChosenRecords } from "./rewrites/chosen-records.ts";
 import { withTimeStates } from "./rewrites/date-states.ts";
 import { fusedLoops } from "./rewrites/fused-loops.ts";
@@ -41,7 +42,7 @@ export const uncut: WeakSet<Expression> = new WeakSet();
  */
 export function bind(given: Expression, input: Slot, key: Expression = given): Bound | undefined {
   const simple = withoutChosenRecords(simplify(given, input.type, DATA), input.type);
-  const fused = fusedLoops(withIndexedSearches(simple), input);
+  const fused = fusedLoops(withIndexedSearches(withoutChosenOwners(simple, input)), input);
   const e = withIgnoredNulls(withIndices(withTimeStates(fused, input), input), input);
   const inference = infer(e, input.type, DATA);
   const isFixed = ([name, , more]: readonly Expression[]) =>

@@ -15,8 +15,8 @@ const CHARS_MAX = 64;
 const SUBSTRINGS_MAX = 4096;
 /** See `codeOfParts`. */
 export const PARTS_MAX = 3;
-/** The parts of a text are remembered with its template. */
-const NOTED = 1 + PARTS_MAX;
+/** The parts of a text are remembered after its template, and before its code. */
+const NOTED = 2 + PARTS_MAX;
 
 export class ResultDictionary {
   readonly codes: Int32Array = new Int32Array(BATCH_ROWS_MAX);
@@ -89,16 +89,16 @@ export class ResultDictionary {
     const at = NOTED * place;
     if (noted === undefined || noted[at] !== template) return -1;
     const isKnown = noted[at + 1] === a && noted[at + 2] === b && noted[at + 3] === c;
-    return isKnown ? this.#lastCodes[place]! : -1;
+    return isKnown ? (noted[at + NOTED - 1] as number) : -1;
   }
 
   /** As `codeOf`. `parts` are the template, and those of `codeOfParts`. */
   noteParts(text: unknown, key: number, ...parts: unknown[]): number {
-    const place = this.#placeOf(key);
-    this.#lastCodes[place] = this.codeOf(text);
+    const [first, code] = [NOTED * this.#placeOf(key), this.codeOf(text)];
     this.#lastParts ??= new Array(NOTED * this.#lastCodes.length).fill(undefined);
-    for (const [at, part] of parts.entries()) this.#lastParts[NOTED * place + at] = part;
-    return this.#lastCodes[place]!;
+    for (const [at, part] of parts.entries()) this.#lastParts[first + at] = part;
+    this.#lastParts[first + NOTED - 1] = code;
+    return code;
   }
 
   #placeOf(key: number): number {

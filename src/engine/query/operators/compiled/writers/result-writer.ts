@@ -21,8 +21,8 @@ import { PARTS_MAX } from "../runtime/result-dictionary.ts";
 import { ColumnWriter } from "./column-writer.ts";
 import { isBySite } from "./spelt-records.ts";
 
-/** What becomes of a missing value: it stays missing, a template spells it out, or a call fails. */
-type Role = "result" | "part" | "receiver";
+/** A missing value stays missing, a template spells it out, `join` omits it, or a call fails. */
+type Role = "result" | "part" | "item" | "receiver";
 
 /** The truths of so many tests are the bits of one label. */
 const TESTS_MAX = 12;
@@ -148,6 +148,7 @@ export class ResultWriter extends ColumnWriter {
       }
       const column = this.#dictionaryOf(e);
       if (column !== undefined) return this.#storeByEntry(e, column, dictionary, out);
+      if (e !== whole && this.labelsOf(e)) return this.storeLabels(e, dictionary, out);
       const value = this.value(e);
       if (e.kind === "constant") {
         const known = this.newName();
@@ -200,7 +201,7 @@ export class ResultWriter extends ColumnWriter {
     return this.outcomes(whole).some((e) => {
       const slot = this.slot(e);
       if (slot) return slot.kind === "text" && slot.dictionary !== "small";
-      return this.#isJoined(e) || this.#isEdit(e);
+      return this.#isJoined(e) || this.#isJoinedList(e) || this.#isEdit(e);
     });
   }
 
@@ -214,6 +215,13 @@ export class ResultWriter extends ColumnWriter {
   #isJoined(e: Expression): boolean {
     if (e.kind !== "operator" || !/^[`+]$/.test(e.name) || this.hasMemo(e)) return false;
     return this.type(e).kind === "string" && e.args.every((it) => isPrimitive(this.type(it)));
+  }
+
+  #isJoinedList(e: Expression): boolean {
+    const [list, separator, more] = e.kind === "call" && e.name === "join" ? e.args : [];
+    if (list?.kind !== "array" || more || this.hasMemo(e)) return false;
+    const isText = separator?.kind === "constant" && typeof separator.value === "string";
+    return isText && list.args.every((it) => isPrimitive(this.type(it)));
   }
 
   #isEdit(e: Expression): boolean {
@@ -291,16 +299,20 @@ export class ResultWriter extends ColumnWriter {
   }
 
   #append(whole: Expression, role: Role, names: Record<"texts" | "isMissing", string>): void {
-    const { texts } = names;
-    const missing = role === "result" ? `${names.isMissing} = true;` : "throw row;";
+    const [{ texts }, nulls] = [names, this.#nulls];
+    const missing = { result: `${names.isMissing} = true;`, item: ";", receiver: "throw row;" };
     const unless = (isMissing: string) =>
-      role === "part" ? "" : `if (${isMissing}) ${missing} else`;
-    const nulls = this.#nulls;
+      role === "part" ? "" : `if (${isMissing}) ${missing[role]} else`;
     this.choose(whole, (e) => {
       if (isConstant(e, "")) return;
       // Within a text, null is spelt out or fails.
       this.#nulls = undefined;
       if (this.#isJoined(e)) for (const part of childrenOf(e)) this.#append(part, "part", names);
+      else if (e.kind === "call" && this.#isJoinedList(e))
+        for (const [at, item] of childrenOf(e.args[0]!).entries()) {
+          if (at > 0) this.#append(e.args[1]!, "part", names);
+          this.#append(item, "item", names);
+        }
       else if (e.kind === "call" && !this.isCut(e) && this.#isEdit(e)) {
         const start = this.variable(`${texts}.to.position`);
         this.#append(e.args[0]!, "receiver", names);
@@ -310,14 +322,21 @@ export class ResultWriter extends ColumnWriter {
       } else if (this.slot(e)?.kind === "text") {
         const view = this.cell<TextColumn>(e, "view", (it) => viewOf(it.bytes));
         this.line(`${unless(this.isMissing(e))} ${texts}.addBytes(${this.bytes(e, view)});`);
+      } else if (e.kind === "constant" && !e.source && isShortAscii(e.value)) {
+        for (const byte of Buffer.from(e.value)) this.line(`${texts}.to.writeByte(${byte});`);
       } else {
         const value = this.value(e);
-        if (role !== "part") this.line(`if (${value} === null) ${texts}.refuse();`);
-        this.line(`${unless(`${value} === undefined`)} ${texts}.addValue(${value});`);
+        if (/^(result|receiver)$/.test(role))
+          this.line(`if (${value} === null) ${texts}.refuse();`);
+        this.line(`${unless(`${value} == null`)} ${texts}.addValue(${value});`);
       }
       this.#nulls = nulls;
     });
   }
+}
+
+function isShortAscii(value: unknown): value is string {
+  return typeof value === "string" && /^[ -~]{1,2}$/.test(value);
 }
 
 function isSpeltList(e: Expression): boolean {

@@ -10,6 +10,7 @@ import { isOrderedJoin } from "../../../api/dataset/nodes.ts";
 import {
   BROADCAST_BYTES_MAX,
   BROADCAST_RECORDS_MAX,
+  LARGE_BROADCAST_BYTES_MAX,
   ORDERED_BYTES_MAX,
   ORDERED_RECORDS_MAX,
 } from "../../../base/limits.ts";
@@ -44,6 +45,8 @@ const WIDE_RECORD_BYTES = 256;
 const FEW_RECORDS = 20_000;
 /** Storing a side in vain costs one more pass. That is risked up to this multiple of the limit. */
 const TRIED = { whole: 1, shrunk: 8 };
+/** With so many probes for each of its rows, even a large table costs less than a shuffle. */
+const PROBES_PER_ROW_MIN = 4;
 
 /** What is guessed about an operator's records before they are stored. */
 interface Guess extends StoredSize {
@@ -57,6 +60,8 @@ export class SizeGuesses {
   readonly #stored: ReadonlyMap<Operator, StoredSize>;
   readonly #sizes: InputSizes;
   readonly #guesses = new Map<Operator, Guess>();
+  /** The stored sides of joins that may become tables. */
+  readonly #tables: readonly StoredSize[];
 
   /** `needed` are the operators that are not stored yet, in the order of their ids. */
   constructor(
@@ -66,6 +71,10 @@ export class SizeGuesses {
   ) {
     this.#stored = stored;
     this.#sizes = sizes;
+    this.#tables = needed
+      .flatMap((it) => (it.kind === "join" && !it.isRuntimeFilter ? it.parents : []))
+      .flatMap((it) => stored.get(it) ?? [])
+      .filter(fitsAlone);
     for (const operator of needed) this.#guesses.set(operator, this.#guess(operator));
   }
 
@@ -123,6 +132,15 @@ export class SizeGuesses {
     return hasManyKeys && isEstimated && this.of(join).records > 0.8 * probing.records;
   }
 
+  /** A large table must fit the default memory together with all others. */
+  #fits(side: StoredSize, probing: StoredSize): boolean {
+    if (!fitsAlone(side)) return false;
+    if (side.bytes <= BROADCAST_BYTES_MAX) return true;
+    const sum = (of: keyof StoredSize) => this.#tables.reduce((all, it) => all + it[of], 0);
+    const pays = probing.records >= PROBES_PER_ROW_MIN * side.records;
+    return pays && fitsAlone({ bytes: sum("bytes"), records: sum("records") });
+  }
+
   choose(join: OperatorOf<"join">): JoinChoice {
     const { how, parents, isRuntimeFilter } = join;
     if (isRuntimeFilter) return { kind: "broadcast", side: 1 };
@@ -146,7 +164,7 @@ export class SizeGuesses {
     const builds = how === "join" ? [smaller, larger] : [right!];
     const build = builds.find((it) =>
       it.isStored
-        ? it.bytes <= BROADCAST_BYTES_MAX && it.records <= BROADCAST_RECORDS_MAX
+        ? this.#fits(it, larger)
         : it.followsShuffle ||
           it.weight <= TRIED[it.mayShrink ? "shrunk" : "whole"] * BROADCAST_RECORDS_MAX,
     );
@@ -161,4 +179,8 @@ export class SizeGuesses {
     if (!filters || this.#filtersInVain(join, smaller, larger)) return { kind: "shuffle" };
     return { kind: "filtered", side: smaller.side };
   }
+}
+
+function fitsAlone({ bytes, records }: StoredSize): boolean {
+  return bytes <= LARGE_BROADCAST_BYTES_MAX && records <= BROADCAST_RECORDS_MAX;
 }

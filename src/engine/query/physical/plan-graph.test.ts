@@ -120,6 +120,14 @@ describe("planGraph", () => {
     expect(await wavesOf(joined, GIB)).toEqual([["other groupBy count (1)"], ["big join (1)"]]);
   });
 
+  test("broadcasts one large side to a far larger one, but not two", async () => {
+    const one = big.join(other.groupBy("key").count(), "key", "key");
+    const two = one.join(other.groupBy("id").count(), ([it]) => it.id, "id");
+    expect((await wavesOf(one, 50 * MIB))[1]).toEqual(["big join (0)"]);
+    expect((await wavesOf(one, 70 * MIB))[1]).toEqual(["big join (1)"]);
+    expect((await wavesOf(two, 50 * MIB))[1]).toEqual(["big join (1)"]);
+  });
+
   test("computes once what does not depend on the round", async () => {
     const model = resource(() => 1);
     const rounds = small.repeat(

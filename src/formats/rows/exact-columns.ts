@@ -7,6 +7,7 @@
  */
 
 import { type Column, columnOfDecimals, type NumberColumn } from "../../api/batch.ts";
+import { viewOf } from "../../base/bytes/byte-views.ts";
 import { restNanos, timeValue } from "../../base/fine-date.ts";
 import type { ScalarType } from "../../types/data-type.ts";
 import { Decimal, EXACT_DIGITS, EXACT_POWERS } from "../../types/decimal.ts";
@@ -16,11 +17,7 @@ import { type TypeName, typeNamed } from "../../types/type-names.ts";
 /** 64 bits of nanoseconds reach a little further from 1970. */
 const NANOS_RANGE_MS = 9.2e12;
 const UUID_BYTES = 36;
-/** A bit for each byte of a UUID, in lower case, and the bit that each of its places needs. */
-const UUID_CLASSES = Uint8Array.from({ length: 256 }, (_, byte) =>
-  byte === 0x2d ? 2 : Number(/[\da-f]/.test(String.fromCharCode(byte))),
-);
-const UUID_FORM = Uint8Array.from("111111112111121111211112111111111111", Number);
+const DASH = 0x2d;
 
 /** The kind of column that `exactColumn` needs for a type. Undefined if there is none. */
 export function plainKindOf(name: TypeName): "number" | "date" | "text" | undefined {
@@ -96,13 +93,24 @@ function unscale(values: Float64Array, factor: number, end: number): boolean {
   return true;
 }
 
+/** In lower case. */
 function areUuids(bytes: Uint8Array, places: Int32Array): boolean {
+  const view = viewOf(bytes);
   for (let at = 0; at < places.length; at += 2) {
     if (places[at + 1]! < 0) continue;
-    let differs = places[at + 1]! ^ UUID_BYTES;
-    for (let i = 0, start = places[at]!; i < UUID_BYTES; i++)
-      differs |= UUID_CLASSES[bytes[start + i]!]! ^ UUID_FORM[i]!;
-    if (differs !== 0) return false;
+    if (places[at + 1] !== UUID_BYTES) return false;
+    const start = places[at]!;
+    let wrong = notHex(view.getInt32(start)) | notHex(view.getInt32(start + 4));
+    for (let dash = start + 8; dash < start + 28; dash += 5)
+      wrong |= (view.getInt8(dash) ^ DASH) | notHex(view.getInt32(dash + 1));
+    if (wrong | notHex(view.getInt32(start + 28)) | notHex(view.getInt32(start + 32))) return false;
   }
   return true;
+}
+
+/** 0 if all four bytes are such digits. Each sum sets the top bit of the bytes from a bound on. */
+function notHex(word: number): number {
+  const digits = (word + 0x50505050) & ~(word + 0x46464646);
+  const letters = (word + 0x1f1f1f1f) & ~(word + 0x19191919);
+  return (word | ~(digits | letters)) & 0x80808080;
 }

@@ -26,7 +26,7 @@ import { narrowRows } from "../batches/integers.ts";
 import { RowBytes } from "../batches/row-bytes.ts";
 import { orderedKeyParts } from "../batches/row-parts.ts";
 import { writeOrderedKey } from "../encoding/keys.ts";
-import { areDigits, integerOf, KEY_TYPE, numberOf, typesOfKey } from "./key-types.ts";
+import { areDigits, integerOf, KEY_TYPE, mayBeDigits, numberOf, typesOfKey } from "./key-types.ts";
 
 /** The key or a part of it is missing, so it has no match. */
 export const MISSING = 0;
@@ -42,7 +42,6 @@ const LONG = 6;
 /** The words are a start and an end in `bytes`: of a string, or of any other key's encoding. */
 export const TEXT = 7;
 const ENCODED = 8;
-const NINE = 0x39;
 const CLOSE_KEY_BYTES = 192;
 
 const views = new ByteViews();
@@ -156,10 +155,10 @@ class JoinKeys {
   }
 
   #set(row: number, form: number, types: number, low: number, high: number): void {
-    this.forms[row] = form;
-    this.types[row] = types;
-    this.lows[row] = low;
-    this.highs[row] = high;
+    joinKeys.forms[row] = form;
+    joinKeys.types[row] = types;
+    joinKeys.lows[row] = low;
+    joinKeys.highs[row] = high;
     this.allTypes |= types;
   }
 
@@ -222,8 +221,7 @@ class JoinKeys {
       const length = places[at + 1]!;
       lows[row] = start;
       highs[row] = start + length;
-      // Most strings begin with a letter, and add no type.
-      if (length > 0 && this.allTypes !== 0 && bytes[start]! > NINE) continue;
+      if (length > 0 && this.allTypes !== 0 && !this.#mayAddDigits(start, length)) continue;
       if (length < 0) {
         this.#set(row, MISSING, 0, 0, 0);
         this.areBytes = false;
@@ -232,6 +230,10 @@ class JoinKeys {
         this.#setText(row, types, start, start + length);
       }
     }
+  }
+
+  #mayAddDigits(start: number, length: number): boolean {
+    return this.allTypes < KEY_TYPE.digits && mayBeDigits(this.bytes, start, length);
   }
 
   #setText(row: number, types: number, start: number, end: number): void {

@@ -111,8 +111,7 @@ export class KeyFilter {
   /** Lists the rows that pass in `to`, and returns their number. */
   select(keys: JoinKeys, rows: Int32Array, to: Int32Array): number {
     const { forms, types } = joinKeys;
-    const hasBytes = keys.areBytes || (keys.allTypes & KEY_TYPE.string) !== 0;
-    const bloom = hasBytes ? this.#bloom : undefined;
+    const bloom = keys.areIntegers ? undefined : this.#bloom;
     const otherTypes = ~(this.#types | KEY_TYPE.empty);
     if (bloom) {
       hashKeys(rows);
@@ -121,9 +120,10 @@ export class KeyFilter {
     let count = 0;
     for (let i = 0; i < rows.length; i++) {
       const row = rows[i]!;
-      const isTested = bloom !== undefined && forms[row]! >= TEXT && !(types[row]! & otherTypes);
+      const isTested = bloom !== undefined && forms[row]! > INTEGER && !(types[row]! & otherTypes);
       to[count] = row;
-      count += isTested ? Math.clz32(keyHashes[row]!) >> 5 : Number(this.mayHave(keys, row));
+      if (isTested && forms[row]! >= TEXT) count += Math.clz32(keyHashes[row]!) >> 5;
+      else if (!isTested || keyHashes[row] === 0) count += Number(this.mayHave(keys, row));
     }
     return count;
   }

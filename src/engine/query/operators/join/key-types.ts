@@ -22,6 +22,11 @@ export const EMPTY = KEY_TYPE.empty;
 
 const HINTS = EMPTY | KEY_TYPE.digits;
 
+/** Without a branch, it rules out most strings by their first byte, and a UUID by its ninth. */
+export function mayBeDigits(bytes: Uint8Array, start: number, length: number): boolean {
+  return ((bytes[start]! ^ 48) | (bytes[start + Math.min(8, length - 1)]! ^ 48)) < 16;
+}
+
 export function areDigits(bytes: Uint8Array, start: number, end: number): boolean {
   for (let at = start; at < end; at++) if ((bytes[at]! - 48) >>> 0 > 9) return false;
   return end > start;

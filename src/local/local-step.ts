@@ -85,6 +85,7 @@ export class LocalStep implements ScheduledStep {
   #resolve!: (outcome: StepOutcome) => void;
   #reject!: (reason: unknown) => void;
   readonly #inputWarnings = new Set<string>();
+  #building: readonly Promise<void>[] = [];
 
   constructor(
     options: ThreadExecutorOptions,
@@ -140,7 +141,9 @@ export class LocalStep implements ScheduledStep {
     });
     try {
       this.#sampleFirst().then(() => this.#begin(), this.#reject);
-      return await ended;
+      const outcome = await ended;
+      await Promise.all(this.#building);
+      return outcome;
     } finally {
       this.#scheduler.remove(this.#job);
       this.#options.onEvent(this.#meter.read());
@@ -162,8 +165,20 @@ export class LocalStep implements ScheduledStep {
   async #sampleFirst(): Promise<void> {
     const { windows, partitions } = this.#plan;
     if (windows.length === 0 || partitions === 1) return;
-    this.#specs.boundaries = await sampleBoundaries((skip) =>
-      this.#scheduler.sample(this.#specs.sample(skip)),
+    const sampled = sampleBoundaries((skip) => this.#scheduler.sample(this.#specs.sample(skip)));
+    if (this.#plan.code.hasLargeSides && this.#plan.cache === undefined) this.#buildTables();
+    this.#specs.boundaries = await sampled;
+  }
+
+  /** For the threads that would only wait. If it fails, their tasks will report why. */
+  #buildTables(): void {
+    const { started, size, free } = this.#options.pool;
+    const length = Math.min(started - size + free, this.#plan.splits.length - 1);
+    this.#building = Array.from({ length }, (_, at) =>
+      this.#scheduler
+        .sample(this.#specs.besideSample(at))
+        .then(() => this.#scheduler.assign())
+        .catch(this.#reject),
     );
   }
 

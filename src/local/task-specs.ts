@@ -64,6 +64,11 @@ export class TaskSpecs {
     );
   }
 
+  /** The spec of an attempt that builds the tables of joins while the sample runs. */
+  besideSample(index: number): AnyTaskSpec {
+    return this.#spec({ kind: "sample", windows: [] }, index + 1, 0, []);
+  }
+
   #map(task: number): TaskWork {
     const { split, ...share } = this.#sources.shares.of(task);
     return { kind: "map", split, share };

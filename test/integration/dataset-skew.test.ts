@@ -132,3 +132,23 @@ test("the slots share a large broadcast table, also if a slot dies", async () =>
   const answers = post.mock.calls.map(([it]) => it).filter(({ type }) => type === "shared");
   expect(answers.some(({ isWanted }) => isWanted)).toBe(true);
 });
+
+test("threads build a table of strings while the sample runs: alone, shared and on disk", async () => {
+  const text = "x".repeat(90);
+  const [facts, side] = [tableOf(60_000, (n) => n, text), tableOf(55_000, (n) => 7 * n, text)];
+  const joined = `table("a.csv").join(table("b.csv"), "text", "text")
+    .map(([, { k }]) => ({ k })).sortBy({ descending: "k" }).map(({ k }) => String(k));`;
+  using folder = new RunFolder({ "a.csv": facts.csv, "b.csv": side.csv, "job.ts": HEAD + joined });
+  using posted = vi.spyOn(Worker.prototype, "postMessage");
+  const ways = [{ slots: 2 }, { slots: 3 }, { slots: 2, memoryBytes: 16 * MIB }];
+  const outputs: string[] = [];
+  for (const way of ways) {
+    posted.mockClear();
+    const { parts } = await folder.run({ inputs: [], partitions: 3, mapTasks: 3, ...way });
+    outputs.push(parts.join(""));
+    const builds = posted.mock.calls.filter(([{ spec }]) => spec?.windows?.length === 0);
+    expect(builds).toHaveLength(way.slots - 1);
+  }
+  const lines = side.rows.map(({ k }) => `"${k}"\n`).reverse();
+  expect(new Set([...outputs, lines.join("")]).size).toBe(1);
+});

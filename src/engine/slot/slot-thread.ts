@@ -301,6 +301,8 @@ async function attempt(
     },
   };
   if (spec.kind === "sample") {
+    if (spec.windows.length === 0)
+      return { kind: "sample", boundaries: await code.sample(spec, host) };
     const boundaries = await sampler!.boundaries(code, spec, host);
     if (!code.isSamplePure?.() && hasSharedState(loaded.bundle)) send({ type: "tainted" });
     log.take();

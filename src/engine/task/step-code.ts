@@ -56,6 +56,8 @@ export interface StepCode {
   sample(spec: SampleTaskSpec, host: AttemptHost): Promise<Uint8Array[]>;
   /** Whether `sample` is proven to leave no state behind. */
   isSamplePure?(): boolean;
+  /** Whether each thread takes a while to load the sides of the step. */
+  readonly hasLargeSides?: boolean;
   /** The format that reads a split of the step, to find a record again. */
   formatOf(split: Split): InputFormat<unknown, unknown>;
   /** Steps with the same shape call mostly the same functions of Sheaf. */

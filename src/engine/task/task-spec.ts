@@ -103,6 +103,7 @@ export interface SampleWindow {
 /** Reads a sample of the input through `map`, to find the boundaries of `range()`. */
 export interface SampleTaskSpec extends TaskSpec {
   readonly kind: "sample";
+  /** Without any, the attempt only builds the tables of a dataset's joins, for later tasks. */
   readonly windows: readonly SampleWindow[];
   readonly partitions: number;
 }

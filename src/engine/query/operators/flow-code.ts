@@ -20,7 +20,7 @@ import { projectionsHash } from "../physical/projections.ts";
 import { rewrite } from "../physical/schema/rewrite.ts";
 import type { FlowTask, FlowWatcher } from "./flow-task.ts";
 import { adoptArrays } from "./planned-arrays.ts";
-import { formatOf, isSamplePure } from "./step-facts.ts";
+import { formatOf, hasLargeSides, isSamplePure } from "./step-facts.ts";
 import type { Work } from "./work.ts";
 import { exchangedBy, parseWork } from "./work.ts";
 
@@ -153,6 +153,7 @@ export function flowCode(
     },
     shape: `${work.graph} ${work.outputs.map(({ id }) => id)}`,
     isIntermediate: work.outputs.every(({ id }) => graph.operators[id]!.kind !== "write"),
+    hasLargeSides: hasLargeSides(work),
     isSamplePure: () => isSamplePure(graph, work),
     formatOf: (split) => formatOf(graph, work, split),
   };

@@ -17,8 +17,10 @@ import { Flow, type FlowParts } from "./flow.ts";
 import { entryOf } from "./flow-attempts.ts";
 import type { FlowTask } from "./flow-task.ts";
 import { ColumnSample } from "./guessing-writer.ts";
+import { broadcastTable } from "./join/broadcast-table.ts";
 import { JoinSample } from "./join/hot-keys.ts";
 import { joinKeys } from "./join/join-keys.ts";
+import { isFiltered, keyFilterOf } from "./join/runtime-filter.ts";
 import { RecordUnits } from "./record-units.ts";
 import type { ShuffleOutput } from "./shuffle/shuffle-writer.ts";
 import { isWholeSplit, SortSample } from "./shuffle/sort-ranges.ts";
@@ -48,8 +50,20 @@ function sampledLinks(graph: WholeGraph, work: Work, input: number): WorkLink[] 
 }
 
 export async function runFlowSample(task: FlowTask, spec: SampleTaskSpec): Promise<Uint8Array[]> {
+  if (spec.windows.length === 0) return await buildTables(task).then(() => []);
   if (task.work.guesses) return await sampleColumns(task, spec);
   return await (isSort(task.graph, task.work) ? sampleSort : sampleJoins)(task, spec);
+}
+
+/** The thread keeps them. As in a flow, the last join gets its memory first. */
+async function buildTables(task: FlowTask): Promise<void> {
+  const { graph, work } = task;
+  for (const [, id, port] of work.inputs.flatMap(({ links }) => links.toReversed())) {
+    const join = graph.operators[id]!;
+    if (join.kind !== "join") continue;
+    if (join.isRuntimeFilter || isFiltered(work, join, port)) await keyFilterOf(task, join, port);
+    else if (!work.shuffles.includes(id)) await broadcastTable(task, join, 1 - port);
+  }
 }
 
 async function sampleColumns(task: FlowTask, spec: SampleTaskSpec): Promise<Uint8Array[]> {

@@ -44,3 +44,10 @@ export function isSamplePure(graph: WholeGraph, work: Work): boolean {
   if (source?.format.pieces !== undefined && source.records === undefined) return false;
   return work.inputs[0]!.links.every(([, to]) => changesNothing(graph, graph.operators[to]!));
 }
+
+const LARGE_SIDES_RECORDS_MIN = 50_000;
+
+export function hasLargeSides({ sides }: Work): boolean {
+  const runs = sides.flatMap((side) => side.runs);
+  return runs.reduce((sum, run) => sum + run.records, 0) >= LARGE_SIDES_RECORDS_MIN;
+}

@@ -37,6 +37,17 @@ export class BatchKeyTable extends KeyTable {
   #memory: KeyMemory | undefined;
   /** Until it moves to a memory. Infinite once it has tried. */
   #lookupsLeft = LOOKUPS_MIN;
+  /** How much of the room for keys its former slots have used since it was empty. */
+  #formerBytes = 0;
+
+  override get sizeBytes(): number {
+    return super.sizeBytes + Math.max(0, this.#formerBytes - this.keys.position);
+  }
+
+  override clear(): void {
+    this.#formerBytes = 0;
+    super.clear();
+  }
 
   /** The size of its memory, which `clear` keeps. */
   get heldBytes(): number {
@@ -112,7 +123,8 @@ export class BatchKeyTable extends KeyTable {
     const { slots, keys } = this;
     const wanted = keyBytes > keys.bytes.length ? Math.max(keyBytes, 2 * keys.position) : 0;
     const free = slots.byteOffset + slots.byteLength - ROOM_BYTES;
-    if (!this.#place(slotWords, Math.max(wanted, free))) super.grow(slotWords, keyBytes);
+    if (this.#place(slotWords, Math.max(wanted, free))) this.#formerBytes += slots.byteLength;
+    else super.grow(slotWords, keyBytes);
   }
 
   protected override shrink(slotWords: number): void {

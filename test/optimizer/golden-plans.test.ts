@@ -62,6 +62,9 @@ const QUERIES = {
   "a runtime filter tests all strings of a key": `table("sales", { a: "string", b: "string" })
     .filter(({ a, b }) => a > "x" && b > "y")
     .antiJoin(table("sales", { c: "string", d: "string" }), (x) => [x.a, x.b], (y) => [y.c, y.d])`,
+  "items of different types are not tested together": `table("sales", { a: "string", b: "string" })
+    .filter(({ a, b }) => a > "x" && b > "y")
+    .antiJoin(table("sales", { c: "string", d: "int" }), (x) => [x.a, x.b], (y) => [y.c, y.d])`,
   "a count runs before the join": `shops.leftJoin(sales, "id", "shop")
     .groupBy(([shop]) => ({ name: shop.name }))
     .aggregate((of) => ({ sales: of.count(([, sale]) => sale !== undefined) }))`,

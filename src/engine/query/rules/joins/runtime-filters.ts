@@ -116,14 +116,17 @@ function candidatesOf(join: Join, context: RuleContext): Candidate[] {
     isPart: pairs.length > 1,
     cost: 0,
   }));
-  const areScalar = pairs.every((it) => it.every((key, at) => isScalar(key, inputs[at]!, context)));
-  if (pairs.length < 2 || !areScalar) return parts;
-  const left = properties.typeOf(join.left);
+  const kinds = pairs.map((it) =>
+    it.map((key, at) => typeOf(key, properties.typeOf(inputs[at]!)).kind),
+  );
+  // Items of different types must reach the join, which warns of them.
+  const areAlike = kinds.every(([left, right]) => left === right && SCALAR_KEYS.has(left!));
+  if (pairs.length < 2 || !areAlike) return parts;
   const whole = {
     pair: [0, 1].map((port) => properties.evaluatedBy(join, port)[0]!),
     keys: Math.max(cardinality.keysOf(join), ...parts.map(({ keys }) => keys)),
     isPart: false,
-    cost: pairs.every(([key]) => typeOf(key!, left).kind === "string") ? 0 : COMPOSITE_COST,
+    cost: kinds.every(([kind]) => kind === "string") ? 0 : COMPOSITE_COST,
   };
   return [whole, ...parts];
 }

@@ -90,9 +90,9 @@ export const GROUP_TOP_RECORDS_MAX = 128;
 /** A join sends a side to every slot if it has at most this many bytes, and this many records. */
 export const BROADCAST_BYTES_MAX = 32 * MIB;
 export const BROADCAST_RECORDS_MAX = 2_000_000;
-/** The same, if the other side is far larger. All such sides of a plan count together. */
+/** The bytes, if the other side is far larger. All stored sides of joins count together. */
 export const LARGE_BROADCAST_BYTES_MAX = 64 * MIB;
-/** The same for an as-of or range join, whose table cannot be on disk. */
+/** The limits for an as-of or range join, whose table cannot be on disk. */
 export const ORDERED_BYTES_MAX = 8 * MIB;
 export const ORDERED_RECORDS_MAX = 250_000;
 /** The values of one `of.list()` of one group. */

@@ -80,9 +80,10 @@ export async function sampleKeys(
       while (left > 0 && (await reader.fill())) {
         for (; left > 0; left--) {
           if (progress.pacer?.isDue()) await progress.pacer.pause();
-          const passed = left % stride > 1 ? chunks?.nextBatch((left % stride) - 1) : undefined;
-          left -= passed?.rows.length ?? 0;
-          steps += passed?.rows.length ?? 0;
+          const gap = (left % stride) - 1;
+          const skippedRows = gap > 0 ? (chunks?.nextBatch(gap)?.rows.length ?? 0) : 0;
+          left -= skippedRows;
+          steps += skippedRows;
           const step = steps++;
           progress.begin(step);
           try {

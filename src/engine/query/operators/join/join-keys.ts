@@ -155,6 +155,7 @@ class JoinKeys {
   }
 
   #set(row: number, form: number, types: number, low: number, high: number): void {
+    // V8 reads the arrays of a constant faster than those of `this`.
     joinKeys.forms[row] = form;
     joinKeys.types[row] = types;
     joinKeys.lows[row] = low;

@@ -40,6 +40,7 @@ export class StagedTexts {
   /** Undefined without kernels, and if it does not pay. */
   static ofRows({ places, codes }: Texts, rows: Int32Array): StagedTexts | undefined {
     if (Staging.ofRows(rows) === undefined || rows.at(-1)! >= BATCH_ROWS_MAX) return undefined;
+    // Gathering may stage arrays itself, so staging begins again afterwards.
     if (codes) gatherPlaces(places, codes, rows, decoded);
     const [staging, first, end] = [Staging.ofRows(rows)!, rows[0]!, rows.at(-1)! + 1];
     const at = staging.put((codes ? decoded : places).subarray(2 * first, 2 * end));

@@ -6,6 +6,7 @@
 import { type Channel, channel } from "node:diagnostics_channel";
 
 export type FastPath =
+  | "aggregated rows"
   | "arrow columns"
   | "batch"
   | "batch dictionary"
@@ -19,10 +20,10 @@ export type FastPath =
   | "compiled loop"
   | "computed nulls"
   | "decimal digits"
+  | "decoded optionals"
   | "decoded shapes"
   | "distinct rows"
   | "eliminated sorts"
-  | "folded rows"
   | "fused filters"
   | "hash shuffle"
   | "ignored nulls"
@@ -72,6 +73,7 @@ export type FastPath =
   | "parsed texts"
   | "written digits"
   | "written lists"
+  | "written optionals"
   | "decoded lists"
   | "decoded nulls"
   | "shredded columns"

@@ -892,7 +892,7 @@ test("a fold takes batches and single records in their order, and its error name
       }),
     }));
   let taken = 0;
-  onFastPath("folded rows", (rows) => {
+  onFastPath("aggregated rows", (rows) => {
     taken += rows;
   });
   const groups = await folded(-1).sortBy("key").toArray(OPTIONS);

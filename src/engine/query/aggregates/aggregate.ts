@@ -67,6 +67,8 @@ export interface Accumulator {
   addColumn?(groups: Int32Array, column: Column, rows: Int32Array): boolean;
   /** As `add`, for values that kernels have written as `context.writeValue` would. */
   addEncoded?(groups: Int32Array, values: EncodedValues): void;
+  /** The same for lists and objects, written as `KEY_MARK` and then by `context.writeKey`. */
+  addKeys?(groups: Int32Array, keys: EncodedValues): void;
   /** Where it keeps one such value for each group. It then gets no others until group 0 starts. */
   readonly best?: BestValues;
   /** For a moving window: takes a value out of group 0 again. False if that would not be exact. */

@@ -21,6 +21,7 @@ import type {
   StateReader,
   StateWriter,
 } from "./aggregate.ts";
+import { asTexts, type EncodedValues } from "./values/best-values.ts";
 import { BYTES, DistinctSet, DOUBLE, INTEGER, TIME, writeSection } from "./values/distinct-set.ts";
 import { GroupedValues } from "./values/grouped-values.ts";
 import { WordSet } from "./values/word-set.ts";
@@ -35,7 +36,8 @@ export const countDistinct: AggregateFunction = {
 /** A longer value is replaced by its SHA-256, so that a document can be counted. */
 const PLAIN_BYTES_MAX = 250;
 /** A string is its own bytes. No string begins with the byte before another key, or a hash. */
-const [KEY_MARK, HASH_MARK] = [0xff, 0xfe];
+export const KEY_MARK = 0xff;
+const HASH_MARK = 0xfe;
 /** A group with so few values is not searched for repeats. */
 const FEW_VALUES = 16;
 /** So many texts are fetched at once, also for the next groups. */
@@ -119,6 +121,11 @@ class CountDistinct implements Accumulator {
       this.#valuesOf(INTEGER).addAll(groups, slice.words, rowRange(0, rows.length));
     else this.#addNumbers(groups, column.values, rows, column.kind === "date");
     return true;
+  }
+
+  addKeys(groups: Int32Array, keys: EncodedValues): void {
+    const rows = rowRange(0, keys.starts.length);
+    this.addColumn(groups, asTexts(keys, rows), rows);
   }
 
   #addNumbers(groups: Int32Array, values: Float64Array, rows: Int32Array, areTimes: boolean): void {

@@ -1,19 +1,16 @@
 /**
  * The hash table of a partial aggregate. Kernels fold columns into its states, and write them as
  * accumulators do. A group's key in the table is its values as a record has them. What kernels
- * cannot fold, such as the least string, goes to the accumulators; the last state of an entry is
- * then its number there, plus 1.
+ * cannot fold, such as the least string, goes to the accumulators (`group-numbers.ts`).
  */
 
 import { ExactSum } from "../../../../api/aggregates/exact-sum.ts";
 import { type Column, valueAt } from "../../../../api/batch.ts";
-import { ByteWriter } from "../../../../base/bytes/bytes.ts";
-import { KeyTable } from "../../../../base/bytes/key-table.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
 import { code as choices } from "../../../../kernels/generated/choices.ts";
 import { code } from "../../../../kernels/generated/measures.ts";
-import { ENTRY_HEAD_BYTES, GroupTable } from "../../../../kernels/group-table.ts";
-import { LIST, RESTS, SLICE_ROWS } from "../../../../kernels/row-lists.ts";
+import { GroupTable } from "../../../../kernels/group-table.ts";
+import { LIST, RESTS } from "../../../../kernels/row-lists.ts";
 import type { Accumulator, Kernel } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { EncodedValues } from "../../aggregates/values/best-values.ts";
@@ -25,6 +22,7 @@ import { tableBytesOf } from "../shuffle/channel.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { accumulatorsOf } from "./accumulators.ts";
 import type { Choice } from "./encoded-choices.ts";
+import { GroupNumbers } from "./group-numbers.ts";
 import { givesOwnValues } from "./input-values.ts";
 import {
   accumulates,
@@ -48,8 +46,6 @@ type Keys = Column | RowPlan;
 type Functions = Record<Kernel | "encoded", (...numbers: number[]) => number>;
 
 const { COUNT, CHOSEN, SUM } = STEP;
-/** About the size of an accumulator's state for one group. */
-const STATE_BYTES = 32;
 const MEASURES_MAX = 256;
 /** Each change empties the table. */
 const TYPE_CHANGES_MAX = 8;
@@ -76,15 +72,9 @@ export class GroupStates {
   #zeros: readonly unknown[] = [];
   /** The measures whose accumulators have got values since the table was empty. */
   readonly #fed = new Set<number>();
-  /** How many groups the accumulators have, and the group of each row of a slice. */
-  #folded = 0;
-  readonly #groups = new Int32Array(SLICE_ROWS);
-  /**
-   * Keys such as `null` and `undefined` are one group with two entries, whose records may take
-   * turns. If their order matters, the first entry gets all values. These are the keys of the
-   * shuffle, the first entry's number for each, and that number for each entry.
-   */
-  readonly #shared: { keys: KeyTable; firsts: number[]; numbers: number[] } | undefined;
+  readonly #numbers: GroupNumbers;
+  /** Whether the order of the records matters beyond that of the entries. */
+  readonly #seesOrder: boolean;
   /** The `keyTypesOf` of all keys in the table. If they have one, no group has two entries. */
   #keyTypes: string | undefined;
   /** How often the keys have changed from having such types to having none, or others. */
@@ -107,17 +97,12 @@ export class GroupStates {
     this.#accumulators = accumulatorsOf(task, operator, writer).map((accumulator, index) =>
       accumulates(operator.measures[index]!.kind) ? accumulator : undefined,
     );
-    this.#sender = new StateSender({
-      operator,
-      writer,
-      rows,
-      table,
-      accumulators: this.#accumulators,
-    });
+    const parts = { operator, writer, rows, table, accumulators: this.#accumulators };
+    this.#sender = new StateSender(parts);
+    this.#numbers = new GroupNumbers(parts, this.#sender);
     // Entries are sent in the order of their first records, which is enough for `first`.
     const others = operator.measures.filter(({ kind }) => kind !== "first" && accumulates(kind));
-    if (others.some(({ kind }) => AGGREGATES[kind].isOrderSensitive))
-      this.#shared = { keys: new KeyTable(), firsts: [], numbers: [] };
+    this.#seesOrder = others.some(({ kind }) => AGGREGATES[kind].isOrderSensitive);
     this.#offsets = offsetsOf(operator.measures);
   }
 
@@ -151,19 +136,18 @@ export class GroupStates {
     keyTypes?: string,
     zeros: readonly unknown[] = [],
   ): void {
-    const types = this.#shared && this.#typeChanges < TYPE_CHANGES_MAX ? keyTypes : undefined;
+    const types = this.#seesOrder && this.#typeChanges < TYPE_CHANGES_MAX ? keyTypes : undefined;
     if (types !== this.#keyTypes) {
       this.send();
       this.#keyTypes = types;
       this.#typeChanges++;
     }
+    this.#numbers.joinsEntries = this.#seesOrder && types === undefined;
     const hasOtherForms = this.#offsets.some(
       (_, at) => forms[at] !== this.#forms[at] || zeros[at] !== this.#zeros[at],
     );
-    let bytes = this.#shared && this.#folded > 0 ? this.#shared.keys.sizeBytes : 0;
-    for (const accumulator of this.#folded > 0 ? this.#accumulators : [])
-      if (accumulator !== undefined) bytes += accumulator.extraBytes + this.#folded * STATE_BYTES;
-    const isFull = this.#rests.size > RESTS_MAX || bytes > tableBytesOf(this.#task);
+    const isFull =
+      this.#rests.size > RESTS_MAX || this.#numbers.sizeBytes > tableBytesOf(this.#task);
     if (this.table.isFull() || this.table.isStale || isFull || hasOtherForms) this.send();
     [this.#forms, this.#zeros] = [forms, zeros];
   }
@@ -203,8 +187,19 @@ export class GroupStates {
 
   /** Adds the values of the rows that were just looked up. */
   addEncoded(measure: number, first: number, count: number, values: RowPlan): void {
-    const groups = this.#groupsOf(count);
+    const groups = this.#numbers.ofRows(count);
     this.#accumulators[measure]!.addEncoded!(groups, this.#encoded(values, first, count));
+    this.#fed.add(measure);
+  }
+
+  takesKeys(measure: number): boolean {
+    return this.#accumulators[measure]?.addKeys !== undefined;
+  }
+
+  /** The same for values that are written as keys. */
+  addKeys(measure: number, first: number, count: number, keys: RowPlan): void {
+    const groups = this.#numbers.ofRows(count);
+    this.#accumulators[measure]!.addKeys!(groups, this.#encoded(keys, first, count));
     this.#fed.add(measure);
   }
 
@@ -222,10 +217,10 @@ export class GroupStates {
 
   /** The same for any values. Without keys, the order of the rows decides. */
   keepBest(measure: number, first: number, count: number, values: RowPlan, by?: Keys): void {
-    const [best, groups] = [this.#accumulators[measure]!.best!, this.#groupsOf(count)];
+    const [best, groups] = [this.#accumulators[measure]!.best!, this.#numbers.ofRows(count)];
     const [rows, chosen] = [this.#listAt(first, count), this.#listAt(LIST.chosen, count)];
     const keys = by && "write" in by ? this.#encoded(by, first, count) : by;
-    const found = best.choose(groups, this.#folded, keys, rows, chosen);
+    const found = best.choose(groups, this.#numbers.count, keys, rows, chosen);
     if (found > 0) best.keep(groups, this.#encoded(values, LIST.chosen, found));
     this.#fed.add(measure);
   }
@@ -240,27 +235,13 @@ export class GroupStates {
     return this.#rows.words.subarray(address >> 2, (address >> 2) + count);
   }
 
-  /** The accumulators' numbers for the groups of the rows that were just looked up. */
-  #groupsOf(count: number): Int32Array {
-    const numbers = this.#keyTypes === undefined ? this.#shared?.numbers : undefined;
-    const [{ words }, doubles, groups] = [this.#rows, this.#doubles, this.#groups];
-    const offset = ENTRY_HEAD_BYTES + this.table.statesBytes - 8;
-    for (let i = 0; i < count; i++) {
-      const entry = words[(LIST.entries >> 2) + i]!;
-      const at = (entry + offset) >> 3;
-      doubles[at] ||= this.#startGroup(entry);
-      groups[i] = numbers ? numbers[doubles[at]! - 1]! : doubles[at]! - 1;
-    }
-    return groups;
-  }
-
   #foldPlainly(
     first: number,
     count: number,
     columns: readonly (Column | undefined)[],
     base: number,
   ): void {
-    const groups = this.#groupsOf(count);
+    const groups = this.#numbers.ofRows(count);
     const rows = this.#listAt(first, count);
     for (const [index, column] of columns.entries()) {
       const accumulator = this.#accumulators[index];
@@ -275,20 +256,6 @@ export class GroupStates {
     }
   }
 
-  #startGroup(entry: number): number {
-    const shared = this.#shared;
-    for (const accumulator of this.#accumulators) accumulator?.start(this.#folded);
-    if (shared !== undefined && this.#keyTypes === undefined) {
-      sharedKey.position = 0;
-      this.#sender.writeKey(sharedKey, entry);
-      const { count } = shared.keys;
-      const key = shared.keys.add(sharedKey.bytes, sharedKey.position);
-      if (key === count) shared.firsts[key] = this.#folded;
-      shared.numbers[this.#folded] = shared.firsts[key]!;
-    }
-    return ++this.#folded;
-  }
-
   #addRests(end: number): void {
     for (let at = RESTS / 8; at < end / 8; at += 2) {
       const sum = this.#doubles[at]!;
@@ -300,6 +267,7 @@ export class GroupStates {
   /** Sends all states, in the order of their groups' first records, and empties the table. */
   send(): void {
     const { table } = this;
+    if (table.count === 0) return;
     const counters = this.#task.context.task;
     counters.COMBINE_INPUT_RECORDS += table.keys;
     counters.COMBINE_OUTPUT_RECORDS += table.count;
@@ -309,12 +277,11 @@ export class GroupStates {
       const steps = isUsual ? sentStepsOf(kind, this.#forms[index], this.#kinds[index]) : undefined;
       return { steps, doubles: doublesOf(kind), write: this.#writerOf(index) };
     });
-    if (table.count > 0) this.#sender.sendAll(measures);
+    this.#sender.sendAll(measures);
     table.clear();
     this.#fed.clear();
     this.#rests.clear();
-    this.#shared?.keys.clear();
-    this.#folded = 0;
+    this.#numbers.clear();
   }
 
   #writerOf(measure: number): SentMeasure["write"] {
@@ -345,5 +312,3 @@ export class GroupStates {
     };
   }
 }
-
-const sharedKey = new ByteWriter();

@@ -2,8 +2,8 @@
  * The batch form of the partial aggregate (`accumulators.ts`).
  * Of single records, a generated function first collects the keys and values.
  *
- * What always holds: the states of a group are sent in the order of its records. So from the first
- * record on that the table cannot take, all go to the plain path.
+ * What always holds: the states of a group are sent in the order of its records. So after a record
+ * that the table cannot take, all go to the plain path, which sends its states before the next batch.
  */
 
 import {
@@ -18,9 +18,17 @@ import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { compiled } from "../../../../base/compiled.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { LIST, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
+import { KEY_MARK } from "../../aggregates/count-distinct.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
-import { asKeyColumn, columnOf, listOf, nearestOf, pickedColumns } from "../batches/columns.ts";
+import {
+  asKeyColumn,
+  columnOf,
+  fieldsOf,
+  listOf,
+  nearestOf,
+  pickedColumns,
+} from "../batches/columns.ts";
 import { ROW_BYTES_MAX, RowBytes } from "../batches/row-bytes.ts";
 import { keyParts, valueParts } from "../batches/row-parts.ts";
 import { RecordCopier } from "../encoding/record-decoder.ts";
@@ -67,14 +75,10 @@ function inTurns(plain: AggregateSink, batched: BatchedAggregate, states: GroupS
     callsUser: true,
     check: (row) => plain.check(row),
     push(row) {
-      if (states.table.count > 0) states.send();
+      states.send();
       plain.push(row);
     },
-    takeBatch: (batch, base) =>
-      batched.takeBatch(batch, base, () => {
-        plain.finish();
-        noteFastPath("folded rows", batch.rows.length);
-      }),
+    takeBatch: (batch, base) => batched.takeBatch(batch, base),
     finish: () => batched.finish(),
   };
 }
@@ -224,11 +228,10 @@ class BatchedAggregate implements Sink {
     held.hasOthers = false;
   }
 
-  /** `onTake` is called once it will take the batch. */
-  takeBatch(batch: Batch, base?: number, onTake?: () => void): boolean {
+  takeBatch(batch: Batch, base?: number): boolean {
     const { rows, states, operator, writer } = this.#parts;
     const { grouping, measures, picked } = operator;
-    const values = this.#held.isOver ? undefined : pickedColumns(batch, picked)?.values;
+    const values = pickedColumns(batch, picked)?.values;
     const groups = values && (grouping ? keyColumns(grouping, values) : []);
     if (groups === undefined) return false;
     this.#foldHeld();
@@ -286,6 +289,11 @@ class BatchedAggregate implements Sink {
             ? states.keepBest(index, first, count, encoded, keys)
             : states.addEncoded(index, first, count, encoded),
         );
+      } else if (states.takesKeys(index) && fieldsOf(column)) {
+        const keys = rows.plan([Uint8Array.of(KEY_MARK), ...keyParts(column, batch.rows)]);
+        if (keys === undefined) return false;
+        rowsMax = Math.min(rowsMax, keys.rowsMax);
+        adders.push((first, count) => states.addKeys(index, first, count, keys));
       } else if (numbers !== undefined && this.#kernelTakes(index, numbers)) {
         forms[index] = exact?.scale;
         zeros[index] = orZero?.zero;
@@ -297,7 +305,9 @@ class BatchedAggregate implements Sink {
     }
     const keys = states.codes.finder(parts);
     if (keys === undefined) return false;
-    onTake?.();
+    this.#parts.plain.finish();
+    this.#held.isOver = false;
+    noteFastPath("aggregated rows", batch.rows.length);
     rows.slices(Math.min(rowsMax, keys.rowsMax), (first, count) => {
       states.makeRoom(forms, keyTypes, zeros);
       keys.find(first, count);

@@ -96,6 +96,7 @@ export class AggregateSink implements Sink {
 
   /** Sends the states, and empties the table. */
   finish(): void {
+    if (this.#table.count === 0) return;
     const [table, writer, ends] = [this.#table, this.#writer, this.#keyEnds];
     const states = stateWriterOf(writer);
     for (let group = 0; group < table.count; group++) {

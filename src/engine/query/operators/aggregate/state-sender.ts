@@ -37,7 +37,7 @@ export interface SentMeasure {
   readonly write: (entry: number, to: StateWriter) => void;
 }
 
-interface Parts {
+export interface TableParts {
   readonly operator: OperatorOf<"aggregate">;
   readonly writer: ChannelWriter;
   readonly rows: RowBytes;
@@ -57,13 +57,13 @@ const OBJECT = CONSTANTS + 8192;
 const STAGED_STARTS = RESTS;
 
 export class StateSender {
-  readonly #parts: Parts;
+  readonly #parts: TableParts;
   readonly #decoder: RecordDecoder;
   readonly #reader = new ByteReader();
   readonly #sent: StateWriter;
   readonly #staged: StateWriter;
 
-  constructor(parts: Parts) {
+  constructor(parts: TableParts) {
     const { encoder } = parts.writer;
     this.#parts = parts;
     this.#decoder = new RecordDecoder(encoder.shapes);

@@ -2,7 +2,7 @@
 
 import type { Column, Fields, SomeFields } from "../../api/batch.ts";
 import { noteFastPath } from "../../base/fast-paths.ts";
-import { asKeys, codesIn, commonOrder, lacking, wholeShapes } from "../rows/record-shapes.ts";
+import { allFieldsOf, asKeys, codesIn, commonOrder, lacking } from "../rows/record-shapes.ts";
 import type { LineCell } from "./batch-lines.ts";
 
 export class JsonLeaves {
@@ -16,9 +16,17 @@ export class JsonLeaves {
   }
 
   add(column: Column): void {
-    const { inner, at } = column.kind === "values" ? column : { inner: undefined, at: undefined };
-    if (inner !== undefined && inner.present === undefined) this.addFields(inner);
-    else if (at?.json || !at?.some || !this.#addShapes(at.some)) this.#addCell(column);
+    if (allFieldsOf(column)?.present || !this.addRecords(column)) this.#addCell(column);
+  }
+
+  /** For records that all rows have. False if it has added nothing. */
+  addRecords(column: Column): boolean {
+    if (column.kind !== "values") return false;
+    const { inner, at } = column;
+    if (inner === undefined)
+      return !at.json && at.some?.areAll === true && this.#addShapes(at.some);
+    this.addFields(inner);
+    return true;
   }
 
   addFields({ names, columns, isList }: Fields): void {
@@ -32,7 +40,7 @@ export class JsonLeaves {
 
   /** False unless all records begin with the same field, and agree on the order of the others. */
   #addShapes(some: SomeFields): boolean {
-    const shapes = wholeShapes(some);
+    const shapes = some.shapes();
     const own = shapes ? codesIn(shapes, this.#rows).map((code) => shapes.all[code]!) : [];
     const order = commonOrder(own);
     if (!shapes || !order?.length || own.some(([first]) => first !== order[0])) return false;

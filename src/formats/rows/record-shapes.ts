@@ -3,10 +3,20 @@
  * still have columns: one for each name, which is `undefined` where a record lacks it.
  */
 
-import type { Column, InnerColumns, RecordShapes, Shape, SomeFields } from "../../api/batch.ts";
+import {
+  BATCH_ROWS_MAX,
+  type Column,
+  type InnerColumns,
+  type RecordShapes,
+  type Shape,
+  type SomeFields,
+} from "../../api/batch.ts";
 
 /** A code takes one byte in a chunk. */
 export const SHAPES_MAX = 256;
+
+/** The codes of records that have one shape. */
+export const FIRST_SHAPES: Int32Array = new Int32Array(BATCH_ROWS_MAX);
 
 /** Each column costs each record some bytes, so records that share few fields get none. */
 export function areDense(names: number, largestShape: number): boolean {

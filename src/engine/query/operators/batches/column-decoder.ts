@@ -28,10 +28,13 @@ import {
   type Decoders,
   decoderAt,
   findItems,
+  indicesLacking,
   readNumbers,
   readShapes,
   readTexts,
+  skipHeads,
   skipValues,
+  swapCursors,
 } from "./decoding-loops.ts";
 
 /** Further values are decoded one by one. */
@@ -117,27 +120,33 @@ export class ColumnDecoder {
     return true;
   }
 
-  /** Of several shapes. While a field is read, the records that lack it point to `undefined`. */
+  /**
+   * Of several shapes, or optional ones. While a field is read, the records that lack it point to
+   * `undefined`.
+   */
   #records(decoder: Decoders): Column | undefined {
     const [{ bytes }, rows] = [this.#reader, this.#rows];
     const shapes = readShapes(bytes, this.cursors, rows, decoder);
     const [names, nothing] = [shapes && commonOrder(shapes.all), bytes.indexOf(TAG.undefined)];
     if (!shapes || !names || nothing < 0 || names.length > COLUMNS_MAX) return undefined;
     if (!mayShareColumns(shapes.all)) return undefined;
-    for (let i = 0; i < rows.length; i++) this.cursors[i]! += 2;
-    const [{ codes }, kept] = [shapes, new Int32Array(rows.length)];
+    const { present } = shapes;
+    skipHeads(bytes, this.cursors, rows.length);
     const columns = names.map((name) => {
       const lacks = lacking(shapes.all, name);
-      if (!lacks.includes(1)) return this.read(decoder, false);
-      kept.set(this.cursors.subarray(0, rows.length));
-      for (let i = 0; i < rows.length; i++) if (lacks[codes[rows[i]!]!]) this.cursors[i] = nothing;
+      if (!present && !lacks.includes(1)) return this.read(decoder, false);
+      const gaps = indicesLacking(shapes, lacks, rows);
+      const kept = new Int32Array(gaps.length).fill(nothing);
+      swapCursors(this.cursors, gaps, kept);
       const column = this.read(decoder, false);
-      for (let i = 0; i < rows.length; i++) if (lacks[codes[rows[i]!]!]) this.cursors[i] = kept[i]!;
+      swapCursors(this.cursors, gaps, kept);
       return column;
     });
-    if (shapes.all.length === 1) return columnOf({ names: shapes.all[0]!, columns });
+    const fields = { names, columns, ...(present && { present, areBlank: true }) };
+    if (present) noteFastPath("decoded optionals", rows.length);
+    if (shapes.all.length === 1) return columnOf({ ...fields, names: shapes.all[0]! });
     noteFastPath("decoded shapes", rows.length);
-    return columnOfShapes(sortedFields({ names, columns }), shapes);
+    return columnOfShapes(sortedFields(fields), shapes);
   }
 
   /** Undefined if no value is null. Meanwhile, the records with null point to `undefined`. */

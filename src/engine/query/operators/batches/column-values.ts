@@ -32,6 +32,17 @@ export function isLong(value: unknown): value is bigint {
   return typeof value === "bigint" && BigInt.asIntN(64, value) === value && value !== NO_LONG;
 }
 
+const DIGITS_END = 10n ** BigInt(EXACT_DIGITS);
+
+/** That of a decimal which `Decimals` can hold, or else -1. */
+export function scaleOf(value: unknown): number {
+  if (!(value instanceof Decimal) || value.constructor !== Decimal) return -1;
+  const { unscaled, scale } = value;
+  return unscaled < DIGITS_END && unscaled > -DIGITS_END && scale < EXACT_POWERS.length
+    ? scale
+    : -1;
+}
+
 /** Undefined unless the values are decimals that one column holds, or are missing. */
 export function decimalsAmong(
   at: (row: number) => unknown,

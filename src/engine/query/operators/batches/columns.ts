@@ -26,7 +26,7 @@ import { readWtf8 } from "../../../../api/codec/wtf8.ts";
 import { lacksLong, nearestLong, timeOfNanos, wordsOf } from "../../../../base/longs.ts";
 import type { NodeBuffer } from "../../../../base/platform-types.ts";
 import { type MakeRow, rowMaker } from "../../../../formats/rows/make-row.ts";
-import { allFieldsOf } from "../../../../formats/rows/record-shapes.ts";
+import { allFieldsOf, asKeys, FIRST_SHAPES } from "../../../../formats/rows/record-shapes.ts";
 import { EXACT_POWERS } from "../../../../types/decimal.ts";
 import type { Path } from "../../expressions/uses.ts";
 import type { Picked } from "../../physical/operators.ts";
@@ -75,7 +75,16 @@ export function columnOfShapes(
     return makers[code](row);
   };
   const some = { names, columns, present, areBlank, areAll: true, shapes: () => shapes };
-  return { kind: "values", at: Object.assign(at, { some }) };
+  const fields = { names, columns, present, areBlank };
+  const nonNull = present && missingAt && columnOfRecords(fields, shapes);
+  return { kind: "values", at: Object.assign(at, { some }), nonNull };
+}
+
+/** As `columnOfShapes`. More operators take records of one shape. */
+function columnOfRecords(fields: InnerColumns, shapes: RecordShapes): Column {
+  const [names, other] = shapes.all;
+  if (names === undefined || other !== undefined) return columnOfShapes(fields, shapes);
+  return columnOf({ ...fields, names, columns: names.map((name) => columnNamed(fields, name)!) });
 }
 
 /** Batches then have one layout, whichever shape has come first. */
@@ -89,6 +98,11 @@ export function withNullsAt(values: Column, nulls: Column, rows: Int32Array): Co
   const flags = (nulls as ValueColumn).flags!;
   if (!rows.some((row) => flags[row] === 1)) return values;
   const at = (row: number) => (flags[row] === 1 ? null : valueAt(values, row));
+  const fields = allFieldsOf(values);
+  if (fields?.present && !fields.isList) {
+    const shapes = someOf(values)?.shapes() ?? { all: [asKeys(fields.names)], codes: FIRST_SHAPES };
+    return columnOfShapes(fields, shapes, at);
+  }
   const [isPrimitive, lists] = [!hasObjects(values), itemsOf(values)];
   const items = lists && { ...lists, mayBeNull: true };
   return { kind: "values", at, isPrimitive, isData: true, nonNull: values, items };
@@ -108,7 +122,13 @@ function markNulls(at: ValueColumn["at"], rows: Int32Array, nulls: Int32Array): 
 
 /** At least those whose value is missing. */
 function missingRows(column: Column, rows: Int32Array): Int32Array {
-  if (column.kind === "bigint" || column.kind === "values") return rows;
+  if (column.kind === "bigint") return rows;
+  if (column.kind === "values") {
+    const [present, places] = [knownFieldsOf(column)?.present, column.items?.places];
+    if (present) return rowsWhere(rows, (row) => present[row]! < 0);
+    if (places) return rowsWhere(rows, (row) => places[2 * row + 1]! < 0);
+    return column.decimals ? missingRows(column.decimals.unscaled, rows) : rows;
+  }
   if (column.kind !== "text") return rowsWhere(rows, (row) => Number.isNaN(column.values[row]));
   const { places, codes } = column;
   return rowsWhere(rows, (row) => places[2 * (codes === undefined ? row : codes[row]!) + 1]! < 0);

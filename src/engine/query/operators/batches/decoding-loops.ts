@@ -129,21 +129,60 @@ export function readTexts(
   return true;
 }
 
-/** The cursors stay. Undefined if a value is no record, or too many shapes differ. */
+interface FoundShapes extends RecordShapes {
+  /** See `InnerColumns`. */
+  readonly present: Int32Array | undefined;
+}
+
+/** The cursors stay. Undefined if a value is neither a record nor missing, or too many shapes differ. */
 export function readShapes(
   bytes: Buffer,
   cursors: Int32Array,
   rows: Int32Array,
   decoders: Decoders,
-): RecordShapes | undefined {
+): FoundShapes | undefined {
   const [codes, table] = [new Int32Array(rows.at(-1)! + 1), new ShapeTable()];
   const known = new Map<Shape, number>();
+  let present: Int32Array | undefined;
   for (let i = 0; i < rows.length; i++) {
     const at = cursors[i]!;
+    if (bytes[at] === TAG.undefined) {
+      present ??= new Int32Array(codes.length);
+      present[rows[i]!] = -1;
+      continue;
+    }
     if (bytes[at]! < SHAPES || table.all.length > SHAPES_MAX) return undefined;
     const { shapes } = decoderAt(decoders, rows[i]!);
     const shape = shapes[((bytes[at]! - SHAPES) << 8) | bytes[at + 1]!]!;
     codes[rows[i]!] = known.get(shape) ?? known.set(shape, table.add(shape)).get(shape)!;
   }
-  return { all: table.all, codes };
+  return { all: table.all, codes, present };
+}
+
+/** Moves past the number of each record's shape, or past `undefined`. */
+export function skipHeads(bytes: Buffer, cursors: Int32Array, count: number): void {
+  for (let i = 0; i < count; i++) cursors[i]! += bytes[cursors[i]!] === TAG.undefined ? 1 : 2;
+}
+
+/** The indices of the rows whose record is missing, or has a shape that `lacks` marks. */
+export function indicesLacking(
+  { codes, present }: FoundShapes,
+  lacks: Uint8Array,
+  rows: Int32Array,
+): Int32Array {
+  const indices = new Int32Array(rows.length);
+  let count = 0;
+  for (let i = 0; i < rows.length; i++) {
+    indices[count] = i;
+    count += lacks[codes[rows[i]!]!]! | (present ? present[rows[i]!]! & 1 : 0);
+  }
+  return indices.subarray(0, count);
+}
+
+export function swapCursors(cursors: Int32Array, indices: Int32Array, others: Int32Array): void {
+  for (let i = 0; i < indices.length; i++) {
+    const cursor = cursors[indices[i]!]!;
+    cursors[indices[i]!] = others[i]!;
+    others[i] = cursor;
+  }
 }

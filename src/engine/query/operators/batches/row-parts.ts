@@ -37,6 +37,7 @@ import {
   columnNamed,
   fieldsOf,
   hasScalarKeys,
+  innerOf,
   nullsIn,
   presentRows,
   someOf,
@@ -63,8 +64,9 @@ export function valueParts(column: Column, rows: Int32Array, encoder: RecordEnco
   const [fields, some] = [fieldsOf(column), someOf(column)];
   const shaped = some && shapedParts(some, rows, encoder);
   if (shaped) return shaped;
-  const lists = itemsOf(column) && encodedColumn(rows, cellEncoder(column, encoder));
-  if (lists) return [{ column: lists, form: FORM.raw }];
+  const isUneven = itemsOf(column) ?? innerOf(column)?.present;
+  const encoded = isUneven && encodedColumn(rows, cellEncoder(column, encoder));
+  if (encoded) return [{ column: encoded, form: FORM.raw }];
   const length = fields?.columns.length ?? 0;
   if (fields?.isList && SMALL_NUMBERS + length < SHAPES) {
     const head = Uint8Array.of(TAG.array, SMALL_NUMBERS + length);

@@ -5,11 +5,11 @@
 
 import {
   BATCH_ROWS_USUAL,
-  type Batch,
   type Column,
+  columnOfDecimals,
   columnOfFlags,
   columnOfLongs,
-  type Fields,
+  type InnerColumns,
   NO_COLUMN,
   type RecordShapes,
   rowRange,
@@ -17,32 +17,29 @@ import {
 import type { FoundWords } from "../../../../api/words/found-words.ts";
 import { compiled } from "../../../../base/compiled.ts";
 import { NO_LONG } from "../../../../base/longs.ts";
+import { columnOfLists } from "../../../../formats/rows/list-items.ts";
 import { codesIn } from "../../../../formats/rows/record-shapes.ts";
 import type { Getter } from "../../physical/operators.ts";
 import { putNanos } from "../batches/column-values.ts";
-import {
-  asBatch,
-  columnNamed,
-  columnOf,
-  columnOfShapes,
-  listOf,
-  withNullsAt,
-} from "../batches/columns.ts";
+import { columnNamed, columnOf, columnOfShapes, listOf, withNullsAt } from "../batches/columns.ts";
+import { fieldsOfArray } from "../encoding/record-format.ts";
 import type { Push } from "../flow-task.ts";
 import { JoinedTexts } from "./joined-texts.ts";
-import { CHECKS, checksOf, type Layout, type Leaf } from "./layout.ts";
+import { CHECKS, checksOf, ITEMS_MAX, isNested, type Layout, type Leaf } from "./layout.ts";
 
 /** A record with more may be too large for the shuffle, and is left to the sink's own checks. */
 const ROW_CHARS_MAX = 4096;
 /** The batch then fits the room that `RowBytes` has for columns. */
 const BATCH_CHARS_MAX = 256 * 1024;
+/** What an item counts besides its texts. So the items of a batch do not exceed its rows. */
+const ITEM_CHARS = Math.floor(ROW_CHARS_MAX / ITEMS_MAX);
 /** From this length on, V8 makes a text a slice, which keeps its whole line in memory. */
 const SLICED_CHARS_MIN = 13;
 /** The texts are encoded after so many rows that may have a slice. */
 const SLICED_ROWS_MAX = 32;
 
 /** Where the values of a leaf are. */
-type Cells = Float64Array | BigInt64Array | Int32Array | JoinedTexts | undefined;
+type Cells = Float64Array | BigInt64Array | Int32Array | JoinedTexts | CollectedLists | undefined;
 
 /** How the rows are made, if they are lists of what functions pick from records. */
 export interface Picking {
@@ -76,8 +73,8 @@ export class CollectedRows {
     layout: Layout,
     id: number,
     onFull: () => void,
-    picking: Picking | undefined,
-    noted: NotedOrdinals | undefined,
+    picking?: Picking,
+    noted?: NotedOrdinals,
   ) {
     const { getters = [], areLiterals, other } = picking ?? {};
     const values = getters.map((_, index) => `record_${index}`);
@@ -85,7 +82,7 @@ export class CollectedRows {
     const note = noted ? "ordinals[row] = ordinal[0];" : "";
     const picked = picking && codeOf(layout, `return other([${values}]);`, note, areLiterals);
     this.layout = layout;
-    this.#cells = checksOf(layout, "").leaves.map(([leaf]) => cellsOf(leaf));
+    this.#cells = checksOf(layout, "").leaves.map(([leaf]) => cellsOf(leaf, id));
     this.#texts = this.#cells.filter((cells) => cells instanceof JoinedTexts);
     this.#onFull = onFull;
     const make = compiled<(...given: unknown[]) => [CollectedRows["add"], Push]>(
@@ -142,23 +139,30 @@ export class CollectedRows {
     this.slicedRows = 0;
   }
 
-  /** The records so far. The batch is valid until the next one is added. */
-  take(): Batch {
+  /** The records so far. The column is valid until the next one is added. */
+  take(): Column {
     const { count, mayLack } = this;
     const rows = rowRange(0, count);
     let leaves = 0;
-    const columnFor = (part: Layout): Column => {
-      if (typeof part === "object") {
-        const columns = part.parts.map(columnFor);
+    const columnFor = (part: Layout, isOptional = false): Column => {
+      if (isNested(part)) {
+        if (part.kind === "optional") return columnFor(part.parts[0]!, true);
+        const columns = part.parts.map((it) => columnFor(it));
         if (part.kind === "nullable") return withNullsAt(columns[0]!, columns[1]!, rows);
-        if (part.shapes) {
-          const codes = this.#cells[leaves++] as Int32Array;
-          return shapedColumn({ names: part.names, columns }, { all: part.shapes, codes }, rows);
-        }
-        return columnOf(part.kind === "list" ? listOf(columns) : { names: part.names, columns });
+        const codes = part.shapes && (this.#cells[leaves++] as Int32Array);
+        const fields = {
+          ...(part.kind === "list" ? listOf(columns) : { names: part.names, columns }),
+          ...(isOptional && { present: this.#cells[leaves++] as Int32Array }),
+        };
+        return codes ? shapedColumn(fields, { all: part.shapes!, codes }, rows) : columnOf(fields);
       }
       const cells = this.#cells[leaves++];
-      if (cells instanceof JoinedTexts) return cells.take(count);
+      if (cells instanceof JoinedTexts || cells instanceof CollectedLists) return cells.take(count);
+      if (typeof part === "object" && part.kind === "decimal")
+        return columnOfDecimals(
+          { kind: "number", values: cells as Float64Array, mayLack },
+          part.scale,
+        );
       if (part === "flag") return columnOfFlags(cells as Int32Array);
       if (cells instanceof BigInt64Array) return columnOfLongs("bigint", cells);
       if (cells instanceof Int32Array)
@@ -169,15 +173,46 @@ export class CollectedRows {
     };
     this.count = this.chars = this.slicedRows = 0;
     this.mayLack = false;
-    return asBatch(columnFor(this.layout), rows);
+    return columnFor(this.layout);
+  }
+}
+
+/** The items of a record that is refused stay in the column, but belong to no list. */
+class CollectedLists {
+  readonly #places = new Int32Array(2 * BATCH_ROWS_USUAL);
+  readonly #items: CollectedRows;
+  #mayLack = false;
+
+  constructor(item: Layout, id: number) {
+    this.#items = new CollectedRows(item, id, () => undefined);
+  }
+
+  /** Returns its size in characters, which is infinite if it does not fit. */
+  add(row: number, list: readonly unknown[] | undefined): number {
+    const items = this.#items;
+    const { count, chars } = items;
+    const length = list?.length ?? -1;
+    this.#places[2 * row] = count;
+    this.#places[2 * row + 1] = length;
+    this.#mayLack ||= length < 0;
+    if (list === undefined) return 0;
+    if (length > Math.min(ITEMS_MAX, BATCH_ROWS_USUAL - count) || fieldsOfArray(list))
+      return Infinity;
+    for (let i = 0; i < length; i++) if (!items.add(list[i])) return Infinity;
+    return items.chars - chars + ITEM_CHARS * length;
+  }
+
+  take(count: number): Column {
+    const places = this.#places.subarray(0, 2 * count);
+    return columnOfLists({ places, mayLack: this.#mayLack, column: this.#items.take() });
   }
 }
 
 /** More operators take records of one shape. */
-function shapedColumn(fields: Fields, shapes: RecordShapes, rows: Int32Array): Column {
-  const [names, other] = codesIn(shapes, rows).map((code) => shapes.all[code]!);
+function shapedColumn(fields: InnerColumns, shapes: RecordShapes, rows: Int32Array): Column {
+  const [names, other] = codesIn(shapes, rows, fields.present).map((code) => shapes.all[code]!);
   if (names === undefined || other !== undefined) return columnOfShapes(fields, shapes);
-  return columnOf({ names, columns: names.map((name) => columnNamed(fields, name)!) });
+  return columnOf({ ...fields, names, columns: names.map((name) => columnNamed(fields, name)!) });
 }
 
 function codeOf(
@@ -187,7 +222,11 @@ function codeOf(
   areLiterals?: readonly boolean[],
 ): string {
   const { code, leaves } = checksOf(layout, refusal, areLiterals);
-  const lengths = leaves.flatMap(([leaf, it]) => (leaf === "text" ? `(${it}?.length ?? 0)` : []));
+  const lengths = leaves.flatMap(([leaf, it], index) => {
+    if (typeof leaf === "object" && leaf.kind === "items")
+      return `c${index}.add(held.count, ${it})`;
+    return leaf === "text" ? `(${it}?.length ?? 0)` : [];
+  });
   return `${code}
     const chars = ${[0, ...lengths].join(" + ")};
     if (chars > ${ROW_CHARS_MAX}) ${refusal}
@@ -199,9 +238,10 @@ function codeOf(
       held.encode();`;
 }
 
-function cellsOf(leaf: Leaf): Cells {
+function cellsOf(leaf: Leaf, id: number): Cells {
+  if (typeof leaf === "object" && leaf.kind === "items") return new CollectedLists(leaf.item, id);
   if (leaf === "text") return new JoinedTexts();
-  if (leaf === "flag" || leaf === "shape") return new Int32Array(BATCH_ROWS_USUAL);
+  if (leaf === "flag" || leaf === "index") return new Int32Array(BATCH_ROWS_USUAL);
   if (leaf === "bigint") return new BigInt64Array(BATCH_ROWS_USUAL);
   if (leaf === "nanos") return new Int32Array(2 * BATCH_ROWS_USUAL);
   return leaf === "nothing" ? undefined : new Float64Array(BATCH_ROWS_USUAL);
@@ -209,12 +249,14 @@ function cellsOf(leaf: Leaf): Cells {
 
 /** The code that stores the variable `it` in the `row` of these cells. */
 function storeOf(leaf: Leaf, it: string, cells: string): string {
-  if (leaf === "nothing") return "";
+  if (leaf === "nothing" || (typeof leaf === "object" && leaf.kind === "items")) return "";
   if (leaf === "flag") return `${cells}[row] = ${it} ? 1 : ${it} === false ? 0 : 2;`;
-  if (leaf === "shape") return `${cells}[row] = ${it};`;
+  if (leaf === "index") return `${cells}[row] = ${it};`;
   if (leaf === "text") return `${cells}.add(row, ${it});`;
   if (leaf === "bigint") return `${cells}[row] = ${it} ?? ${NO_LONG}n;`;
   if (leaf === "nanos") return `putNanos(${cells}, row, ${it});`;
-  return `if (${it} !== undefined) ${cells}[row] = ${leaf === "date" ? `timeOf(${it})` : it};
+  const number =
+    leaf === "number" ? it : leaf === "date" ? `timeOf(${it})` : `Number(${it}.unscaled)`;
+  return `if (${it} !== undefined) ${cells}[row] = ${number};
     else { ${cells}[row] = NaN; held.mayLack = true; }`;
 }

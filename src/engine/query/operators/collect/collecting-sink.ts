@@ -8,16 +8,16 @@
  * each type as a record.
  */
 
-import { type Batch, valueAt } from "../../../../api/batch.ts";
+import { type Batch, rowRange, valueAt } from "../../../../api/batch.ts";
 import { FoundWords } from "../../../../api/words/found-words.ts";
 import { ownCopy } from "../../../../base/compiled.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { Returned } from "../../expressions/uses.ts";
 import type { Graph, Operator, OperatorOf, Picked } from "../../physical/operators.ts";
-import { asColumn } from "../batches/columns.ts";
+import { asBatch, asColumn } from "../batches/columns.ts";
 import type { Push, Sink } from "../flow-task.ts";
 import { CollectedRows, type NotedOrdinals, type Picking } from "./collected-rows.ts";
-import { layoutOf } from "./layout.ts";
+import { isNested, layoutOf } from "./layout.ts";
 
 /** With more, the records have no common layout. One that adds a shape or a null counts a third. */
 const LAYOUTS_MAX = 8;
@@ -137,7 +137,7 @@ export class CollectingSink implements Sink {
     const only = this.#isNarrow ? fields : undefined;
     const layout = layoutOf(record, only, before);
     // A field that is no column may still be one that the record inherits or hides.
-    const names = typeof layout === "object" ? layout.names : [];
+    const names = isNested(layout) ? layout.names : [];
     if (layout === undefined || !fields.every((name) => names.includes(name))) return;
     const [text = "", old = ""] = [layout, before].map((it) => JSON.stringify(it));
     if (text.length > LAYOUT_CHARS_MAX || text === old) return;
@@ -150,7 +150,7 @@ export class CollectingSink implements Sink {
   #send(): void {
     const count = this.rows?.count ?? 0;
     if (count === 0) return;
-    const batch = this.rows!.take();
+    const batch = asBatch(this.rows!.take(), rowRange(0, count));
     noteFastPath("collected rows", count);
     if (this.#sink.takeBatch(batch)) {
       this.#loss = Math.max(0, this.#loss - count);

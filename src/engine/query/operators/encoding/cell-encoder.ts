@@ -1,4 +1,4 @@
-/** Encodes lists whose items are a column as `record-encoder.ts` would, without making them. */
+/** Encodes lists and optional records from their columns, as `record-encoder.ts` would. */
 
 import { type Column, valueAt } from "../../../../api/batch.ts";
 import type { ByteWriter } from "../../../../base/bytes/bytes.ts";

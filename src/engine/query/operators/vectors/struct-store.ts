@@ -13,6 +13,7 @@ import {
   allFieldsOf,
   asKeys,
   codesIn,
+  FIRST_SHAPES,
   mayShareColumns,
   ShapeTable,
 } from "../../../../formats/rows/record-shapes.ts";
@@ -268,8 +269,6 @@ export class StructStore<Field extends FieldVector = FieldVector> implements Sto
     for (const field of this.fields) field.decode(from, count);
   }
 }
-
-const FIRST_SHAPES = new Int32Array(BATCH_ROWS_MAX);
 
 function hasNames(record: object, names: readonly string[]): boolean {
   let count = 0;

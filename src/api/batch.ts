@@ -266,6 +266,8 @@ export type LookedAt = ReadonlyMap<string, LookedAt | string>;
 
 /** Marks a value in `LookedAt` that is needed whole, and over whose items a loop may go. */
 export const ITEMS = "items";
+/** The same for one that is only asked for its length. */
+export const LENGTH = "length";
 
 /** In place of a field's name: each item of a list. Any other value is then needed whole. */
 export const EACH_ITEM = "\0[*]";

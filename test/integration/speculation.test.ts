@@ -27,6 +27,8 @@ const rows = from(csv({ columns }));
 const NET = { sale: (r) => r.id, refund: (r) => -r.id };
 const LABELS = new Map([["sale", (r) => \`+\${r.n}\`]]);
 const RULES = [{ name: "free", test: (r) => !r.n }, { name: "odd", test: (r) => r.id % 2 }];
+const PATTERNS = { one: /1$/, low: /[2-4]$/ };
+const NAMES = ["none", "one", "two"];
 const ZERO = Decimal.from(0), VAT = { sale: Decimal.from("0.19") }; class Odd extends Error {}
 function decoded(text) { try { return decodeURIComponent(text); } catch { return "?"; } }
 export default ${query}.write({ format: "ndjson" });`;
@@ -46,6 +48,8 @@ test.each([
   "rows.map((r) => ({ note: decoded(r.note) }))",
   "rows.map((r) => ({ net: NET[r.kind]?.(r), label: LABELS.get(r.kind)?.(r) ?? null }))",
   'rows.map((r) => ({ rule: RULES.find(({ test }) => test(r))?.name ?? "none" }))',
+  "rows.map((r) => ({ is: Object.entries(PATTERNS).find(([, it]) => it.test(r.note))?.[0] }))",
+  'rows.map((r) => ({ k: r.kind, n: NAMES[r.n] })).groupBy("k").pivot("n", NAMES, (of) => of.count()).sortBy("k")',
   "rows.map((r) => Object.assign({ n: 0 }, r, { twice: 2 * r.id }))",
   "rows.map((r) => { r.n ??= 0; r.next = r.n + 1; return r; })",
   'rows.map((r) => { const [, ...rest] = r.note.split("%"); return { pair: [r.kind, ...rest].sort().join() }; })',
@@ -106,5 +110,5 @@ test("the quick methods of a slot give the standard texts, and the standard erro
   );
   using failing = folderFor("rows.map((r) => ({ at: new Date(r.kind).toISOString() }))");
   const { error } = await failing.fail(options);
-  expect(error.message).toMatch(/RangeError: Invalid time value\n.*job\.ts:9/);
+  expect(error.message).toMatch(/RangeError: Invalid time value\n.*job\.ts:11/);
 });

@@ -69,7 +69,7 @@ export interface LineParser {
   /** The value of a text that is valid JSON. */
   readonly parse: (text: string) => unknown;
   readonly inFolder?: InFolder;
-  /** For declared columns: those that `ITEMS` marks. */
+  /** For declared columns: those that `ITEMS` or `LENGTH` marks. */
   readonly lists?: LookedAt | undefined;
   /** Set if the columns are only some of the records' properties, as JSON has them. */
   readonly whole?: Whole;

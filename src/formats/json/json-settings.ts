@@ -15,7 +15,7 @@ export interface JsonSettings {
   readonly columns?: JsonColumns | undefined;
   /** For whole values: the properties that batches have as columns. Without it there are none. */
   readonly lookedAt?: LookedAt | undefined;
-  /** Of `columns`: those that `ITEMS` marks. */
+  /** Of `columns`: those that `ITEMS` or `LENGTH` marks. */
   readonly lists?: LookedAt | undefined;
   readonly integers: (typeof BIG_INTEGERS)[number];
   /** Undefined if all files are NDJSON. */

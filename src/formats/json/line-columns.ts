@@ -13,6 +13,7 @@ import {
   ITEMS,
   type Items,
   type JsonValues,
+  LENGTH,
   type LookedAt,
   type RecordShapes,
   type SomeFields,
@@ -63,6 +64,8 @@ interface InnerNames {
 
 const [MINUS, POINT, ZERO, NINE, LETTER_E] = [0x2d, 0x2e, 0x30, 0x39, 0x65];
 const SAMPLED_ITEMS = 8;
+/** An object may have a field of this name. */
+const ONLY_LENGTH: LookedAt = new Map([["length", "whole"]]);
 const MISSING = (1 << ABSENT) | (1 << NULL);
 
 export class LineColumns {
@@ -201,11 +204,12 @@ export class LineColumns {
       return textColumn(bytes, new Int32Array(bytes.buffer, start, 2 * rows));
     }
     const [values, others] = [this.valuesOf(range, keepsNull), kinds & ~MISSING];
-    const hasFields = others === 1 << OBJECT && typeof lookedAt === "object";
-    const fields = hasFields && this.#fieldsOf(range, lookedAt, values, kinds !== others);
+    const inner = lookedAt === LENGTH ? ONLY_LENGTH : lookedAt;
+    const hasFields = others === 1 << OBJECT && typeof inner === "object";
+    const fields = hasFields && this.#fieldsOf(range, inner, values, kinds !== others);
     if (fields) return fields;
-    const found =
-      others === 1 << OTHER && lookedAt === ITEMS ? this.#itemsOf(range, name) : undefined;
+    const hasItems = others === 1 << OTHER && (lookedAt === ITEMS || lookedAt === LENGTH);
+    const found = hasItems ? this.#itemsOf(range, name, lookedAt === ITEMS) : undefined;
     const items = found && { ...found, mayLack: kinds !== others, mayBeNull: present !== others };
     const isPrimitive = (kinds & ((1 << OBJECT) | (1 << OTHER))) === 0;
     const areFlags = (present & ~((1 << FALSE) | (1 << TRUE))) === 0;
@@ -216,8 +220,12 @@ export class LineColumns {
     return { kind: "values", at, isPrimitive, items, flags, nonNull };
   }
 
-  /** Undefined unless the items are plain values, or objects. */
-  #itemsOf({ first, stride, rows }: CellRange, name: string): Omit<Items, "mayLack"> | undefined {
+  /** Undefined unless the items that are read are plain values, or objects. */
+  #itemsOf(
+    { first, stride, rows }: CellRange,
+    name: string,
+    areRead: boolean,
+  ): Omit<Items, "mayLack"> | undefined {
     const start = this.#end;
     const cells = start + 8 * rows;
     const room = Math.min(BATCH_ROWS_MAX, Math.floor((this.#limit - cells) / CELL_BYTES));
@@ -226,11 +234,12 @@ export class LineColumns {
     this.#end = cells + CELL_BYTES * count;
     const range = { first: cells, stride: CELL_BYTES, rows: count };
     const itemAt = this.valuesOf(range, true);
+    const places = new Int32Array(this.#cells.bytes.buffer, start, 2 * rows);
+    if (!areRead) return { places, column: { kind: "values", at: itemAt } };
     const seen = this.#itemNames.get(name) ?? new SeenNames();
     this.#itemNames.set(name, seen);
     for (let at = 0; at < count; at += Math.ceil(count / SAMPLED_ITEMS)) seen.note(itemAt(at));
     const column = this.columnOf(range, "", seen.all, true);
-    const places = new Int32Array(this.#cells.bytes.buffer, start, 2 * rows);
     if (column.kind !== "values" || column.inner || column.at.some || column.isPrimitive)
       return { places, column };
     this.#end = start;

@@ -5,7 +5,7 @@
  */
 
 import { checkArity } from "../../api/arity.ts";
-import { ITEMS, type LookedAt } from "../../api/batch.ts";
+import { ITEMS, LENGTH, type LookedAt } from "../../api/batch.ts";
 import { byteCount, checkNames, flag, oneOf, timeZoneOption } from "../../api/format-options.ts";
 import type { InputFile, InputFormat, Position } from "../../api/input.ts";
 import type { Schema } from "../../api/params.ts";
@@ -190,7 +190,7 @@ export function ndjson(
     ...(columns?.hasOthers === false && {
       columns: typesOf(columns.wanted),
       only(fields, inner = new Map()) {
-        const lists = new Map([...inner].filter(([, it]) => it === ITEMS));
+        const lists = new Map([...inner].filter(([, it]) => it === ITEMS || it === LENGTH));
         return formatOf(new JsonColumns(options.columns, fields, options), undefined, lists);
       },
       folderValue: (file, field) => certainValue(file, () => folderValueOf(file, field, columns)),

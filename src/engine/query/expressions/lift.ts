@@ -5,15 +5,25 @@
 
 import { generatedFrom } from "./compile.ts";
 import { effectsOf } from "./effects.ts";
-import { type Expression, INPUT, SCOPE, UNDEFINED, yieldedBy } from "./expression.ts";
+import {
+  call,
+  constant,
+  type Expression,
+  INPUT,
+  SCOPE,
+  sequence,
+  UNDEFINED,
+  yieldedBy,
+} from "./expression.ts";
 import { Closures } from "./front-end/closures.ts";
 import { evaluateFunction } from "./front-end/evaluator.ts";
 import type { FieldsAt, Program } from "./front-end/machine.ts";
 import type { ParsedFunction, RecordArgument } from "./front-end/parsed.ts";
+import { Snapshot } from "./front-end/snapshot.ts";
 import { type LoadedModule, loadedModules } from "./loaded-modules.ts";
 import type { FunctionParser } from "./syntax/parse-functions.ts";
 import { bothUses, type FieldUse, itemUse, NO_USES, type TracedUse, useAt } from "./uses.ts";
-import { has, nodesOf } from "./walk.ts";
+import { has, nodesOf, withChildren } from "./walk.ts";
 
 /** May give what `compute` has given for the same text before, which spares a thread the parser. */
 export type Remember = <T>(text: string, compute: () => Promise<T>) => Promise<T>;
@@ -51,6 +61,9 @@ export interface Origin {
   /** See `LoadedModule`. It is not known then where the constants come from. */
   readonly isSealed: boolean;
 }
+
+/** A "guarded" expression is speculative, and also takes each `Snapshot` for a constant. */
+type Mode = "exact" | "speculative" | "guarded";
 
 const byBundle = new WeakMap<BundleText, Promise<Known>>();
 /** A helper may lead into a large package. */
@@ -124,15 +137,16 @@ function lift(f: object, known: Known, closures: Closures): string[] {
   const ask = (): undefined => {
     asksForFields = true;
   };
-  const { e, missing, captures, hasVarying } = evaluate(f, known, closures, false, ask);
+  const { e, missing, captures, hasVarying } = evaluate(f, known, closures, "exact", ask);
   if (missing.length > 0) return missing;
+  const mode = effectsOf(e).changes ? "speculative" : "guarded";
   if (has(e, "opaque")) {
-    const speculative = evaluate(f, known, closures, true, ask);
+    const speculative = evaluate(f, known, closures, mode, ask);
     if (speculative.missing.length > 0) return speculative.missing;
     const isExact = !has(yieldedBy(speculative.e) ?? speculative.e, "opaque");
     if (isExact) speculations.set(e, speculative.e);
   }
-  if (asksForFields) byFields.set(e, (fieldsAt) => liftByFields(f, known, fieldsAt));
+  if (asksForFields) byFields.set(e, (fieldsAt) => liftByFields(f, known, mode, fieldsAt));
   known.expressions.set(f, e);
   const origin = { f, nodes: nodesOf(e), captures, hasVarying, isSealed: known.isSealed };
   for (const node of origin.nodes)
@@ -142,23 +156,22 @@ function lift(f: object, known: Known, closures: Closures): string[] {
 }
 
 /** It runs within a task, which cannot wait for the parser. */
-function liftByFields(f: object, known: Known, fieldsAt: FieldsAt): Expression | undefined {
+function liftByFields(
+  f: object,
+  known: Known,
+  mode: Mode,
+  fieldsAt: FieldsAt,
+): Expression | undefined {
   const closures = new Closures(known.read);
   try {
-    const { e, missing } = evaluate(f, known, closures, true, fieldsAt);
+    const { e, missing } = evaluate(f, known, closures, mode, fieldsAt);
     return missing.length === 0 ? e : undefined;
   } finally {
     closures.close();
   }
 }
 
-function evaluate(
-  f: object,
-  known: Known,
-  closures: Closures,
-  isSpeculative: boolean,
-  fieldsAt: FieldsAt,
-) {
+function evaluate(f: object, known: Known, closures: Closures, mode: Mode, fieldsAt: FieldsAt) {
   const missing: string[] = [];
   const captures = new Map<object, Map<string, unknown>>();
   let hasVarying = false;
@@ -176,10 +189,29 @@ function evaluate(
     if (!known.parsed.has(text)) missing.push(text);
     return known.parsed.get(text) ?? undefined;
   };
-  const program = { parsed, lookUp, isSealed: known.isSealed, isSpeculative, fieldsAt };
+  const snapshots = new Map<object, Snapshot>();
+  const guard = (value: object): boolean => {
+    const snapshot = snapshots.has(value) ? undefined : new Snapshot(value);
+    if (snapshot?.isCurrent()) snapshots.set(value, snapshot);
+    return snapshots.has(value);
+  };
+  const program: Program = {
+    parsed,
+    lookUp,
+    fieldsAt,
+    isSealed: known.isSealed,
+    isSpeculative: mode !== "exact",
+    guard: mode === "guarded" ? guard : undefined,
+  };
   const e =
     parsed(f) || missing.length === 0 ? evaluateFunction(f, [INPUT, SCOPE], program) : UNDEFINED;
-  return { e, missing, captures, hasVarying };
+  return { e: guardedBy([...snapshots.values()], e), missing, captures, hasVarying };
+}
+
+function guardedBy(snapshots: readonly Snapshot[], e: Expression): Expression {
+  const guards = snapshots.map((it) => call("requireCurrent", constant(it)));
+  const list = yieldedBy(e);
+  return list ? withChildren(e, [sequence(guards, list)]) : sequence(guards, e);
 }
 
 async function parse(

@@ -163,6 +163,12 @@ function requireColumns(): never {
 }
 define(undefined, "requireColumns", BOOLEAN, never);
 
+/** Takes a `Snapshot`. A compiled loop asks it once for each batch. */
+function requireCurrent(snapshot: { isCurrent(): boolean }): void {
+  if (!snapshot.isCurrent()) throw new TypeError("A captured value has changed.");
+}
+define(undefined, "requireCurrent", BOOLEAN, never);
+
 define(undefined, "urlPart", STRING, never);
 define(undefined, "urlParameter", orNull(STRING), never);
 
@@ -181,6 +187,7 @@ export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
     matching,
     allMatches,
     requireColumns,
+    requireCurrent,
     decimalFrom: Decimal.from,
     formatted,
     formattedParts,

@@ -86,11 +86,9 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
       const looking = looked ? format.lookingAt!(withLoopedLists(looked, operator, whole)) : format;
       return [{ ...source, operator, fields, format: looking }];
     }
-    const inner = withLoopedLists(
-      lookedAtOf(use as FieldUses, format.prunesItems),
-      operator,
-      whole,
-    );
+    const read = lookedAtOf(use as FieldUses, format.prunesItems);
+    // Such a format has a column for the items of every list.
+    const inner = format.prunesItems ? read : withLoopedLists(read, operator, whole);
     return [{ ...source, operator, fields, format: format.only!(fields, inner) }];
   });
   return { ...whole, sources, writers, used };

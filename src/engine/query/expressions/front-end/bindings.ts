@@ -52,13 +52,20 @@ export function read(
   const source = varying.includes(name) ? found.source : undefined;
   // Another thread may have chosen another function.
   const isChosen = source && typeof found.value === "function" && !isClass(found.value);
-  if (Object.hasOwn(fixed, name) && !isChosen)
-    return captured(name, found.value, fixed[name]!, source);
+  if (Object.hasOwn(fixed, name) && !isChosen) {
+    const changeable = isGuarded(program, found.value, fixed[name]!) ? [] : fixed[name]!;
+    return captured(name, found.value, changeable, source);
+  }
   if (typeof found.value === "function")
     return build.opaque(`calls "${name}", whose code is not followed`, [], ANY_EFFECTS);
   // A variable without a value is about to get any.
   const effects = found.value == null ? READS_ACTIVE : (effectsOfReading(found.value, []) ?? READS);
   return build.opaque(`reads "${name}", which may change`, [], effects);
+}
+
+function isGuarded({ guard }: Program, value: unknown, changeable: readonly Path[]): boolean {
+  if (guard === undefined || effectsOfReading(value, changeable) !== READS) return false;
+  return effectsOfReading(value, []) === undefined && guard(value as object);
 }
 
 export function captured(

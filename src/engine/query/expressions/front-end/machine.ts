@@ -97,6 +97,8 @@ export interface Program {
   /** Set if no captured value changes, whatever `ParsedFunction.fixed` says. */
   readonly isSealed?: boolean;
   readonly isSpeculative?: boolean;
+  /** Takes plain data that may change. True if the expression will bail out once it has. */
+  readonly guard?: ((value: object) => boolean) | undefined;
   parsed(f: object): ParsedFunction | undefined;
   /** The present value of a name that the function does not declare; undefined if unknown. */
   lookUp(

@@ -4,8 +4,18 @@
  * under the test that keeps the item. Any other use makes it opaque in the next pass.
  */
 
+import { types } from "node:util";
 import type { Node } from "@babel/types";
-import { callOf, constant, type Expression, operator, resultOf, UNDEFINED } from "../expression.ts";
+import { contentsOf } from "../../../../base/contents.ts";
+import {
+  callOf,
+  constant,
+  type Expression,
+  isObject,
+  operator,
+  resultOf,
+  UNDEFINED,
+} from "../expression.ts";
 import { READS_ACTIVE } from "../uses.ts";
 import { captured } from "./bindings.ts";
 import { type Captured, effectsOfReading, entriesOf } from "./captured.ts";
@@ -18,6 +28,12 @@ function hasFunctions(it: Value): it is Captured & { source: undefined } {
   return it.kind === "captured" && !it.source && effectsOfReading(it.value, []) === READS_ACTIVE;
 }
 
+/** In a loop, nothing shows that a pattern has no state. */
+function hasPattern(value: unknown, depth = 2): boolean {
+  if (!isObject(value) || types.isRegExp(value)) return isObject(value);
+  return depth > 0 && contentsOf(value)?.some((it) => hasPattern(it, depth - 1)) === true;
+}
+
 function selectionOf(values: readonly Value[], maker: Node): Selection {
   return { kind: "selection", items: values.map((value) => ({ test: TRUE, value })), maker };
 }
@@ -27,14 +43,15 @@ export function sureItemsOf({ items }: Selection): Value[] | undefined {
   return items.every(({ test }) => test === TRUE) ? items.map(({ value }) => value) : undefined;
 }
 
-/** For `Object.keys`, `values` and `entries` of a table of functions. */
+/** For `Object.keys`, `values` and `entries` of a table of functions or patterns. */
 export function ofTable(
-  { build }: Machine,
+  { build, isSpeculative }: Machine,
   name: string,
   table: Value,
   maker: Node,
 ): Value | undefined {
-  if (!hasFunctions(table) || build.escapes(maker)) return undefined;
+  if (table.kind !== "captured" || table.source || build.escapes(maker)) return undefined;
+  if (!(isSpeculative && hasPattern(table.value)) && !hasFunctions(table)) return undefined;
   const entries = entriesOf(table, "Object");
   if (!entries || entries.length > UNROLLED_MAX) return undefined;
   const keys = entries.map((it) => constant(it.name));

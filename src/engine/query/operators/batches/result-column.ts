@@ -19,6 +19,7 @@ import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { copyDate } from "../../../../base/fine-date.ts";
 import { NO_LONG, wordsOf } from "../../../../base/longs.ts";
 import { Decimal } from "../../../../types/decimal.ts";
+import { ResultDictionary } from "../compiled/runtime/result-dictionary.ts";
 import { decimalsAmong, isLong, isNanos, putNanos, timeOf } from "./column-values.ts";
 
 const [MISSING, NULL, TEXT, DATE, FLAG] = [1, 2, 4, 8, 16];
@@ -26,6 +27,7 @@ const [LONG, NANOS, DECIMAL, PRIMITIVE, OBJECT] = [32, 64, 128, 256, 512];
 
 /** About the size of a small object, and of a value in a list. */
 const VALUE_BYTES = 32;
+const LABELS_MAX = 1024;
 
 /** What the columns of one loop hold together. */
 export interface HeldResults {
@@ -46,6 +48,7 @@ export class ResultColumn {
   #kinds = 0;
   #wide: BigInt64Array | undefined;
   #flags: Int32Array | undefined;
+  #labels: ResultDictionary | undefined;
   #bytes: ByteWriter | undefined;
   #places: Int32Array | undefined;
 
@@ -126,7 +129,7 @@ export class ResultColumn {
     const kinds = all & ~(MISSING | NULL);
     const mayLack = kinds !== all;
     if (kinds === 0) return { kind: "number", values, mayLack };
-    if (kinds === TEXT) return this.#texts(rows);
+    if (kinds === TEXT) return this.#labelsOf(rows) ?? this.#texts(rows);
     if (kinds === FLAG) return this.#flagsOf(rows);
     if (kinds === DATE) {
       for (const row of rows) values[row] = timeOf(others[row]);
@@ -162,6 +165,20 @@ export class ResultColumn {
       else if (!putNanos(words, rows[i]!, others[rows[i]!])) return undefined;
     }
     return areBigints ? columnOfBigints(values, mayLack) : columnOfLongs("date", values);
+  }
+
+  /** Undefined once the texts have been too many or too long for a dictionary. */
+  #labelsOf(rows: Int32Array): TextColumn | undefined {
+    this.#labels ??= new ResultDictionary(LABELS_MAX);
+    const [labels, texts] = [this.#labels, this.#others];
+    if (labels.isFull) return undefined;
+    try {
+      for (let i = 0; i < rows.length; i++)
+        labels.codes[rows[i]!] = labels.codeOf(texts[rows[i]!] ?? undefined);
+    } catch {
+      return undefined;
+    }
+    return labels.texts();
   }
 
   /** The texts become bytes only if a kernel wants them. */

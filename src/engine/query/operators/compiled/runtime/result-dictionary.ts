@@ -13,6 +13,7 @@ import type { TextBytes } from "../substrings/text-bytes.ts";
 const CHARS_MAX = 64;
 /** More of them are copied faster than they are looked up. */
 const SUBSTRINGS_MAX = 4096;
+const [SHORT_BYTES_MAX, SHORT_BITS] = [12, 13];
 /** See `codeOfParts`. */
 export const PARTS_MAX = 3;
 /** The parts of a text are remembered after its template, and before its code. */
@@ -26,6 +27,8 @@ export class ResultDictionary {
   /** The texts that have come as bytes, and their codes. */
   readonly #byBytes = new KeyTable();
   readonly #codesByBytes: number[] = [];
+  /** A cache of the short ones: three words of the bytes, and one of the code and the length. */
+  #short: Int32Array | undefined;
   readonly #byEntry = new WeakMap<Int32Array, Map<object, Int32Array>>();
   readonly #lastTexts: unknown[];
   readonly #lastCodes: Int32Array;
@@ -50,6 +53,33 @@ export class ResultDictionary {
   /** The same for a text that is bytes. */
   codeOfBytes(text: TextBytes, start: number, length: number): number {
     if (length < 0) return this.codeOf(undefined);
+    if (length === 0 || length > SHORT_BYTES_MAX) return this.#codeOfAnyBytes(text, start, length);
+    // These three overlap, and together have all bytes.
+    const { view } = text;
+    const last = length < 4 ? length - 1 : length - 4;
+    const a = length < 4 ? view.getUint8(start) : view.getInt32(start, true);
+    const b =
+      length < 4 ? view.getUint8(start + (last >> 1)) : view.getInt32(start + (last >> 1), true);
+    const c = length < 4 ? view.getUint8(start + last) : view.getInt32(start + last, true);
+    const hash = Math.imul(a, 0x85ebca6b) ^ Math.imul(b ^ (b >>> 13), 0xc2b2ae35) ^ c ^ (c >>> 19);
+    const at = 4 * (Math.imul(hash, 0x9e3779b1) >>> (32 - SHORT_BITS));
+    this.#short ??= new Int32Array(4 << SHORT_BITS);
+    const short = this.#short;
+    if (
+      short[at] !== a ||
+      short[at + 1] !== b ||
+      short[at + 2] !== c ||
+      (short[at + 3]! & 15) !== length
+    ) {
+      short[at + 3] = (this.#codeOfAnyBytes(text, start, length) << 4) | length;
+      short[at] = a;
+      short[at + 1] = b;
+      short[at + 2] = c;
+    }
+    return short[at + 3]! >> 4;
+  }
+
+  #codeOfAnyBytes(text: TextBytes, start: number, length: number): number {
     const number = this.#byBytes.add(text.bytes, start + length, start);
     if (number === SUBSTRINGS_MAX) this.#refuse();
     if (number === this.#codesByBytes.length)
@@ -84,25 +114,35 @@ export class ResultDictionary {
    * dictionary, so `template` stands for how the text is made.
    */
   codeOfParts(key: number, template: object, a: unknown, b: unknown, c: unknown): number {
-    const place = this.#placeOf(key);
     const noted = this.#lastParts;
-    const at = NOTED * place;
-    if (noted === undefined || noted[at] !== template) return -1;
-    const isKnown = noted[at + 1] === a && noted[at + 2] === b && noted[at + 3] === c;
-    return isKnown ? (noted[at + NOTED - 1] as number) : -1;
+    if (noted === undefined) return -1;
+    for (let at = this.#placeOf(key), left = 2; left > 0; left--, at += NOTED)
+      if (
+        noted[at] === template &&
+        noted[at + 1] === a &&
+        noted[at + 2] === b &&
+        noted[at + 3] === c
+      )
+        return noted[at + NOTED - 1] as number;
+    return -1;
   }
 
   /** As `codeOf`. `parts` are the template, and those of `codeOfParts`. */
   noteParts(text: unknown, key: number, ...parts: unknown[]): number {
-    const [first, code] = [NOTED * this.#placeOf(key), this.codeOf(text)];
-    this.#lastParts ??= new Array(NOTED * this.#lastCodes.length).fill(undefined);
-    for (const [at, part] of parts.entries()) this.#lastParts[first + at] = part;
-    this.#lastParts[first + NOTED - 1] = code;
+    const code = this.codeOf(text);
+    this.#lastParts ??= new Array(NOTED * (this.#lastCodes.length + 1)).fill(undefined);
+    const noted = this.#lastParts;
+    const first = this.#placeOf(key);
+    if (noted[first] !== undefined)
+      for (let at = first; at < first + NOTED; at++) noted[at + NOTED] = noted[at];
+    for (let at = 0; at < parts.length; at++) noted[first + at] = parts[at];
+    noted[first + NOTED - 1] = code;
     return code;
   }
 
+  /** The first of the two places that a key may have in `#lastParts`. */
   #placeOf(key: number): number {
-    return (Math.imul(key, 0x9e3779b1) >>> 16) & (this.#lastCodes.length - 1);
+    return NOTED * ((Math.imul(key, 0x9e3779b1) >>> 16) & (this.#lastCodes.length - 1));
   }
 
   #refuse(): never {

@@ -13,7 +13,7 @@ import type { TextBytes } from "./text-bytes.ts";
 type Stop = () => never;
 
 /** V8 finds a place that is further into a text faster. */
-const NEAR_BYTES = 128;
+export const NEAR_BYTES = 128;
 /** A slow text costs what so many others save. */
 const SLOW_COST = 8;
 const DEBT_MAX = 2048 * SLOW_COST;

@@ -61,6 +61,8 @@ test.each([
   "[s.slice(1, 4), s.slice(-3), s.slice(2, -1), s.slice(-2.5, NaN), s.slice(), s.slice(3, 1)]",
   "[s.substring(4, 1), s.substring(-2), s.substring(NaN, s.length - 1), s.substring(1, Infinity)]",
   "[s.slice(s.indexOf('=') + 1).trim(), s.indexOf('€a'), s.trim().length, s.includes('')]",
+  "[s.charAt(0), s.charAt(3), s.at(1), s.at(-1), s.at(-3), s.charAt(-1), s.at(-2)?.length]",
+  "[s.slice(0, 12), s.slice(0, 9), s.slice(-4, -1), s.slice(-1, -4), s.slice(-2, 0), s.slice(2)]",
   "[s?.[0], (s ?? '').slice(1)[1], (s || '').split(',')[0]]",
   "[s.split(',')[1], s.split(',')[0].split('a').at(-1), s.split('aa').length, s.split('é')[2]]",
   "{ const [a, b = 'none', , d] = s.split(','); return [a === b, b, d + '!', a < 'b']; }",

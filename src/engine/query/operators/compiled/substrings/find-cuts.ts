@@ -114,6 +114,9 @@ export class Cuts {
     if (RANGES.test(e.name))
       return rest.every(isNumber) ? { kind: "range", of, call: e } : undefined;
     const by = rest.length === 1 && rest[0]!.kind === "constant" ? rest[0]!.value : undefined;
+    const isIndex = typeof by === "number" && by === (by | 0);
+    if (isIndex && (e.name === "at" || (e.name === "charAt" && by >= 0)))
+      return { kind: "character", of, index: by };
     if (e.name === "split" && typeof by === "string" && by !== "" && isWellFormed.call(by))
       return { kind: "split", of, separator: by };
     if (e.name === "split" && by instanceof RegExp && asciiMatcher(by)?.isSeparator)

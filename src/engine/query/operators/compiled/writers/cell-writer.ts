@@ -12,6 +12,7 @@ import { lacksLong, timeOfNanos, wordsOf } from "../../../../../base/longs.ts";
 import { lacking } from "../../../../../formats/rows/record-shapes.ts";
 import { CodeWriter } from "../../../expressions/code-writer.ts";
 import type { Expression, ExpressionOf } from "../../../expressions/expression.ts";
+import type { Snapshot } from "../../../expressions/front-end/snapshot.ts";
 import { SELECTS } from "../../../expressions/standard.ts";
 import type { Inference } from "../../../expressions/typing.ts";
 import { ANY, isPrimitive, mayBeNull, type ValueType } from "../../../expressions/value-type.ts";
@@ -266,6 +267,12 @@ export class CellWriter extends CodeWriter {
   protected now(): string {
     this.cells.set("now", () => Date.now());
     return "now";
+  }
+
+  protected requireCurrent({ value }: ExpressionOf<"constant">): string {
+    const name = `${this.constant(value)}current`;
+    this.cells.set(name, () => (value as Snapshot).isCurrent());
+    return this.line(`if (!${name}) throw row;`);
   }
 
   /** For the arguments of `timeAfter`. Undefined if the date is an object. */

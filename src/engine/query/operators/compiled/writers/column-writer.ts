@@ -34,7 +34,7 @@ import { clockOf, zoneOfGetter } from "../runtime/time-functions.ts";
 import { asciiMatcher } from "../substrings/ascii-matcher.ts";
 import { BLAME, type Bound } from "./cell-writer.ts";
 import { DecimalWriter } from "./decimal-writer.ts";
-import { type Dependency, EntryMemo, isLookup, PERIODS, PeriodMemo } from "./memos.ts";
+import { type Dependency, EntryMemo, isLookup, PERIODS, PeriodMemo, TICK_MS } from "./memos.ts";
 
 /** A list of up to so many constants is searched by comparing with each. */
 const COMPARED_MAX = 8;
@@ -73,7 +73,11 @@ export class ColumnWriter extends DecimalWriter {
 
   #keyOf({ key, path, zone }: Dependency): string {
     if (key === "entry") return this.code(path);
-    return this.shared(`Math.floor(${this.wallTime(path, zone)} / ${key || DAY_MS})`);
+    const time = this.wallTime(path, zone);
+    const period = this.shared(`Math.floor(${time} / ${key || DAY_MS})`);
+    return key > 0
+      ? period
+      : this.shared(`${period} + ((${time} - ${period} * ${DAY_MS}) / ${TICK_MS} | 0)`);
   }
 
   override step(e: Expression): void {
@@ -256,6 +260,7 @@ export class ColumnWriter extends DecimalWriter {
     }
     if (name === "Boolean" && e && rest.length === 0) return this.shared(`!!${this.truth(e)}`);
     if (name === "requireColumns" && this.slot(e!)?.type.kind === "object") return this.require(e!);
+    if (name === "requireCurrent") return this.requireCurrent(e as ExpressionOf<"constant">);
     if (name === "now") return this.now();
     if (name === "isDate" && this.slot(e!)?.kind === "date") return this.truth(e!);
     if (name === "timeAfter") return this.timeAfter(args);

@@ -36,6 +36,8 @@ export interface Dependency {
 
 /** So many periods are remembered, each in the place that its number gives: as days, a lifetime. */
 export const PERIODS = 32_768;
+/** An exact time is one place after its day for each tick, so the hours of a year lie apart. */
+export const TICK_MS: number = Math.ceil(DAY_MS / (PERIODS / 2));
 const KEPT_CHARS_MAX = 256;
 /** Entries share the first results. A larger table than this keeps no other strings. */
 const [SHARED_STRINGS_MAX, OWN_STRINGS_MAX] = [1024, 65_536];

@@ -1,143 +1,21 @@
 /**
- * Writes the code that stores a map's computed date as its time, and its computed text as bytes. It
- * follows conditions, defaults and concatenations down to the columns, so no object is made.
+ * The writer of a map's loop. It adds the code that stores a computed text as its code in a
+ * dictionary (`runtime/result-dictionary.ts`).
  */
 
-import { BATCH_ROWS_MAX, type TextColumn } from "../../../../../api/batch.ts";
-import { viewOf } from "../../../../../base/bytes/byte-views.ts";
-import {
-  constant,
-  type Expression,
-  type ExpressionOf,
-  operator,
-  resultOf,
-  stepsOf,
-  UNDEFINED,
-} from "../../../expressions/expression.ts";
+import { constant, type Expression, operator } from "../../../expressions/expression.ts";
 import { isPrimitive } from "../../../expressions/value-type.ts";
-import { childrenOf, isConstant, isMissing, nodesOf } from "../../../expressions/walk.ts";
-import { HELD_BYTES_MAX } from "../../batches/batched-map.ts";
+import { childrenOf, nodesOf } from "../../../expressions/walk.ts";
 import { PARTS_MAX } from "../runtime/result-dictionary.ts";
-import { ColumnWriter } from "./column-writer.ts";
 import { isBySite } from "./spelt-records.ts";
-
-/** A missing value stays missing, a template spells it out, `join` omits it, or a call fails. */
-type Role = "result" | "part" | "item" | "receiver";
+import { filteredBy, TextWriter } from "./text-writer.ts";
 
 /** The truths of so many tests are the bits of one label. */
 const TESTS_MAX = 12;
 
-export class ResultWriter extends ColumnWriter {
-  /** The row of the result that is being stored. */
-  place = "row";
-
-  /** Set while the outcome `null` is stored as `undefined`: the name of the flags that mark it. */
-  #nulls: string | undefined;
-  /** The index in `sitesOf` of the record that is being stored. */
-  #site = -1;
+export class ResultWriter extends TextWriter {
   /** The outcomes that `storeCode` has written. */
   #codedOutcomes = 0;
-
-  /** Writes what gives each record of a "listed" expression the next place, for `store` to fill. */
-  storeItems(whole: Expression, store: () => void): void {
-    for (const step of stepsOf(whole)) this.step(step);
-    const e = resultOf(whole);
-    if (e.kind === "loop") this.fold(e, (list) => this.storeItems(list, store));
-    else if (e.kind === "call") for (const list of e.args) this.storeItems(list, store);
-    else if (e.kind === "operator") {
-      const test = this.truth(e.args[0]!);
-      this.block(`if (${test})`, test, () => this.storeItems(e.args[1]!, store));
-      this.block("else", `!${test}`, () => this.storeItems(e.args[2]!, store));
-    } else if (e.kind !== "array") this.step(e);
-    else for (const record of e.args) this.#storeItem(record, store);
-  }
-
-  #storeItem(record: Expression, store: () => void): void {
-    for (const step of stepsOf(record)) this.step(step);
-    this.#site++;
-    // A loop ends only between rows, so one with too many results goes to the user's function.
-    const isFull = `passed.count === ${BATCH_ROWS_MAX} || held.bytes > ${4 * HELD_BYTES_MAX}`;
-    this.line(`if (${isFull}) throw row;`);
-    this.place = this.variable("passed.count++");
-    this.line(`passed.rows[${this.place}] = row;`);
-    store();
-  }
-
-  /** Stores the row of an item's value in its column. */
-  storeRow(e: Expression, out: string): void {
-    this.line(`${out}[${this.place}] = ${this.row(e)};`);
-  }
-
-  override step(e: Expression): void {
-    super.step(isBySite(e) ? e.args[this.#site]! : e);
-  }
-
-  override check(e: Expression): void {
-    if (isBySite(e)) this.check(e.args[this.#site]!);
-    else super.check(e);
-  }
-
-  override value(e: Expression): string {
-    if (isBySite(e)) return this.value(e.args[this.#site]!);
-    // A merged literal has another value in each place.
-    return this.#site >= 0 && nodesOf(e).some(isBySite) ? this.write(e) : super.value(e);
-  }
-
-  /** The values of which `e` gives one. */
-  outcomes(whole: Expression): readonly Expression[] {
-    const e = resultOf(whole);
-    if (isBySite(e)) return e.args.flatMap((it) => this.outcomes(it));
-    return this.#isChoice(e) ? e.args.slice(-2).flatMap((it) => this.outcomes(it)) : [e];
-  }
-
-  #isChoice(e: Expression): e is ExpressionOf<"operator"> & { name: "?:" | "??" | "||" } {
-    if (e.kind !== "operator" || this.hasMemo(e)) return false;
-    return e.name === "?:" || (/^(\?\?|\|\|)$/.test(e.name) && this.slot(e.args[0]!) !== undefined);
-  }
-
-  /** Calls `write` for each of these, in its branch. */
-  choose(whole: Expression, write: (outcome: Expression) => void): void {
-    for (const step of stepsOf(whole)) this.step(step);
-    const e = resultOf(whole);
-    if (isBySite(e)) return this.choose(e.args[this.#site]!, write);
-    if (this.#nulls && isConstant(e, null)) {
-      this.line(`${this.#nulls}[${this.place}] = 1;`);
-      return write(UNDEFINED);
-    }
-    if (!this.#isChoice(e)) return write(e);
-    const test =
-      e.name === "??" ? this.shared(`!${this.isMissing(e.args[0]!)}`) : this.truth(e.args[0]!);
-    this.block(`if (${test})`, test, () => this.choose(e.args.at(-2)!, write));
-    this.block("else", `!${test}`, () => this.choose(e.args.at(-1)!, write));
-  }
-
-  choosesNull(e: Expression): boolean {
-    return this.outcomes(e).some((it) => isConstant(it, null));
-  }
-
-  /** What `store` writes then stores `undefined` for null, and marks these rows in `out`. */
-  markingNulls(out: string, store: () => void): void {
-    this.line(`${out}[${this.place}] = 0;`);
-    this.#nulls = out;
-    store();
-    this.#nulls = undefined;
-  }
-
-  /** Whether `storeTime` takes this date. */
-  isTime(e: Expression): boolean {
-    return this.outcomes(e).every(
-      (it) => (this.hasTime(it) && !this.slot(it)?.isLong) || isMissing(it),
-    );
-  }
-
-  storeTime(whole: Expression, out: string): void {
-    this.choose(whole, (e) => {
-      const time = this.slot(e) ? this.number(e) : this.hasTime(e) ? this.time(e) : "NaN";
-      // A column has no invalid dates.
-      if (e.kind === "call") this.line(`if (${time} !== ${time}) throw row;`);
-      this.line(`${out}[${this.place}] = ${time};`);
-    });
-  }
 
   /** Stores the code of a text in `dictionary`. Each outcome has places of its own there. */
   storeCode(whole: Expression, dictionary: string, out: string): void {
@@ -196,42 +74,6 @@ export class ResultWriter extends ColumnWriter {
     return this.type(key).kind === "number" ? `(${this.numeric(key)} | 0)` : undefined;
   }
 
-  /** Whether `storeText` spares a string for each row. */
-  isBuilt(whole: Expression): boolean {
-    return this.outcomes(whole).some((e) => {
-      const slot = this.slot(e);
-      if (slot) return slot.kind === "text" && slot.dictionary !== "small";
-      return this.#isJoined(e) || this.#isJoinedList(e) || this.#isEdit(e);
-    });
-  }
-
-  /** Whether it may be a part of a text. Mostly few of these differ. */
-  isSubstring(whole: Expression): boolean {
-    return this.outcomes(whole).some(
-      (e) => this.isCut(e) || (e.kind === "call" && e.name === "slice"),
-    );
-  }
-
-  #isJoined(e: Expression): boolean {
-    if (e.kind !== "operator" || !/^[`+]$/.test(e.name) || this.hasMemo(e)) return false;
-    return this.type(e).kind === "string" && e.args.every((it) => isPrimitive(this.type(it)));
-  }
-
-  #isJoinedList(e: Expression): boolean {
-    const [list, separator, more] = e.kind === "call" && e.name === "join" ? e.args : [];
-    if (list?.kind !== "array" || more || this.hasMemo(e)) return false;
-    const isText = separator?.kind === "constant" && typeof separator.value === "string";
-    return isText && list.args.every((it) => isPrimitive(this.type(it)));
-  }
-
-  #isEdit(e: Expression): boolean {
-    if (e.kind !== "call" || !/^(to(Low|Upp)erCase|trim|slice)$/.test(e.name) || this.hasMemo(e))
-      return false;
-    const [text, ...rest] = e.args;
-    const areIntegers = rest.every((it) => it.kind === "constant" && Number.isInteger(it.value));
-    return areIntegers && this.type(text!).kind === "string" && this.isBuilt(text!);
-  }
-
   /**
    * The variable parts of a text such as `${day}|${currency}` or `[day, currency].join()`, if each
    * probably has few values. Undefined for any other.
@@ -239,7 +81,7 @@ export class ResultWriter extends ColumnWriter {
   labelsOf(e: Expression): readonly Expression[] | undefined {
     const [text, otherwise] = e.kind === "operator" && e.name === "||" ? e.args : [e];
     const isText =
-      (this.#isJoined(text!) || isSpeltList(text!)) && (!otherwise || isFixed(otherwise));
+      (this.isJoined(text!) || isSpelling(text!)) && (!otherwise || isFixed(otherwise));
     if (!isText || this.hasMemo(e)) return undefined;
     const [values, tests] = [new Set<Expression>(), new Set<Expression>()];
     this.#addLeaves(text!, values, tests);
@@ -259,12 +101,13 @@ export class ResultWriter extends ColumnWriter {
   /** `tests` choose between constants. */
   #addLeaves(e: Expression, values: Set<Expression>, tests: Set<Expression>): void {
     const isLiteral = e.kind === "array" || (e.kind === "object" && e.parts.every((it) => it.name));
-    const isList = isSpeltList(e) || (e.kind === "call" && e.name === "concat");
+    const isList = isSpelling(e) || (e.kind === "call" && /^(concat|sorted)$/.test(e.name));
     if (isFixed(e)) return;
     if (e.kind === "operator" && e.name === "?:" && e.args.slice(1).every(isFixed))
       tests.add(e.args[0]!);
-    else if (!this.hasMemo(e) && (isLiteral || isList || this.#isJoined(e)))
+    else if (!this.hasMemo(e) && (isLiteral || isList || this.isJoined(e)))
       for (const it of childrenOf(e)) this.#addLeaves(it, values, tests);
+    else if (filteredBy(e)) this.#addLeaves(filteredBy(e)!, values, tests);
     else values.add(e);
   }
 
@@ -286,61 +129,14 @@ export class ResultWriter extends ColumnWriter {
     );
     this.line(`${out}[${this.place}] = ${code};`);
   }
-
-  /** `texts` names a `ResultTexts`, and `out` its places. */
-  storeText(e: Expression, texts: string, out: string): void {
-    const [start, isMissing] = [this.variable(`${texts}.to.position`), this.variable("false")];
-    this.#append(e, "result", { texts, isMissing });
-    const length = this.variable(`${texts}.to.position - ${start}`);
-    this.line(
-      `${out}[2 * ${this.place}] = ${start}; ${out}[2 * ${this.place} + 1] = ${isMissing} ? -1 : ${length};`,
-    );
-    this.line(`held.bytes += ${length};`);
-  }
-
-  #append(whole: Expression, role: Role, names: Record<"texts" | "isMissing", string>): void {
-    const [{ texts }, nulls] = [names, this.#nulls];
-    const missing = { result: `${names.isMissing} = true;`, item: ";", receiver: "throw row;" };
-    const unless = (isMissing: string) =>
-      role === "part" ? "" : `if (${isMissing}) ${missing[role]} else`;
-    this.choose(whole, (e) => {
-      if (isConstant(e, "")) return;
-      // Within a text, null is spelt out or fails.
-      this.#nulls = undefined;
-      if (this.#isJoined(e)) for (const part of childrenOf(e)) this.#append(part, "part", names);
-      else if (e.kind === "call" && this.#isJoinedList(e))
-        for (const [at, item] of childrenOf(e.args[0]!).entries()) {
-          if (at > 0) this.#append(e.args[1]!, "part", names);
-          this.#append(item, "item", names);
-        }
-      else if (e.kind === "call" && !this.isCut(e) && this.#isEdit(e)) {
-        const start = this.variable(`${texts}.to.position`);
-        this.#append(e.args[0]!, "receiver", names);
-        this.line(
-          `${texts}.edit(${start}, "${e.name}", ${e.args.slice(1).map((it) => this.value(it))});`,
-        );
-      } else if (this.slot(e)?.kind === "text") {
-        const view = this.cell<TextColumn>(e, "view", (it) => viewOf(it.bytes));
-        this.line(`${unless(this.isMissing(e))} ${texts}.addBytes(${this.bytes(e, view)});`);
-      } else if (e.kind === "constant" && !e.source && isShortAscii(e.value)) {
-        for (const byte of Buffer.from(e.value)) this.line(`${texts}.to.writeByte(${byte});`);
-      } else {
-        const value = this.value(e);
-        if (/^(result|receiver)$/.test(role))
-          this.line(`if (${value} === null) ${texts}.refuse();`);
-        this.line(`${unless(`${value} == null`)} ${texts}.addValue(${value});`);
-      }
-      this.#nulls = nulls;
-    });
-  }
 }
 
-function isShortAscii(value: unknown): value is string {
-  return typeof value === "string" && /^[ -~]{1,2}$/.test(value);
-}
-
-function isSpeltList(e: Expression): boolean {
-  return e.kind === "call" && /^(join|JSON\.stringify)$/.test(e.name);
+/** Whether it spells out its arguments, so that few results stem from few of these. */
+function isSpelling(e: Expression): boolean {
+  return (
+    e.kind === "call" &&
+    /^(join|JSON\.stringify|String|toString|pad(Start|End)|to(Low|Upp)erCase)$/.test(e.name)
+  );
 }
 
 /** Whether it is a constant, or a list of such. */

@@ -13,7 +13,14 @@ import {
 } from "../../../expressions/expression.ts";
 import { RecentTexts } from "../../encoding/recent-texts.ts";
 import type { Slot } from "../layout.ts";
-import { Captures, Parts, PartsByPattern, PartsByText, Range } from "../substrings/cutters.ts";
+import {
+  Captures,
+  NEAR_BYTES,
+  Parts,
+  PartsByPattern,
+  PartsByText,
+  Range,
+} from "../substrings/cutters.ts";
 import { type Cut, Cuts } from "../substrings/find-cuts.ts";
 import { TextBytes } from "../substrings/text-bytes.ts";
 import type { Bound } from "./cell-writer.ts";
@@ -132,15 +139,13 @@ export class SubstringWriter extends ItemWriter {
         return [start, this.shared(`Math.max(0, ${this.length(of)})`)];
       }
       case "character": {
-        const [start, length] = this.#range(of, "slice", [`${cut.index}`, `${cut.index + 1}`]);
+        const bounds = cut.index === -1 ? [-1] : [cut.index, cut.index + 1];
+        const [start, length] = this.#range(of, "slice", bounds.map(constant));
+        if (e.kind === "call" && e.name === "charAt") return [start, length];
         return [start, this.shared(`${length} || -1`)];
       }
       case "range":
-        return this.#range(
-          of,
-          cut.call.name,
-          cut.call.args.slice(1).map((it) => this.value(it)),
-        );
+        return this.#range(of, cut.call.name, cut.call.args.slice(1));
     }
   }
 
@@ -150,11 +155,39 @@ export class SubstringWriter extends ItemWriter {
     return [`${cutter}.places`, this.shared(`${cutter}.find(${bytes})`)];
   }
 
-  #range(text: Expression, method: string, args: readonly string[]): Found {
-    const call = `${method}(${[this.bytes(text, this.textBytes(text)), ...args]})`;
+  #range(text: Expression, method: string, args: readonly Expression[]): Found {
+    const call = `${method}(${[this.bytes(text, this.textBytes(text)), ...args.map((it) => this.value(it))]})`;
     const cutter = this.#cutter(call, () => new Range(this.bound.stopCutting!));
-    const length = this.shared(`${this.length(text)} > 0 ? ${cutter}.${call} : 0`);
-    return [this.shared(`${length} > 0 ? ${cutter}.start : 0`), length];
+    const [isPlain, start, length] = this.#asciiRange(text, method, args) ?? ["false", "0", "0"];
+    const found = this.shared(
+      `${isPlain} ? ${length} : ${this.length(text)} > 0 ? ${cutter}.${call} : 0`,
+    );
+    return [this.shared(`${isPlain} ? ${start} : ${found} > 0 ? ${cutter}.start : 0`), found];
+  }
+
+  /** For constant bounds near one end: the test that they count bytes, and the range if so. */
+  #asciiRange(
+    text: Expression,
+    method: string,
+    args: readonly Expression[],
+  ): [test: string, ...Found] | undefined {
+    const bounds = args.map((it) => (it.kind === "constant" ? it.value : undefined));
+    const [from, to] = bounds as [number?, number?];
+    if (method === "trim" || from === undefined || !bounds.every(Number.isInteger))
+      return undefined;
+    const reach = from < 0 ? -from : (to ?? from);
+    const isForward =
+      from >= 0
+        ? from <= reach
+        : method === "slice" && (to === undefined || (to < 0 && from <= to));
+    if (!isForward || reach > NEAR_BYTES) return undefined;
+    const [start, length] = [this.start(text), this.length(text)];
+    const first = from < 0 ? `${start} + ${length} - ${reach}` : start;
+    const test = this.shared(
+      `${length} >= ${reach} && ${this.textBytes(text)}.isAscii(${first}, ${first} + ${reach})`,
+    );
+    if (from < 0) return [test, first, `${(to ?? 0) - from}`];
+    return [test, `${start} + ${from}`, `${to ?? length} - ${from}`];
   }
 
   #cutter(call: string, make: () => object): string {

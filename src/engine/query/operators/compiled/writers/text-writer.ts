@@ -1,0 +1,125 @@
+/** Writes the code that stores a computed text as bytes, so that no string is made. */
+
+import type { TextColumn } from "../../../../../api/batch.ts";
+import { viewOf } from "../../../../../base/bytes/byte-views.ts";
+import type { Expression } from "../../../expressions/expression.ts";
+import { partsOf } from "../../../expressions/loops.ts";
+import { isPrimitive } from "../../../expressions/value-type.ts";
+import { childrenOf, isConstant } from "../../../expressions/walk.ts";
+import { OutcomeWriter } from "./outcome-writer.ts";
+
+/** A missing value stays missing, a template spells it out, `join` omits it, or a call fails. */
+type Role = "result" | "part" | "item" | "receiver";
+
+type Names = Readonly<Record<"texts" | "isMissing", string>>;
+
+export class TextWriter extends OutcomeWriter {
+  /** Whether `storeText` spares a string for each row. */
+  isBuilt(whole: Expression): boolean {
+    return this.outcomes(whole).some((e) => {
+      const slot = this.slot(e);
+      if (slot) return slot.kind === "text" && slot.dictionary !== "small";
+      return this.isJoined(e) || this.#isJoinedList(e) || this.#isEdit(e);
+    });
+  }
+
+  /** Whether it may be a part of a text. Mostly few of these differ. */
+  isSubstring(whole: Expression): boolean {
+    return this.outcomes(whole).some(
+      (e) => this.isCut(e) || (e.kind === "call" && e.name === "slice"),
+    );
+  }
+
+  protected isJoined(e: Expression): boolean {
+    if (e.kind !== "operator" || !/^[`+]$/.test(e.name) || this.hasMemo(e)) return false;
+    return this.type(e).kind === "string" && e.args.every((it) => isPrimitive(this.type(it)));
+  }
+
+  #isJoinedList(e: Expression): boolean {
+    const [given, separator, more] = e.kind === "call" && e.name === "join" ? e.args : [];
+    const list = given && (filteredBy(given) ?? given);
+    if (list?.kind !== "array" || more || this.hasMemo(e)) return false;
+    const isText = separator?.kind === "constant" && typeof separator.value === "string";
+    return isText && list.args.every((it) => isPrimitive(this.type(it)));
+  }
+
+  #isEdit(e: Expression): boolean {
+    if (e.kind !== "call" || !/^(to(Low|Upp)erCase|trim|slice)$/.test(e.name) || this.hasMemo(e))
+      return false;
+    const [text, ...rest] = e.args;
+    const areIntegers = rest.every((it) => it.kind === "constant" && Number.isInteger(it.value));
+    return areIntegers && this.type(text!).kind === "string" && this.isBuilt(text!);
+  }
+
+  /** `texts` names a `ResultTexts`, and `out` its places. */
+  storeText(e: Expression, texts: string, out: string): void {
+    const [start, isMissing] = [this.variable(`${texts}.to.position`), this.variable("false")];
+    this.#append(e, "result", { texts, isMissing });
+    const length = this.variable(`${texts}.to.position - ${start}`);
+    this.line(
+      `${out}[2 * ${this.place}] = ${start}; ${out}[2 * ${this.place} + 1] = ${isMissing} ? -1 : ${length};`,
+    );
+    this.line(`held.bytes += ${length};`);
+  }
+
+  #appendList(list: Expression, separator: Expression, names: Names): void {
+    const all = filteredBy(list);
+    const hasBegun = this.variable("false");
+    for (const item of childrenOf(all ?? list)) {
+      const append = () => {
+        this.block(`if (${hasBegun})`, this.newName(), () =>
+          this.#append(separator, "part", names),
+        );
+        this.#append(item, "item", names);
+        this.line(`${hasBegun} = true;`);
+      };
+      if (all) this.block(`if (${this.truth(item)})`, this.newName(), append);
+      else append();
+    }
+  }
+
+  #append(whole: Expression, role: Role, names: Names): void {
+    const [{ texts }, nulls] = [names, this.nulls];
+    const missing = { result: `${names.isMissing} = true;`, item: ";", receiver: "throw row;" };
+    const unless = (isMissing: string) =>
+      role === "part" ? "" : `if (${isMissing}) ${missing[role]} else`;
+    this.choose(whole, (e) => {
+      if (isConstant(e, "")) return;
+      // Within a text, null is spelt out or fails.
+      this.nulls = undefined;
+      if (this.isJoined(e)) for (const part of childrenOf(e)) this.#append(part, "part", names);
+      else if (e.kind === "call" && this.#isJoinedList(e))
+        this.#appendList(e.args[0]!, e.args[1]!, names);
+      else if (e.kind === "call" && !this.isCut(e) && this.#isEdit(e)) {
+        const start = this.variable(`${texts}.to.position`);
+        this.#append(e.args[0]!, "receiver", names);
+        this.line(
+          `${texts}.edit(${start}, "${e.name}", ${e.args.slice(1).map((it) => this.value(it))});`,
+        );
+      } else if (this.slot(e)?.kind === "text") {
+        const view = this.cell<TextColumn>(e, "view", (it) => viewOf(it.bytes));
+        this.line(`${unless(this.isMissing(e))} ${texts}.addBytes(${this.bytes(e, view)});`);
+      } else if (e.kind === "constant" && !e.source && isShortAscii(e.value)) {
+        for (const byte of Buffer.from(e.value)) this.line(`${texts}.to.writeByte(${byte});`);
+      } else {
+        const value = this.value(e);
+        if (/^(result|receiver)$/.test(role))
+          this.line(`if (${value} === null) ${texts}.refuse();`);
+        this.line(`${unless(`${value} == null`)} ${texts}.addValue(${value});`);
+      }
+      this.nulls = nulls;
+    });
+  }
+}
+
+/** The literal of `[a, b].filter(Boolean)`. */
+export function filteredBy(e: Expression): Expression | undefined {
+  if (e.kind !== "loop" || e.name !== "filter") return undefined;
+  const { list, item, body } = partsOf(e);
+  const tested = body.kind === "call" && body.name === "Boolean" ? body.args[0] : body;
+  return list.kind === "array" && tested === item ? list : undefined;
+}
+
+function isShortAscii(value: unknown): value is string {
+  return typeof value === "string" && /^[ -~]{1,2}$/.test(value);
+}

@@ -9,7 +9,7 @@
 import { dateAt } from "../base/fine-date.ts";
 import { dateOfNanos, lacksLong, wordsOf } from "../base/longs.ts";
 import type { NodeBuffer } from "../base/platform-types.ts";
-import { Decimal } from "../types/decimal.ts";
+import { Decimal, EXACT_POWERS } from "../types/decimal.ts";
 
 /** The most rows that the columns of a batch have. */
 export const BATCH_ROWS_MAX = 32_768;
@@ -100,8 +100,8 @@ export interface ValueColumn {
   readonly nonNull?: Column | undefined;
   /** Set if the values are such decimals. */
   readonly decimals?: Decimals | undefined;
-  /** Set if the values are such decimals, and this zero, of no greater scale, for a missing one. */
-  readonly orZero?: (Decimals & { readonly zero: 0 | Decimal }) | undefined;
+  /** Set if the values are such decimals, or the number 0. */
+  readonly mixed?: MixedDecimals | undefined;
   /** Set if the values are these integers with so many more zeros, which no double holds. */
   readonly padded?: { readonly unscaled: NumberColumn; readonly zeros: number } | undefined;
   /** Set if the values are the ISO texts of these times; at midnight, only the date. */
@@ -148,6 +148,21 @@ export function columnOfDecimals(unscaled: NumberColumn, scale: number): ValueCo
   const at = (row: number) =>
     Number.isNaN(values[row]) ? undefined : new Decimal(BigInt(values[row]!), scale);
   return { kind: "values", at, decimals: { unscaled, scale } };
+}
+
+/** Each has a scale of its own, at most that of the digits. With -1, it is the number 0. */
+export interface MixedDecimals extends Decimals {
+  readonly scales: Int32Array;
+}
+
+export function columnOfMixedDecimals(mixed: MixedDecimals): ValueColumn {
+  const [{ values }, { scale, scales }] = [mixed.unscaled, mixed];
+  const at = (row: number) => {
+    if (Number.isNaN(values[row])) return undefined;
+    const own = scales[row]!;
+    return own < 0 ? 0 : new Decimal(BigInt(values[row]! / EXACT_POWERS[scale - own]!), own);
+  };
+  return { kind: "values", at, isData: true, mixed };
 }
 
 /** Bigints of which some may be missing, or dates as nanoseconds; see `base/longs.ts`. */

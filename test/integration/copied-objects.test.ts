@@ -156,8 +156,8 @@ const QUERIES: [name: string, FastPath, times: number, (rows: Invoices) => unkno
         .map((it, { all }) => ({ id: it.id, same: it.own === all.get(it.no) })),
   ],
   [
-    "sums of a decimal or a default",
-    "decimals or default",
+    "sums of decimals of several scales",
+    "mixed decimals",
     0.002,
     (rows) =>
       rows
@@ -168,6 +168,9 @@ const QUERIES: [name: string, FastPath, times: number, (rows: Invoices) => unkno
           finer: of.sum((it) => (it.id % 7 ? LocalDecimal.from("0.000") : it.total)),
           none: of.sum((it) => (it.id % 7 ? null : it.total)),
           gaps: of.sum((it) => (it.id % 7 ? undefined : it.id % 2 ? ZERO : it.total)),
+          rated: of.sum((it) => it.total.times(["1", "0.5", "1.25"][it.id % 300] ?? 2)),
+          parts: of.sum((it) => it.total.times((it.id % 20) / 8)),
+          huge: of.sum((it) => (it.id % 5 ? it.total.plus("9000000000000") : it.total.round(0))),
           least: of.min((it) => (it.id % 7 ? ZERO : it.total)),
           mean: of.average((it) => (it.id % 7 ? ZERO : it.total)),
         })),

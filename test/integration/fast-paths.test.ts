@@ -545,7 +545,7 @@ const QUERIES: Query[] = [
     },
   ],
   [
-    "collected probes",
+    "collected in loops",
     "after a flatMap, with records of other layouts",
     (rows) =>
       rows
@@ -797,7 +797,7 @@ test("an error after a join names the line that a collected record stems from", 
   const lines = sales.map(({ id }) => `é${id} ${id % 5} ${id === 6000 ? "bad" : 1}\r\n`);
   using folder = new RunFolder({ "a.log": lines.join("") });
   let taken = 0;
-  onFastPath("collected probes", () => taken++);
+  onFastPath("collected in loops", () => taken++);
   const lengths = from(text(), { path: folder.at("a.log") })
     .flatMap(function* (line) {
       for (const key of line.split(" ").splice(1)) yield { key };

@@ -34,7 +34,13 @@ export function writePlainNumber(writer: ByteWriter, value: number): void {
   writer.position = at;
 }
 
-function writeDigits(bytes: Uint8Array, start: number, value: number, digits: number): number {
+/** Writes so many digits of an int32, and returns their end. */
+export function writeDigits(
+  bytes: Uint8Array,
+  start: number,
+  value: number,
+  digits: number,
+): number {
   for (let at = start + digits - 1, rest = value; at >= start; at--) {
     const tens = (rest / 10) | 0;
     bytes[at] = ZERO + rest - tens * 10;

@@ -13,6 +13,8 @@ import { spellUuids, UUID_CHARS } from "./values/texts.ts";
 const SLICE_CHARS_MAX = 12;
 /** A call of Node takes about as long as to copy so many bytes into a string. */
 const CALL_BYTES = 512;
+/** Longer texts that follow each other are cut from a string of this size. */
+const WINDOW_BYTES = 1024;
 
 export class Texts {
   readonly bytes: Buffer;
@@ -21,6 +23,8 @@ export class Texts {
   readonly #isAscii: boolean;
   /** All bytes as one string. To cut it is several times as fast as to call Node for a text. */
   #all: string | undefined;
+  #window = "";
+  #windowStart = 0;
   #calls = 0;
   #strings: (string | undefined)[] | undefined;
 
@@ -41,12 +45,21 @@ export class Texts {
     const length = this.places[2 * index + 1]!;
     if (length < 0) return undefined;
     if (!this.#isAscii) return this.bytes.toString(undefined, start, start + length);
+    if (length > SLICE_CHARS_MAX && !isEntry) return this.#fromWindow(start, start + length);
     const isRare = this.#all === undefined && this.#calls++ * CALL_BYTES < this.bytes.length;
-    if (isRare || (length > SLICE_CHARS_MAX && !isEntry)) {
-      return this.bytes.toString("latin1", start, start + length);
-    }
+    if (isRare) return this.bytes.toString("latin1", start, start + length);
     this.#all ??= this.bytes.toString("latin1");
     return this.#all.slice(start, start + length);
+  }
+
+  #fromWindow(start: number, end: number): string {
+    const known = this.#windowStart + this.#window.length;
+    if (start < this.#windowStart || end > known) {
+      const follows = Math.abs(start - known) + end - start < WINDOW_BYTES / 4;
+      this.#window = this.bytes.toString("latin1", start, follows ? start + WINDOW_BYTES : end);
+      this.#windowStart = start;
+    }
+    return this.#window.slice(start - this.#windowStart, end - this.#windowStart);
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * Writes the rows of a batch as lines of CSV or NDJSON, with the kernel `lines.ts`. No record and no
- * string is made. The bytes are those that the records would give.
+ * Writes the rows of a batch as lines of CSV or NDJSON, with the kernel `lines.ts`. No record and
+ * no string is made. The bytes are those that the records would give.
  */
 
 import {
@@ -155,9 +155,11 @@ export class BatchLines {
         !cell || cell.kind === "skip" || cell.kind === "written" || isData(cell, rows);
       // A whole record gains nothing from being written ahead.
       if (!isKnown && (cell.kind !== "values" || cells.length === 1)) return undefined;
-      const [kind = 0, ...addresses] = isKnown
-        ? this.#cellOf(placed, cell, rows)
-        : this.#writtenAhead(placed, cell as ValueColumn, rows, index);
+      const own = isKnown ? this.#cellOf(placed, cell, rows) : [KINDS.values];
+      const [kind = 0, ...addresses] =
+        own[0] === KINDS.values
+          ? this.#writtenAhead(placed, cell as ValueColumn, rows, index)
+          : own;
       if (kind >= KINDS.skip && addresses.includes(undefined)) return undefined;
       const known = addresses.includes(undefined) ? KINDS.values : kind;
       this.#plan.set([known, before, bytes, ...(addresses as number[])], CELL_NUMBERS * index);

@@ -5,6 +5,8 @@
  */
 
 import { jsonText } from "../../api/json/json-text.ts";
+import { ByteWriter } from "../../base/bytes/bytes.ts";
+import { writePlainNumber } from "../../base/bytes/number-text.ts";
 import { FineDate, finerDigits } from "../../base/fine-date.ts";
 import type { Row } from "../rows/make-row.ts";
 import { kindOf, unwritable } from "./record-values.ts";
@@ -13,21 +15,24 @@ const DEPTH_MAX = 1000;
 
 /** One line of JSON. `field` is for messages. Throws `VALUE_INVALID`. */
 export function recordJson(value: unknown, field = ""): string {
-  // JSON.stringify is faster than any code that joins texts.
-  return isExact(value, 0) ? JSON.stringify(value) : textOf(value, field, 0);
+  if (isExact(value, 0)) return JSON.stringify(value);
+  writeJson(emptyLine(), value, field);
+  return line.bytes.toString("utf8", 0, line.position);
 }
 
 /** The JSON text of a row without some of its fields. */
-export function rowJson(row: Row, without: readonly string[], depth = 0): string {
-  let text = "";
-  for (const name of Object.keys(row)) {
-    if (without.includes(name)) continue;
-    const value = row[name];
-    const isQuick = depth === 0 && typeof value === "object" && isExact(value, 1);
-    const json = isQuick ? JSON.stringify(value) : textOf(value, name, depth + 1);
-    text += `${text === "" ? "" : ","}${keyOf(name)}${json}`;
-  }
-  return `{${text}}`;
+export function rowJson(row: Row, without: readonly string[]): string {
+  writeRow(emptyLine(), row, without, 0);
+  return line.bytes.toString("utf8", 0, line.position);
+}
+
+const KEPT_BYTES_MAX = 1024 * 1024;
+let line = new ByteWriter();
+
+function emptyLine(): ByteWriter {
+  if (line.bytes.length > KEPT_BYTES_MAX) line = new ByteWriter();
+  line.position = 0;
+  return line;
 }
 
 const DAY_MS = 86_400_000;
@@ -53,19 +58,7 @@ function isoText(date: Date): string {
   return `${lastDay.text}${time}.${ms % 1000 < 100 ? "0" : ""}${DIGITS[ms % 1000]}Z`;
 }
 
-const KEYS_MAX = 1000;
-const keys = new Map<string, string>();
-
-function keyOf(name: string): string {
-  let key = keys.get(name);
-  if (key === undefined) {
-    key = `${JSON.stringify(name)}:`;
-    if (keys.size < KEYS_MAX && name.length < 100) keys.set(name, key);
-  }
-  return key;
-}
-
-/** Whether `JSON.stringify` writes the value as `textOf` does. */
+/** Whether `JSON.stringify` writes the value as `writeJson` does. */
 function isExact(value: unknown, depth: number): boolean {
   if (typeof value === "string" || typeof value === "boolean" || value === null) return true;
   if (typeof value === "number") return Number.isFinite(value);
@@ -81,32 +74,78 @@ function isExact(value: unknown, depth: number): boolean {
 
 const NONE: readonly string[] = [];
 
-function textOf(value: unknown, field: string, depth: number): string {
+const [QUOTE, BACKSLASH, COMMA, COLON] = [0x22, 0x5c, 0x2c, 0x3a];
+/** From these lengths on, `JSON.stringify` makes up for its call. */
+const [NATIVE_CHARS_MIN, NATIVE_ITEMS_MIN] = [64, 16];
+
+/** Appends the `recordJson`. If it throws, it may have written a part. */
+export function writeJson(to: ByteWriter, value: unknown, field: string, depth = 0): void {
   if (depth > DEPTH_MAX) {
     throw unwritable(value, field, `it is circular, or more than ${DEPTH_MAX} levels deep.`);
   }
+  if (typeof value === "string") return writeString(to, value);
+  if (Number.isFinite(value)) return writePlainNumber(to, value as number);
   switch (kindOf(value, field)) {
     case "null":
-      return "null";
-    case "int":
-    case "bigint":
-    case "decimal":
-    case "boolean":
-      return String(value);
+      return to.writeText("null");
     case "float":
-      return Number.isFinite(value) ? String(value) : `"${value as number}"`;
-    case "string":
-      return JSON.stringify(value);
+      return writeString(to, String(value));
     case "date":
-      return `"${dateText(value as Date)}"`;
+      return writeString(to, String(dateText(value as Date)));
     case "bytes":
-      return jsonText(value);
+      return to.writeText(jsonText(value));
     case "list":
     case "map":
-      return `[${Array.from(value as Iterable<unknown>, (item) => textOf(item, field, depth + 1)).join()}]`;
-    case "object": {
-      const { toJSON } = value as { toJSON?: unknown };
-      return typeof toJSON === "function" ? jsonText(value) : rowJson(value as Row, NONE, depth);
-    }
+      return writeList(
+        to,
+        Array.isArray(value) ? value : Array.from(value as Iterable<unknown>),
+        field,
+        depth,
+      );
+    case "object":
+      if (typeof (value as Row).toJSON === "function") return to.writeText(jsonText(value));
+      return writeRow(to, value as Row, NONE, depth);
+    default:
+      return to.writeText(String(value));
   }
+}
+
+function writeList(to: ByteWriter, items: readonly unknown[], field: string, depth: number): void {
+  const isNative = items.length >= NATIVE_ITEMS_MIN || "toJSON" in items;
+  if (isNative && depth <= 1 && isExact(items, depth)) return to.writeText(JSON.stringify(items));
+  to.writeText("[");
+  for (let i = 0; i < items.length; i++) {
+    if (i > 0) to.writeByte(COMMA);
+    writeJson(to, items[i], field, depth + 1);
+  }
+  to.writeText("]");
+}
+
+function writeRow(to: ByteWriter, row: Row, without: readonly string[], depth: number): void {
+  to.writeText("{");
+  const start = to.position;
+  for (const name of Object.keys(row)) {
+    if (without.length > 0 && without.includes(name)) continue;
+    if (to.position > start) to.writeByte(COMMA);
+    writeString(to, name);
+    to.writeByte(COLON);
+    writeJson(to, row[name], name, depth + 1);
+  }
+  to.writeText("}");
+}
+
+function writeString(to: ByteWriter, text: string): void {
+  if (text.length >= NATIVE_CHARS_MIN) return to.writeText(JSON.stringify(text));
+  to.reserve(text.length + 2);
+  const { bytes } = to;
+  let at = to.position;
+  bytes[at++] = QUOTE;
+  for (let i = 0; i < text.length; i++) {
+    const unit = text.charCodeAt(i);
+    if (unit < 0x20 || unit >= 0x80 || unit === QUOTE || unit === BACKSLASH)
+      return to.writeText(JSON.stringify(text));
+    bytes[at++] = unit;
+  }
+  bytes[at] = QUOTE;
+  to.position = at + 1;
 }

@@ -5,7 +5,7 @@ import { type CsvStyle, csvDialect } from "../../api/csv-style.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { writePlainNumber } from "../../base/bytes/number-text.ts";
 import { cellSpeller } from "../csv/write/csv-cell.ts";
-import { writePlainText } from "../csv/write/plain-cells.ts";
+import { writeJsonCell, writePlainText } from "../csv/write/plain-cells.ts";
 import { JSON_FRAME } from "../json/json-output.ts";
 import { rowValues } from "../rows/make-row.ts";
 import type { Cell } from "../rows/table.ts";
@@ -13,19 +13,19 @@ import { BatchLines } from "./batch-lines.ts";
 import { JsonLeaves } from "./json-leaves.ts";
 import { JsonLines } from "./json-lines.ts";
 import type { BatchRoom, RecordEncoder } from "./record-encoder.ts";
-import { dateText, recordJson, rowJson } from "./record-json.ts";
+import { dateText, recordJson, rowJson, writeJson } from "./record-json.ts";
 import { isNested, kindOf, rowOf, unwritable } from "./record-values.ts";
 
-const NATIVE_WRITE_CHARS_MIN = 24;
+const appendText = (part: ByteWriter, text: string): void => part.writeText(text);
 
 function lineEncoder(encode: (record: unknown) => string): RecordEncoder<string> {
-  return { encode, open: () => ({ append: writeLongText }) };
+  return { encode, open: () => ({ append: appendText }) };
 }
 
 /** The fields in `without` are in the names of folders. */
 export function ndjsonEncoder(without: readonly string[]): RecordEncoder<string> {
   const json = jsonWithout(without);
-  const lines = new JsonLines((part, value, name) => writeLongText(part, recordJson(value, name)));
+  const lines = new JsonLines(writeJson);
   const appendBatch = (part: ByteWriter, batch: Batch, room: BatchRoom): boolean => {
     const { rows, recordAt } = batch;
     const leaves = new JsonLeaves(rows);
@@ -35,7 +35,7 @@ export function ndjsonEncoder(without: readonly string[]): RecordEncoder<string>
   };
   return {
     encode: (record) => `${json(record)}\n`,
-    open: () => ({ append: writeLongText, appendBatch, takesRecordAt: true }),
+    open: () => ({ append: appendText, appendBatch, takesRecordAt: true }),
   };
 }
 
@@ -47,7 +47,7 @@ export function jsonEncoder(without: readonly string[]): RecordEncoder<string> {
       let lineStart = "\n";
       return {
         append(part, text) {
-          writeLongText(part, lineStart + text);
+          part.writeText(lineStart + text);
           lineStart = ",\n";
         },
       };
@@ -98,14 +98,19 @@ export function csvEncoder(names: readonly string[], style: CsvStyle): RecordEnc
   const areDatesPlain = spreadsheet === false && !".+-:".includes(separator);
   const separatorUnit = separator.charCodeAt(0);
   const valuesOf = rowValues(names);
-  const line = new ByteWriter();
+  const [line, json] = [new ByteWriter(), new ByteWriter()];
+  const takesBatches = areNumbersPlain && areDatesPlain && separatorUnit < 0x80;
   const write = (to: ByteWriter, value: unknown, name: string): void => {
     if (typeof value === "string") {
       if (spreadsheet !== false || !writePlainText(to, value, separatorUnit))
-        writeLongText(to, spell(value, isAlone));
+        to.writeText(spell(value, isAlone));
     } else if (typeof value === "number" && areNumbersPlain) writePlainNumber(to, value);
     else if (value instanceof Date && areDatesPlain) to.writeText(plainText(value, name));
-    else to.writeText(spell(cellOf(value, name), isAlone));
+    else if (takesBatches && isNested(kindOf(value, name))) {
+      json.position = 0;
+      writeJson(json, value, name);
+      writeJsonCell(to, json, separatorUnit);
+    } else to.writeText(spell(cellOf(value, name), isAlone));
   };
   const lineOf = (values: readonly unknown[]): ByteWriter => {
     line.position = 0;
@@ -117,7 +122,6 @@ export function csvEncoder(names: readonly string[], style: CsvStyle): RecordEnc
     line.writeText(lineEnd);
     return line;
   };
-  const takesBatches = areNumbersPlain && areDatesPlain && separatorUnit < 0x80;
   const lines = new BatchLines({
     fields: names.map((name, i) => [name, i === 0 ? "" : separator]),
     end: lineEnd,
@@ -137,13 +141,6 @@ export function csvEncoder(names: readonly string[], style: CsvStyle): RecordEnc
       },
     }),
   };
-}
-
-/** As `writeText`, whose loop is slow for all but short texts. */
-function writeLongText(writer: ByteWriter, text: string): void {
-  if (text.length < NATIVE_WRITE_CHARS_MIN) return writer.writeText(text);
-  writer.reserve(3 * text.length);
-  writer.position += writer.bytes.write(text, writer.position, 3 * text.length);
 }
 
 function cellOf(value: unknown, field: string): Cell {

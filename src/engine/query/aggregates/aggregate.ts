@@ -79,7 +79,9 @@ export interface Accumulator {
   writeDigits?(digits: number, scale: number, to: StateWriter): void;
   /** Whether digits with this scale are its results. With `mayLack`, some groups have none. */
   givesDigits?(scale: number, mayLack: boolean): boolean;
-  /** Whether the latest state has left out values. `writeMore` writes a state with the next ones. */
+  /**
+   * Whether the latest state has left out values. `writeMore` writes a state with the next ones.
+   */
   readonly hasMore?: boolean;
   writeMore?(to: StateWriter): void;
   /** Reads a state, and adds it to that of group 0. */
@@ -87,8 +89,8 @@ export interface Accumulator {
   /** The result of group 0. */
   finish(): unknown;
   /**
-   * Turns the totals and counts that its kernel has merged into results, in `totals`. NaN stands for
-   * a missing one. False if the states must be merged one by one.
+   * Turns the totals and counts that its kernel has merged into results, in `totals`. NaN stands
+   * for a missing one. False if the states must be merged one by one.
    */
   finishAll?(totals: Float64Array, counts: Float64Array): boolean;
   /** For a running window: as `finish`, but later values cannot change the result. */

@@ -20,21 +20,20 @@ import {
   laterFunctions,
 } from "./branches.ts";
 import { Calls } from "./calls.ts";
-import { CollectedProbes } from "./collect/collected-probes.ts";
-import { CollectingSink, readingOf, takesCollected } from "./collect/collecting-sink.ts";
-import { drawSink } from "./draw.ts";
-import { RecordCopier } from "./encoding/record-decoder.ts";
 import {
-  type FlowTask,
-  makerOf,
-  type Push,
-  type Sink,
-  scopeOf,
-  type TakeBatch,
-} from "./flow-task.ts";
+  CollectingSink,
+  type Reading,
+  readingAll,
+  readingOf,
+  takesCollected,
+} from "./collect/collecting-sink.ts";
+import { LoopCollector } from "./collect/loop-collector.ts";
+import { drawSink } from "./draw.ts";
+import { type FlowTask, type Push, type Sink, scopeOf, type TakeBatch } from "./flow-task.ts";
 import { inferringSink, outputOf } from "./guessing-writer.ts";
 import { BroadcastJoin } from "./join/broadcast-join.ts";
 import { isFiltered, runtimeFilter } from "./join/runtime-filter.ts";
+import { limitSink } from "./limit.ts";
 import { FieldWatch, narrowPush } from "./narrow.ts";
 import { narrowBatches, usesOf } from "./narrow-batches.ts";
 import { outputSink } from "./outputs.ts";
@@ -98,7 +97,8 @@ export class Flow {
       const connect = async () => {
         const sink = await outputSink(task, operator, open, this.#allowsBatches);
         const push = this.#entryOf(sink);
-        if (sink.firstPiece === undefined) return push;
+        if (sink instanceof CollectingSink || !sink.takeBatch) return push;
+        if (!sink.firstPiece) return this.#collected(readingAll(operator.id + STORE_ID), push);
         return this.#ways.add(push, this.#ways.changing(operator, sink.firstPiece, push));
       };
       branches.push({ push: await this.#measured(operator.id, to, connect) });
@@ -116,11 +116,16 @@ export class Flow {
     const needsRecords = task.spec.reportsNondeterminism === true || this.#isCareful;
     if (needsRecords || !branches.some(({ push }) => this.#ways.takerOf(push))) return all.push;
     const takes = branches.map(({ push }) => this.#ways.into(push, operator));
-    return this.#ways.add(all.push, (batch, base) => {
+    this.#ways.add(all.push, (batch, base) => {
       if (!all.share(batch)) return false;
       for (const take of takes) take(batch, base);
       return true;
     });
+    // Records that are stored beside their shapes are collected once for both.
+    if (branches.some(({ reader }) => reader && reader.kind !== "shapes")) return all.push;
+    const push = this.#collected(readingAll(operator.id), all.push);
+    this.#ways.collectors.set(operator.id, this.#ways.nearest.slice(known));
+    return push;
   }
 
   /** Connects an operator, and counts its rows and its time. */
@@ -191,15 +196,17 @@ export class Flow {
         return this.#ways.add(this.#entryOf(sink), taker);
       }
       case "limit":
-        return this.#entryOf(this.#limitSink(operator.count, operator, next));
+        return this.#entryOf(limitSink(operator, next, () => this.#stopReading()));
       case "best": {
         const isStored = task.work.outputs.some(({ id }) => id === operator.id);
         const { mayBeBest, ...sink } = bestSink(operator, next, !isStored && !this.#isCareful);
         const push = this.#entryOf(sink);
         return this.#ways.add(push, this.#ways.changing(operator, mayBeBest, push));
       }
-      case "shapes":
-        return this.#entryOf(await inferringSink(task, operator, files, next));
+      case "shapes": {
+        const sink = await inferringSink(task, operator, files, next);
+        return this.#collected(readingAll(operator.id), this.#entryOf(sink));
+      }
       default:
         return next;
     }
@@ -212,8 +219,12 @@ export class Flow {
     this.#endings.push(join);
     if (this.#isCareful && join.repeats) return push;
     ways.add(push, (batch, base) => join.joinBatch(batch, base, takeNext));
+    return this.#collected(readingOf(operator, port), push);
+  }
+
+  #collected(reading: Reading, push: Push): Push {
     if (this.#isCareful || !this.#allowsBatches) return push;
-    this.#collecting = new CollectedProbes(task.progress, operator, port, ways, push).sink;
+    this.#collecting = new LoopCollector(this.#parts.task.progress, reading, this.#ways, push).sink;
     return this.#collecting.push;
   }
 
@@ -278,20 +289,11 @@ export class Flow {
     return this.#hasBranches || links.some(multiplies) ? undefined : this.#paced;
   }
 
-  #limitSink(count: number, operator: Operator, next: Push): Sink {
-    const copier = new RecordCopier();
+  #stopReading(): void {
     const { task, units } = this.#parts;
-    let left = count;
-    return {
-      check: (record) => void copier.check(record, makerOf(operator)),
-      push: (record) => {
-        if (left-- > 0) next(record);
-        if (left > 0 || this.#hasBranches || task.spec.kind !== "map") return;
-        units.isDone = true;
-        if (!this.#runs("calls"))
-          units.neededRecords = task.progress.read().ordinal + 1 || Infinity;
-      },
-    };
+    if (this.#hasBranches || task.spec.kind !== "map") return;
+    units.isDone = true;
+    if (!this.#runs("calls")) units.neededRecords = task.progress.read().ordinal + 1 || Infinity;
   }
 
   #entryOf(sink: Sink): Push {

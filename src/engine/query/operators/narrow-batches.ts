@@ -45,7 +45,7 @@ export function narrowBatches(
   profile: Profile,
 ): ChangeBatch | undefined {
   const [{ graph, progress }, { isLast, arePure, predicates }] = [task, later];
-  const asWritten = callingBatches(task, operator, scope, isLast);
+  const asWritten = callingBatches(task, operator, scope, later);
   const e = expressionOf(graph, operator);
   const functions = functionsAt(operator);
   // `--cache` and `--audit` wrap the clock, and must see the user's own call.
@@ -77,7 +77,7 @@ export function narrowBatches(
     listsFields && withListedFields(operator, (it) => combined(graph, operator, it), compile);
   if (e === undefined) {
     const split = isLast ? splitPickers(graph, operator) : undefined;
-    const called = split && callingBatches(task, split.opaque, scope, isLast);
+    const called = split && callingBatches(task, split.opaque, scope, later);
     const both =
       called && bothParts(split, backingOff(compiledMap(split.e, host, { mayCopy })), called);
     return firstOf([listing && backingOff(listing), both, asWritten]);
@@ -191,14 +191,15 @@ function callingBatches(
   { graph, progress }: FlowTask,
   operator: Narrow,
   scope: object,
-  isLast: boolean,
+  { isLast, arePure }: LaterFunctions,
 ): ChangeBatch | undefined {
+  const mayRunAhead = isLast || arePure;
   const { kind, f, field, id, site } = operator;
   if (kind === "filter") {
     const use: FieldUse = graph.uses.get(f) ?? "kept";
     const uses = field === undefined ? graph.uses.get(f) : new Map([[field, use]]);
     const isPure = graph.effects.get(f)?.isPure === true;
-    if (uses === undefined || !(isLast || isPure)) return undefined;
+    if (uses === undefined || !(mayRunAhead || isPure)) return undefined;
     const isTrue = (verdict: unknown) => settled(verdict, "filter", site);
     return filterLoop(
       progress,
@@ -209,7 +210,13 @@ function callingBatches(
   }
   const mapping = kind === "map" ? mappingOf(graph, operator) : undefined;
   if (mapping === undefined || mapping.functions.includes(undefined)) return undefined;
-  const options = { progress, id, scope: operator.pickers ? undefined : scope, isLast };
+  const options = {
+    progress,
+    id,
+    scope: operator.pickers ? undefined : scope,
+    isLast,
+    mayRunAhead,
+  };
   const map = new BatchedMap(mapping.functions as MappedFunction[], options);
   return (batch, base) => {
     const { columns, rows } = map.columnsOf(batch, base) ?? {};

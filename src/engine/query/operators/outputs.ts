@@ -1,6 +1,6 @@
 /** The sinks that write files: runs for later steps, and parts of the run's outputs. */
 
-import { BATCH_ROWS_USUAL, valueAt, withRows } from "../../../api/batch.ts";
+import { BATCH_ROWS_USUAL, type Batch, valueAt, withRows } from "../../../api/batch.ts";
 import type { Site } from "../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../api/defined-in.ts";
 import type { ErasedDefinition } from "../../../api/job.ts";
@@ -22,7 +22,7 @@ import { type Projection, storedProjection } from "../physical/projections.ts";
 import { mappedOf } from "./batches/batch-ways.ts";
 import { asBatch, asColumn } from "./batches/columns.ts";
 import { RowBytes } from "./batches/row-bytes.ts";
-import { CollectingSink, takesCollected } from "./collect/collecting-sink.ts";
+import { CollectingSink, readingAll, takesCollected } from "./collect/collecting-sink.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
 import { StoredRecordsWriter, storedCodecs } from "./encoding/stored-records.ts";
 import { type FlowTask, makerOf, type Push, type Sink } from "./flow-task.ts";
@@ -41,7 +41,7 @@ export async function outputSink(
   const destination =
     operator.kind === "write" ? task.work.destinations[operator.output] : undefined;
   const collecting = (sink: Sink): Sink => {
-    const reading = { id: operator.id + STORE_ID, port: 0, fields: [], isNarrow: false };
+    const reading = readingAll(operator.id + STORE_ID);
     return mayCollect && takesCollected(sink) ? new CollectingSink(sink, reading) : sink;
   };
   if (destination === undefined || task.work.writesRuns === true)
@@ -53,7 +53,7 @@ export async function outputSink(
   const summaries: unknown[] = [];
   for (const need of operator.needs) await readSide(task, need, (it) => summaries.push(it));
   const parts = await partsSink(task, operator, destination, summaries, open);
-  // Other formats and folders may refuse a value, and must then name its record.
+  // Other formats and folders may refuse a value, and must then name its record (`LoopCollector`).
   if (destination.format === "ndjson" && destination.partitionBy.length === 0)
     return collecting(parts);
   const { shuffles, inputs } = task.work;
@@ -106,8 +106,10 @@ export async function partsSink(
     check: atLineOf(operator, (record) => writer.check(record)),
     push: atLineOf(operator, (record) => writer.write(record)),
     takeBatch: (batch) => writer.writeBatch(batch, RowBytes.current()),
-    firstPiece: (batch) =>
-      mappedOf(withRows(batch, batch.rows.subarray(0, writer.rowsInFolder(batch))), batch.rows)!,
+    ...(destination.partitionBy.length > 0 && {
+      firstPiece: (batch: Batch) =>
+        mappedOf(withRows(batch, batch.rows.subarray(0, writer.rowsInFolder(batch))), batch.rows),
+    }),
     finish: () => writer.finish(),
     discard: () => writer.discard(),
   };

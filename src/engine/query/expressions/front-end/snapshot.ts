@@ -12,7 +12,9 @@ const PARTS_MAX = 1024;
 
 export class Snapshot {
   readonly #value: object;
-  /** Undefined after a change, even one that is undone, since a loop may have been compiled for it. */
+  /**
+   * Undefined after a change, even one that is undone, since a loop may have been compiled for it.
+   */
   #parts: readonly unknown[] | undefined;
 
   constructor(value: object) {

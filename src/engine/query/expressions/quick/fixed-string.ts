@@ -9,7 +9,7 @@ const [SCALED_MAX, MARGIN] = [2 ** 30, 1e-6];
 const fractions: string[][] = [[""]];
 
 /** The rounded digits without the sign; -1 if V8 has to find them. */
-function digitsOf(value: number, digits: number): number {
+export function digitsOf(value: number, digits: number): number {
   if (typeof value !== "number" || typeof digits !== "number" || digits > DIGITS_MAX) return -1;
   const scaled = Math.abs(value) * EXACT_POWERS[digits]!;
   const rounded = Math.floor(scaled + 0.5);

@@ -3,6 +3,7 @@
 import { DAY_MS } from "../../../../types/times.ts";
 
 const { getTime, toISOString } = Date.prototype;
+const PlainDate = Date;
 const [COLON, POINT, Z] = [58, 46, 90];
 /** So many days are remembered, each in the place that its number gives. */
 const DAYS = 4096;
@@ -20,20 +21,28 @@ export const quickIso: Pick<Date, "toISOString"> = {
   },
 };
 
-function textOf(date: Date): string {
-  const time = getTime.call(date);
-  const day = Math.floor(time / DAY_MS);
+/** The text of a day since 1970, up to its "T". */
+export function dayText(day: number): string {
   if (days.length === 0) for (let place = 0; place < DAYS; place++) days.push(undefined);
   let known = days[day & (DAYS - 1)];
   if (known?.day !== day) {
-    known = { day, text: toISOString.call(date).slice(0, -"00:00:00.000Z".length) };
+    known = {
+      day,
+      text: toISOString.call(new PlainDate(day * DAY_MS)).slice(0, -"00:00:00.000Z".length),
+    };
     days[day & (DAYS - 1)] = known;
   }
+  return known.text;
+}
+
+function textOf(date: Date): string {
+  const time = getTime.call(date);
+  const day = Math.floor(time / DAY_MS);
   const ms = (time - day * DAY_MS) | 0;
   const hours = (ms / 3_600_000) | 0;
   // One flat string is cheaper than a rope of ten.
   // biome-ignore format: one line for each part
-  return known.text + String.fromCharCode(
+  return dayText(day) + String.fromCharCode(
     digit(hours, 10, 10), digit(hours, 1, 10), COLON,
     digit(ms, 600_000, 6), digit(ms, 60_000, 10), COLON,
     digit(ms, 10_000, 6), digit(ms, 1000, 10), POINT,

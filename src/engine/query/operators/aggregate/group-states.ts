@@ -11,6 +11,7 @@ import { code as choices } from "../../../../kernels/generated/choices.ts";
 import { code } from "../../../../kernels/generated/measures.ts";
 import { GroupTable } from "../../../../kernels/group-table.ts";
 import { LIST, RESTS } from "../../../../kernels/row-lists.ts";
+import { type Decimal, EXACT_POWERS } from "../../../../types/decimal.ts";
 import type { Accumulator, Kernel } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { EncodedValues } from "../../aggregates/values/best-values.ts";
@@ -31,6 +32,7 @@ import {
   exactOf,
   initialOf,
   offsetsOf,
+  SCALE_RANK,
   STEP,
   STEPS,
   type StateForm,
@@ -69,7 +71,7 @@ export class GroupStates {
   readonly #kinds: ("number" | "date" | undefined)[] = [];
   readonly #memory: TableStates;
   #forms: readonly StateForm[] = [];
-  #zeros: readonly unknown[] = [];
+  #areMixed: readonly boolean[] = [];
   /** The measures whose accumulators have got values since the table was empty. */
   readonly #fed = new Set<number>();
   readonly #numbers: GroupNumbers;
@@ -128,13 +130,13 @@ export class GroupStates {
   }
 
   /**
-   * Sends the states if the next rows might not fit, or have other `forms`, by measure. `zeros` are
-   * what the missing digits of sums stand for. It overwrites the lists and the slots.
+   * Sends the states if the next rows might not fit, or have other `forms`, by measure. `areMixed`
+   * marks the sums of `MixedDecimals`. It overwrites the lists and the slots.
    */
   makeRoom(
     forms: readonly StateForm[] = [],
     keyTypes?: string,
-    zeros: readonly unknown[] = [],
+    areMixed: readonly boolean[] = [],
   ): void {
     const types = this.#seesOrder && this.#typeChanges < TYPE_CHANGES_MAX ? keyTypes : undefined;
     if (types !== this.#keyTypes) {
@@ -144,12 +146,12 @@ export class GroupStates {
     }
     this.#numbers.joinsEntries = this.#seesOrder && types === undefined;
     const hasOtherForms = this.#offsets.some(
-      (_, at) => forms[at] !== this.#forms[at] || zeros[at] !== this.#zeros[at],
+      (_, at) => forms[at] !== this.#forms[at] || !areMixed[at] !== !this.#areMixed[at],
     );
     const isFull =
       this.#rests.size > RESTS_MAX || this.#numbers.sizeBytes > tableBytesOf(this.#task);
     if (this.table.isFull() || this.table.isStale || isFull || hasOtherForms) this.send();
-    [this.#forms, this.#zeros] = [forms, zeros];
+    [this.#forms, this.#areMixed] = [forms, areMixed];
   }
 
   /**
@@ -179,6 +181,11 @@ export class GroupStates {
       const squares = offset + 8 * (COUNT + SUM);
       this.#addRests(this.#functions.squares(count, LIST.entries, squares, rows, values, RESTS));
     }
+  }
+
+  /** `ranks` is the address of their `ranksOfScales`. */
+  foldScales(measure: number, rows: number, count: number, ranks: number): void {
+    this.#functions.most(count, LIST.entries, this.#offsets[measure]!, rows, ranks);
   }
 
   takesEncoded(measure: number): boolean {
@@ -273,7 +280,7 @@ export class GroupStates {
     counters.COMBINE_OUTPUT_RECORDS += table.count;
     const measures = this.#operator.measures.map(({ kind }, index): SentMeasure => {
       const hasRests = this.#rests.size > 0 && stepsOf(kind).length > 1;
-      const isUsual = !this.#fed.has(index) && !hasRests && this.#zeros[index] === undefined;
+      const isUsual = !this.#fed.has(index) && !hasRests && !this.#areMixed[index];
       const steps = isUsual ? sentStepsOf(kind, this.#forms[index], this.#kinds[index]) : undefined;
       return { steps, doubles: doublesOf(kind), write: this.#writerOf(index) };
     });
@@ -289,14 +296,19 @@ export class GroupStates {
     const [offset, form, steps] = [this.#offsets[measure]!, this.#forms[measure], stepsOf(kind)];
     const [isDate, { statesBytes }] = [this.#kinds[measure] === "date", this.table];
     if (typeof form === "number") {
+      const isMixed = this.#areMixed[measure];
       const exact = accumulatorsOf(this.#task, this.#operator)[measure]!;
       return (entry, to) => {
         const at = (entry + offset) / 8;
-        const digits =
-          exact.writeDigits && form >= BIGINTS ? safeSumAt(this.#memory, at) : undefined;
-        if (digits !== undefined) return exact.writeDigits!(digits, form, to);
+        const scale = isMixed ? Math.floor(doubles[at]! / SCALE_RANK) - 1 : form;
+        const hasDigits = exact.writeDigits && scale >= (isMixed ? 0 : BIGINTS);
+        const digits = hasDigits ? safeSumAt(this.#memory, at) : undefined;
+        if (digits !== undefined)
+          return exact.writeDigits!(digits / EXACT_POWERS[form - scale]!, scale, to);
+        const value = exactOf(this.#memory, at, kind, form);
         exact.start(0);
-        exact.add(0, exactOf(this.#memory, at, kind, form) ?? this.#zeros[measure]);
+        if (!isMixed || value === undefined) exact.add(0, value);
+        else exact.add(0, scale < 0 ? 0 : (value as Decimal).round(scale));
         exact.write(0, to);
       };
     }

@@ -6,6 +6,7 @@ import {
   type Decimals,
   FLAGS,
   longsOf,
+  type MixedDecimals,
   NO_COLUMN,
   valueAt,
   withoutNull,
@@ -29,7 +30,7 @@ import { ROW_BYTES_MAX } from "../batches/row-bytes.ts";
 import type { RecordCopier } from "../encoding/record-decoder.ts";
 import { isOfDate } from "../frozen-values.ts";
 import type { Measure } from "./accumulators.ts";
-import { accumulates, BIGINTS } from "./state-layout.ts";
+import { accumulates, BIGINTS, SCALE_RANK } from "./state-layout.ts";
 
 /** Whether a measure's accumulator takes this column. Only a `fold` may then fail on a value. */
 export function accumulatorTakes({ kind, key }: MeasureNode, column: Column): boolean {
@@ -180,6 +181,16 @@ export function decimalsOf(column: Column, rows: Int32Array): Decimals | undefin
   const { padded } = column;
   if (padded !== undefined) return { unscaled: padded.unscaled, scale: BIGINTS - padded.zeros };
   return decimalsAmong((row) => column.at(row), rows, scratch);
+}
+
+/** See `SCALE_RANK`. */
+export function ranksOfScales(
+  { unscaled: { values }, scales }: MixedDecimals,
+  rows: Int32Array,
+): Float64Array {
+  for (let i = 0; i < rows.length; i++)
+    scratch[rows[i]!] = Number.isNaN(values[rows[i]!]) ? 0 : (scales[rows[i]!]! + 1) * SCALE_RANK;
+  return scratch;
 }
 
 /** `words` are the halves of bigints. False if one has more than 53 bits. */

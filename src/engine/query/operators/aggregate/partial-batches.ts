@@ -1,9 +1,10 @@
 /**
- * The batch form of the partial aggregate (`accumulators.ts`).
- * Of single records, a generated function first collects the keys and values.
+ * The batch form of the partial aggregate (`accumulators.ts`). Of single records, a generated
+ * function first collects the keys and values.
  *
  * What always holds: the states of a group are sent in the order of its records. So after a record
- * that the table cannot take, all go to the plain path, which sends its states before the next batch.
+ * that the table cannot take, all go to the plain path, which sends its states before the next
+ * batch.
  */
 
 import {
@@ -13,6 +14,8 @@ import {
   columnOfDecimals,
   type NumberColumn,
   rowRange,
+  type ValueColumn,
+  withoutNull,
 } from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { compiled } from "../../../../base/compiled.ts";
@@ -46,6 +49,7 @@ import {
   heldValue,
   nullsAsMissing,
   ranksMissing,
+  ranksOfScales,
   rivalsOf,
   truthsOf,
   UNHELD,
@@ -238,7 +242,7 @@ class BatchedAggregate implements Sink {
     const [addresses, others]: [(number | undefined)[], (Column | undefined)[]] = [[], []];
     /** For the measures that take encoded values: what adds those of a slice. */
     const adders: ((first: number, count: number) => void)[] = [];
-    const [forms, zeros]: [StateForm[], unknown[]] = [[], []];
+    const [forms, areMixed]: [StateForm[], boolean[]] = [[], []];
     const parts = groups.flatMap((it) => valueParts(it, batch.rows, writer.encoder));
     const inputs = inputsOf(operator, values!, (a, b) => columnOf(listOf([a, b])));
     const seesOrder = measures.some(({ kind }) => AGGREGATES[kind].isOrderSensitive);
@@ -248,8 +252,8 @@ class BatchedAggregate implements Sink {
     for (const [index, { kind, by }] of measures.entries()) {
       const { takes, keepsDecimals } = AGGREGATES[kind];
       let column = inputs[index]!;
-      const orZero = kind === "sum" && column.kind === "values" ? column.orZero : undefined;
-      if (orZero) column = columnOfDecimals(orZero.unscaled, orZero.scale);
+      const mixed = kind === "sum" ? (withoutNull(column) as ValueColumn).mixed : undefined;
+      if (mixed) column = columnOfDecimals(mixed.unscaled, mixed.scale);
       else if (takes === "numbers" || takes === "keys")
         column = nullsAsMissing(
           column,
@@ -296,9 +300,11 @@ class BatchedAggregate implements Sink {
         adders.push((first, count) => states.addKeys(index, first, count, keys));
       } else if (numbers !== undefined && this.#kernelTakes(index, numbers)) {
         forms[index] = exact?.scale;
-        zeros[index] = orZero?.zero;
         addresses[index] = rows.placeRows(numbers.values);
-        if (addresses[index] === undefined) return false;
+        const ranks = mixed ? rows.placeRows(ranksOfScales(mixed, batch.rows)) : 0;
+        if (addresses[index] === undefined || ranks === undefined) return false;
+        areMixed[index] = mixed !== undefined;
+        if (mixed) adders.push((first, count) => states.foldScales(index, first, count, ranks));
       } else if (by === undefined) addresses[index] = 0;
       else if (accumulatorTakes(measures[index]!, column)) others[index] = column;
       else return false;
@@ -309,7 +315,7 @@ class BatchedAggregate implements Sink {
     this.#held.isOver = false;
     noteFastPath("aggregated rows", batch.rows.length);
     rows.slices(Math.min(rowsMax, keys.rowsMax), (first, count) => {
-      states.makeRoom(forms, keyTypes, zeros);
+      states.makeRoom(forms, keyTypes, areMixed);
       keys.find(first, count);
       states.fold(first, count, addresses, others, base);
       for (const add of adders) add(first, count);

@@ -12,8 +12,8 @@ import { writeNumber } from "../encoding/record-encoder.ts";
 import { TAG } from "../encoding/record-format.ts";
 
 /**
- * The steps of the kernel's plan: a count, values that may be missing, and lists of doubles. But for
- * `CHOSEN_DATE`, each has as many doubles as its size says.
+ * The steps of the kernel's plan: a count, values that may be missing, and lists of doubles. But
+ * for `CHOSEN_DATE`, each has as many doubles as its size says.
  */
 export const STEP = {
   ...{ COUNT: 1, CHOSEN: -1, CHOSEN_DATE: -2, ENCODED: -9 },
@@ -28,6 +28,11 @@ const DIGITS_STEP = 16;
 export const ENCODED_BYTES_MAX = 63;
 /** In the place of a scale: the digits are those of bigints. Each step below it adds a zero. */
 export const BIGINTS = -1;
+/**
+ * A sum of `MixedDecimals` has the greatest scale of its addends, and needs its count only to know
+ * that there are any. So the count is raised to this times each scale plus 1.
+ */
+export const SCALE_RANK: number = 2 ** 45;
 export const STEPS: Record<Kernel, readonly number[]> = {
   ...{ count: [COUNT], least: [CHOSEN], most: [CHOSEN] },
   ...{ sum: [COUNT, SUM], squares: [COUNT, SUM, SQUARES] },

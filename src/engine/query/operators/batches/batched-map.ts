@@ -38,6 +38,8 @@ export interface MapOptions {
   readonly scope: object | undefined;
   /** Whether no function of the user's gets the results in this task. */
   readonly isLast: boolean;
+  /** Whether no later function of the task could notice the effects of these. */
+  readonly mayRunAhead?: boolean;
 }
 
 /** The values of a result by name; "" for a single one. Undefined stands for a computed one. */
@@ -128,12 +130,12 @@ export class BatchedMap {
   }
 
   #plan(found: readonly Found[], areColumns: readonly boolean[][]): Plan | undefined {
-    const { progress, id, scope, isLast } = this.#options;
+    const { progress, id, scope, isLast, mayRunAhead = isLast } = this.#options;
     const isCalled = this.#functions.map(
       ({ returned }, index) => !returned.isAll || areColumns[index]!.includes(false),
     );
     const hasEffects = this.#functions.some(({ isPure }, index) => isCalled[index] && !isPure);
-    if (hasEffects && !isLast) return undefined;
+    if (hasEffects && !mayRunAhead) return undefined;
     // An object has the names that are integers first.
     const names = found.map((each) => Object.keys(Object.fromEntries(each)));
     const given: Record<string, unknown> = { scope, held: this.#held };

@@ -134,7 +134,10 @@ interface FoundShapes extends RecordShapes {
   readonly present: Int32Array | undefined;
 }
 
-/** The cursors stay. Undefined if a value is neither a record nor missing, or too many shapes differ. */
+/**
+ * The cursors stay. Undefined if a value is neither a record nor missing, or too many shapes
+ * differ.
+ */
 export function readShapes(
   bytes: Buffer,
   cursors: Int32Array,

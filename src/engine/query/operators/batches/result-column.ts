@@ -19,8 +19,8 @@ import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { copyDate } from "../../../../base/fine-date.ts";
 import { NO_LONG, wordsOf } from "../../../../base/longs.ts";
 import { Decimal } from "../../../../types/decimal.ts";
-import { ResultDictionary } from "../compiled/runtime/result-dictionary.ts";
 import { decimalsAmong, isLong, isNanos, putNanos, timeOf } from "./column-values.ts";
+import { ResultDictionary } from "./result-dictionary.ts";
 
 const [MISSING, NULL, TEXT, DATE, FLAG] = [1, 2, 4, 8, 16];
 const [LONG, NANOS, DECIMAL, PRIMITIVE, OBJECT] = [32, 64, 128, 256, 512];

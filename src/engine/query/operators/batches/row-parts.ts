@@ -32,16 +32,8 @@ import { cellEncoder } from "../encoding/cell-encoder.ts";
 import { LIST_KEY, objectKeyOf, writeKey, writeRecordKey, writeSortKey } from "../encoding/keys.ts";
 import type { RecordEncoder } from "../encoding/record-encoder.ts";
 import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
-import {
-  asKeyColumn,
-  columnNamed,
-  fieldsOf,
-  hasScalarKeys,
-  innerOf,
-  nullsIn,
-  presentRows,
-  someOf,
-} from "./columns.ts";
+import { asKeyColumn, columnNamed, fieldsOf, hasScalarKeys, innerOf, someOf } from "./columns.ts";
+import { nullsIn, presentRows } from "./missing-rows.ts";
 import { FORM, type Form, type RowPart } from "./row-bytes.ts";
 
 /** No error with this place is shown. */

@@ -1,5 +1,5 @@
 /**
- * Stands before a shuffle, a stored result, a broadcast join or NDJSON, and makes batches of the
+ * Stands before a shuffle, a stored result, a broadcast join or an output, and makes batches of the
  * records that come one by one: from a `flatMap`, an opaque function, a function of groups. A
  * record of another layout goes to the sink as it is, after those that were collected.
  *
@@ -34,12 +34,16 @@ export function takesCollected(sink: Sink): sink is BatchSink {
   return sink.takeBatch !== undefined && !sink.callsUser;
 }
 
-interface Reading {
+export interface Reading {
   readonly id: number;
   readonly port: number;
   /** The fields that the sink reads by name, and whether it reads nothing else. */
   readonly fields: readonly string[];
   readonly isNarrow: boolean;
+}
+
+export function readingAll(id: number): Reading {
+  return { id, port: 0, fields: [], isNarrow: false };
 }
 
 export function readingOf(

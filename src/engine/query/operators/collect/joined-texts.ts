@@ -12,7 +12,7 @@ import { viewOf } from "../../../../base/bytes/byte-views.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { FOUND_FIELDS } from "../../../../kernels/table-places.ts";
 import { textAt } from "../batches/columns.ts";
-import { ResultDictionary } from "../compiled/runtime/result-dictionary.ts";
+import { ResultDictionary } from "../batches/result-dictionary.ts";
 
 const WORD_BYTES = 16;
 const LABELS_MAX = 512;

@@ -14,12 +14,12 @@ import { type ChangeBatch, mappedOf, OddRows } from "../batches/batch-ways.ts";
 import { asBatch, narrowedTo } from "../batches/columns.ts";
 import { gathered } from "../batches/gathered.ts";
 import { type HeldResults, ResultColumn } from "../batches/result-column.ts";
+import { ResultDictionary } from "../batches/result-dictionary.ts";
 import { ReusingBudget } from "../vectors/store.ts";
 import { Layout, type Plans } from "./layout.ts";
 import { MapPlan, type Results } from "./map-plan.ts";
 import { fusedFilter } from "./rewrites/fused-filter.ts";
 import { bind, type LoopHost, uncut } from "./row-loop.ts";
-import { ResultDictionary } from "./runtime/result-dictionary.ts";
 import { ResultTexts } from "./runtime/result-texts.ts";
 import { ResultDecimals } from "./writers/decimal-writer.ts";
 import { ENCODINGS, type Encoding } from "./writers/encodings.ts";
@@ -166,7 +166,7 @@ function forgetRows(result: Result): void {
 function resultFor(encoding: Encoding, held: HeldResults): Result {
   if (encoding === "flags" || encoding === "integers") return new Int32Array(BATCH_ROWS_MAX);
   if (encoding === "texts") return new ResultTexts();
-  if (encoding === "decimals" || encoding === "default decimals") return new ResultDecimals();
+  if (encoding === "decimals" || encoding === "fractions") return new ResultDecimals();
   if (encoding === "times") return new Float64Array(BATCH_ROWS_MAX);
   return encoding === "dictionary" || encoding === "labels"
     ? new ResultDictionary()

@@ -6,12 +6,9 @@
 import {
   BATCH_ROWS_MAX,
   type Column,
-  columnOfDecimals,
-  columnOfFlags,
   EACH_ITEM,
   itemsOf,
   NO_COLUMN,
-  type NumberColumn,
   type Shape,
   type ValueColumn,
 } from "../../../../api/batch.ts";
@@ -27,37 +24,24 @@ import { isPrimitive } from "../../expressions/value-type.ts";
 import { childrenOf, has, isSame, makesList, nodesOf, sourcesOf } from "../../expressions/walk.ts";
 import type { Projection } from "../../physical/projections.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
-import {
-  columnOf,
-  columnOfShapes,
-  listOf,
-  someOf,
-  withNested,
-  withNullsAt,
-} from "../batches/columns.ts";
-import type { Buffers } from "../batches/gathered.ts";
+import { columnOf, columnOfShapes, listOf, someOf, withNested } from "../batches/columns.ts";
 import { copiedSlot, optionalText, textsOf } from "./copied-values.ts";
 import { isAbsent, isOfRow, type Slot, slotOf } from "./layout.ts";
 import { type FlatMapParts, sitesOf } from "./rewrites/flat-map-parts.ts";
 import { RowLoop } from "./row-loop.ts";
 import { ChosenSpread, Spread } from "./runtime/spread-columns.ts";
 import type { Bound } from "./writers/cell-writer.ts";
-import { columnWithDefault, defaultDecimalsOf } from "./writers/default-decimals.ts";
-import { type Encoding, encodingOf, isNewDate, store } from "./writers/encodings.ts";
+import {
+  type Assemble,
+  type Encoding,
+  encodingOf,
+  isNewDate,
+  type Made,
+  stored,
+} from "./writers/encodings.ts";
 import { ResultWriter } from "./writers/result-writer.ts";
 import { type Place, type Spelt, SpeltRecords, spliced } from "./writers/spelt-records.ts";
 
-/** What the columns of the result are made of. */
-export interface Made {
-  readonly rows: Int32Array;
-  readonly buffers: Buffers;
-  /** A flattened column of the input; for an item's, at the rows that the loop has stored. */
-  copy(index: number, rows?: number): Column;
-  computed(at: number): Column;
-  integers(at: number): Int32Array;
-}
-
-type Assemble = (made: Made) => Column;
 /** What an expression gives for a row. For "filtered", see `rewrites/fused-filter.ts`. */
 export type Results = "one" | "filtered" | FlatMapParts["gives"];
 
@@ -314,26 +298,14 @@ export class MapPlan {
       isPrimitive(type) && !counts ? this.#computed.findIndex((it) => it && isSame(it, e)) : -1;
     if (known >= 0) return this.#assemblers[known]!;
     const at = this.#computed.push(e) - 1;
-    this.#assemblers[at] = this.#store(e, at);
-    return this.#assemblers[at];
-  }
-
-  #store(e: Expression, at: number): Assemble {
-    const [writer, type] = [this.#writer, this.#bound.inference.types.get(e)!];
     const misses = this.#varied.filter((it) => it === at).length;
-    const encoding = encodingOf(writer, e, type, { misses, mayCopy: this.#mayCopy });
+    const encoding = encodingOf(this.#writer, e, type, { misses, mayCopy: this.#mayCopy });
     this.encodings.push(encoding);
-    if ((encoding === "times" || encoding === "texts") && writer.choosesNull(e)) {
-      const nulls = this.#addIntegers();
-      writer.markingNulls(`out${nulls}`, () => store(writer, e, encoding, at));
-      return (made) =>
-        withNullsAt(made.computed(at), columnOfFlags(made.integers(nulls)), made.rows);
-    }
-    store(writer, e, encoding, at);
-    const chosen = encoding === "default decimals" && defaultDecimalsOf(writer, e);
-    if (chosen) return (made) => columnWithDefault(made.computed(at) as NumberColumn, chosen);
-    const scale = encoding === "decimals" ? writer.scaleOf(e, true) : undefined;
-    if (scale === undefined) return (made) => made.computed(at);
-    return (made) => columnOfDecimals(made.computed(at) as NumberColumn, scale);
+    this.#assemblers[at] = stored(this.#writer, e, {
+      encoding,
+      at,
+      addIntegers: () => this.#addIntegers(),
+    });
+    return this.#assemblers[at];
   }
 }

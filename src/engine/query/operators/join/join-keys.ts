@@ -19,10 +19,10 @@ import {
   fieldsOf,
   hasScalarKeys,
   listOf,
-  presentRows,
   scalarKindOf,
 } from "../batches/columns.ts";
 import { narrowRows } from "../batches/integers.ts";
+import { presentRows } from "../batches/missing-rows.ts";
 import { RowBytes } from "../batches/row-bytes.ts";
 import { orderedKeyParts } from "../batches/row-parts.ts";
 import { writeOrderedKey } from "../encoding/keys.ts";

@@ -8,14 +8,8 @@ import { copyDate } from "../../../../base/fine-date.ts";
 import { KIB, MIB } from "../../../../base/limits.ts";
 import { isFilter, type OperatorOf } from "../../physical/operators.ts";
 import { joinProjection } from "../../physical/projections.ts";
-import {
-  columnOf,
-  fieldsOf,
-  hasScalarKeys,
-  listOf,
-  pickedColumns,
-  presentRows,
-} from "../batches/columns.ts";
+import { columnOf, fieldsOf, hasScalarKeys, listOf, pickedColumns } from "../batches/columns.ts";
+import { presentRows } from "../batches/missing-rows.ts";
 import { type FlowTask, makerOf, type Sink } from "../flow-task.ts";
 import { bucketBitsFor, writeBucket, writeHotGroup } from "../shuffle/buckets.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";

@@ -45,9 +45,9 @@ import {
   isWhole,
   knownFieldsOf,
   listOf,
-  presentRows,
   someOf,
 } from "../batches/columns.ts";
+import { presentRows } from "../batches/missing-rows.ts";
 import { compiledMap } from "../compiled/compiled-map.ts";
 import type { LoopHost } from "../compiled/row-loop.ts";
 import { mayCompareObjects } from "../compiled/writers/identities.ts";

@@ -8,7 +8,8 @@ import {
   withoutNull,
 } from "../../../../api/batch.ts";
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
-import { nullsIn, withNullsAt } from "../batches/columns.ts";
+import { withNullsAt } from "../batches/columns.ts";
+import { nullsIn } from "../batches/missing-rows.ts";
 import { FlagStore } from "./flag-store.ts";
 import type { FieldVector, Layout, Store } from "./store.ts";
 

@@ -10,7 +10,7 @@
 import { type Column, NO_COLUMN, valueAt, withoutNull } from "../../../../api/batch.ts";
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { Decimal, EXACT_POWERS } from "../../../../types/decimal.ts";
-import { nullsIn } from "../batches/columns.ts";
+import { nullsIn } from "../batches/missing-rows.ts";
 import { EncodedStore } from "./byte-stores.ts";
 import { FlagStore } from "./flag-store.ts";
 import { ListStore } from "./list-store.ts";

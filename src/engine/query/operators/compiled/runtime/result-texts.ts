@@ -1,18 +1,27 @@
 /**
  * Collects computed texts as their bytes. A loop appends the parts of each, and changes ASCII in
- * place, so that it makes no string (`result-writer.ts`).
+ * place, so that it makes no string (`text-writer.ts`).
  */
 
 import { BATCH_ROWS_MAX, type TextColumn } from "../../../../../api/batch.ts";
 import { isWellFormed, readWtf8, writeWtf8 } from "../../../../../api/codec/wtf8.ts";
 import { ByteViews } from "../../../../../base/bytes/byte-views.ts";
 import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
-import { TextBytes } from "../substrings/text-bytes.ts";
+import { writeDigits } from "../../../../../base/bytes/number-text.ts";
+import { EXACT_POWERS } from "../../../../../types/decimal.ts";
+import { DAY_MS } from "../../../../../types/times.ts";
+import { digitsOf } from "../../../expressions/quick/fixed-string.ts";
+import { dayText } from "../../../expressions/quick/iso-string.ts";
+import { TextBytes } from "../../batches/text-bytes.ts";
 import { isSpace } from "./text-functions.ts";
 
 export type Edit = "toLowerCase" | "toUpperCase" | "trim" | "slice";
 
 const [MINUS, ZERO, CASE_BIT] = [0x2d, 0x30, 0x20];
+const [POINT, COLON, Z] = [0x2e, 0x3a, 0x5a];
+/** So many digits fit an int32. */
+const INT_DIGITS = 9;
+const TIME_MAX = 8.64e15;
 
 export class ResultTexts {
   /** Set once a value was no well-formed string. */
@@ -42,6 +51,47 @@ export class ResultTexts {
     const start = this.to.position;
     writeWtf8(this.to, text);
     if (this.to.position - start !== text.length && !isWellFormed.call(text)) this.refuse();
+  }
+
+  /** As a `Decimal` prints. Like the next two, it returns false if it leaves that to the caller. */
+  addDecimal(digits: number, scale: number, isNegative: boolean = digits < 0): boolean {
+    const power = EXACT_POWERS[scale]!;
+    const whole = Math.floor(Math.abs(digits) / power);
+    if (!(whole < 2 ** 31) || scale > INT_DIGITS) return false;
+    const { to } = this;
+    if (isNegative) to.writeByte(MINUS);
+    this.#addInteger(whole | 0);
+    if (scale === 0) return true;
+    to.reserve(1 + scale);
+    to.bytes[to.position] = POINT;
+    to.position = writeDigits(
+      to.bytes,
+      to.position + 1,
+      (Math.abs(digits) - whole * power) | 0,
+      scale,
+    );
+    return true;
+  }
+
+  addFixed(value: number, scale: number): boolean {
+    const digits = digitsOf(value, scale);
+    return digits >= 0 && this.addDecimal(digits, scale, value < 0);
+  }
+
+  addIsoTime(time: number): boolean {
+    if (!(Math.abs(time) <= TIME_MAX)) return false;
+    const { to } = this;
+    const day = Math.floor(time / DAY_MS);
+    const ms = (time - day * DAY_MS) | 0;
+    to.writeText(dayText(day | 0));
+    to.reserve(13);
+    const { bytes, position } = to;
+    bytes[writeDigits(bytes, position, (ms / 3_600_000) | 0, 2)] = COLON;
+    bytes[writeDigits(bytes, position + 3, ((ms / 60_000) | 0) % 60, 2)] = COLON;
+    bytes[writeDigits(bytes, position + 6, ((ms / 1000) | 0) % 60, 2)] = POINT;
+    bytes[writeDigits(bytes, position + 9, ms % 1000, 3)] = Z;
+    to.position += 13;
+    return true;
   }
 
   #addInteger(value: number): void {

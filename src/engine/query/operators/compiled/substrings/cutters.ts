@@ -6,9 +6,9 @@
 import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
 import { grown } from "../../../../../base/bytes/key-table.ts";
 import { noteFastPath } from "../../../../../base/fast-paths.ts";
+import type { TextBytes } from "../../batches/text-bytes.ts";
 import { isSpace, type Search, searchFor } from "../runtime/text-functions.ts";
 import { type AsciiMatcher, asciiMatcher } from "./ascii-matcher.ts";
-import type { TextBytes } from "./text-bytes.ts";
 
 type Stop = () => never;
 

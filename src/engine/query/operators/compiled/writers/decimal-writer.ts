@@ -33,6 +33,13 @@ function digitsAt(number: number, power: number): number {
   return digits / power === number ? checked(digits) : Number.NaN;
 }
 
+/** That of the number with these digits. */
+function leastScale(digits: number, scale: number): number {
+  let least = scale;
+  for (let power = 10; least > 0 && Number.isInteger(digits / power); power *= 10) least--;
+  return least;
+}
+
 /** Halves round away from zero. */
 function quotient(dividend: number, divisor: number): number {
   const doubled = Math.trunc((2 * checked(dividend)) / divisor);
@@ -49,6 +56,41 @@ export class DecimalWriter extends SubstringWriter {
     return form?.isScale && (mayCopy || !form.mayBeShared) ? form.scale : undefined;
   }
 
+  /** The greatest scale of a decimal that `storedDigits` takes. Undefined for anything else. */
+  greatestScaleOf(e: Expression): number | undefined {
+    return this.#forms.ofDecimal(e)?.scale;
+  }
+
+  /** Within `write`, the numbers among the operands may have decimal places. */
+  withFractions<T>(write: () => T): T {
+    const usual = this.#forms;
+    this.#forms = this.#fractions;
+    const result = write();
+    this.#forms = usual;
+    return result;
+  }
+
+  /** The scale of a value, if it has digits. */
+  ownScale(e: Expression): string {
+    const { scale, isScale, values, isNumber } = this.#forms.of(e)!;
+    if (isScale) return `${scale}`;
+    if (values) {
+      const scales = new Map(Array.from(values, ([key, it]) => [key, it.scale]));
+      return this.shared(`${this.constant(scales)}.get(${this.value(e)})`);
+    }
+    if (isNumber) return this.shared(`${this.constant(leastScale)}(${this.#digits(e)}, ${scale})`);
+    if (e.kind === "sequence") return this.ownScale(resultOf(e));
+    const { name, args } = e as ExpressionOf<"call" | "operator">;
+    const [first, second, third] = args.map((it) => () => this.ownScale(it));
+    if (name === "decimalFrom") return first!();
+    if (name === "?:") return this.#either(this.truth(args[0]!), second!, third!);
+    if (name === "??")
+      return this.#either(this.value(operator("==", args[0]!, UNDEFINED)), second!, first!);
+    return this.shared(
+      name === "times" ? `${first!()} + ${second!()}` : `Math.max(${first!()}, ${second!()})`,
+    );
+  }
+
   /** At a scale that is at least that of its form. */
   #digits(e: Expression, scale = this.#forms.of(e)!.scale): string {
     const form = this.#forms.of(e)!;
@@ -62,10 +104,7 @@ export class DecimalWriter extends SubstringWriter {
     const isRounded = e.kind === "call" && /^(round|dividedBy)$/.test(e.name);
     if (usual === fractions || !isRounded || !fractions.of(e)) return digits;
     if (!nodesOf(e).some((it) => usual.of(it)?.isNumber)) return digits;
-    this.#forms = fractions;
-    const either = this.#orElse(digits, () => this.#digits(e));
-    this.#forms = usual;
-    return either;
+    return this.withFractions(() => this.#orElse(digits, () => this.#digits(e)));
   }
 
   #ownDigits(e: Expression, { scale, values, isNumber }: DecimalForm): string {
@@ -148,8 +187,13 @@ export class DecimalWriter extends SubstringWriter {
   }
 
   /** The digits for a column, whose `ResultDecimals` has this name. */
-  storedDigits(e: Expression, result: string, mayLack = true): string {
-    return this.#orElse(this.#digits(e), () => `${result}.digitsOf(${this.value(e)}, ${mayLack})`);
+  storedDigits(e: Expression, result: string, scale?: number): string {
+    return this.#orElse(this.#digits(e, scale), () => `${result}.digitsOf(${this.value(e)})`);
+  }
+
+  /** As arguments, for a decimal of one scale. */
+  protected digitsAndScale(e: Expression): string {
+    return `${this.#digits(e)}, ${this.scaleOf(e, true)}`;
   }
 }
 
@@ -159,9 +203,9 @@ export class ResultDecimals {
   /** Set once a value did not fit. */
   isFull = false;
 
-  /** For a value that the loop has no digits of. Throws unless it is missing, and may be. */
-  digitsOf(value: unknown, mayLack: boolean): number {
-    this.isFull = value !== undefined || !mayLack;
+  /** For a value that the loop has no digits of. Throws unless it is missing. */
+  digitsOf(value: unknown): number {
+    this.isFull = value !== undefined;
     if (this.isFull) throw new RangeError("The decimal does not fit.");
     return Number.NaN;
   }

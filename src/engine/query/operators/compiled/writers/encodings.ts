@@ -1,9 +1,19 @@
 /** The forms in which the loop of a map stores a computed value (`map-plan.ts`). */
 
+import {
+  type Column,
+  columnOfDecimals,
+  columnOfFlags,
+  columnOfMixedDecimals,
+  type NumberColumn,
+} from "../../../../../api/batch.ts";
+import { noteFastPath } from "../../../../../base/fast-paths.ts";
 import type { Expression } from "../../../expressions/expression.ts";
 import { DATA, type ValueType } from "../../../expressions/value-type.ts";
 import { has } from "../../../expressions/walk.ts";
-import { defaultDecimalsOf, storeWithDefault } from "./default-decimals.ts";
+import { withNullsAt } from "../../batches/columns.ts";
+import type { Buffers } from "../../batches/gathered.ts";
+import { chosenDecimalsOf, storeDecimals } from "./chosen-decimals.ts";
 import { isLookup } from "./memos.ts";
 import type { ResultWriter } from "./result-writer.ts";
 
@@ -14,7 +24,8 @@ export const ENCODINGS = [
   "dictionary",
   "labels",
   "decimals",
-  "default decimals",
+  // The same, if the numbers among the operands have decimal places.
+  "fractions",
   "dates",
   "any",
   "integers",
@@ -30,29 +41,83 @@ export function encodingOf(
 ): Encoding {
   if (type.kind === "boolean" && !type.isNullable) return "flags";
   if (type.kind === "date" && writer.isTime(e)) return "times";
-  if (writer.scaleOf(e, mayCopy) !== undefined && misses === 0) return "decimals";
-  if (mayCopy && misses === 0 && defaultDecimalsOf(writer, e)) return "default decimals";
+  const areDecimals = () =>
+    (mayCopy || writer.scaleOf(e) !== undefined) && chosenDecimalsOf(writer, e) !== undefined;
+  if (misses === 0 && areDecimals()) return "decimals";
+  if (misses === 1 && writer.withFractions(areDecimals)) return "fractions";
   // What is looked up in a side mostly is one of a few strings.
   const mayBeLabel = type.kind === DATA.kind && (has(e, "scope") || isLookup(e));
   if (mayBeLabel && misses === 0) return "dictionary";
   if (type.kind !== "string") return mayCopy || isNewDate(e) ? "dates" : "any";
   const isBuilt = writer.isBuilt(e);
   const tried: Encoding[] = isBuilt ? ["texts"] : [];
-  if (!isBuilt || writer.isSubstring(e)) tried.unshift("dictionary");
+  if (!isBuilt || writer.mayRepeat(e)) tried.unshift("dictionary");
   if (writer.labelsOf(e)) tried.unshift("labels");
   return tried[misses] ?? "any";
 }
 
-/** Writes the code that stores the value as the result with this index. */
-export function store(writer: ResultWriter, e: Expression, encoding: Encoding, at: number): void {
+/** What the columns of the result are made of. */
+export interface Made {
+  readonly rows: Int32Array;
+  readonly buffers: Buffers;
+  /** A flattened column of the input; for an item's, at the rows that the loop has stored. */
+  copy(index: number, rows?: number): Column;
+  computed(at: number): Column;
+  integers(at: number): Int32Array;
+}
+
+export type Assemble = (made: Made) => Column;
+interface Target {
+  readonly encoding: Encoding;
+  /** The index of the result. */
+  readonly at: number;
+  /** Returns the index of a further one. */
+  readonly addIntegers: () => number;
+}
+
+/** Writes the code that stores the value. */
+export function stored(writer: ResultWriter, e: Expression, target: Target): Assemble {
+  const { encoding, at, addIntegers } = target;
+  const write = (): Assemble => {
+    if (encoding === "decimals") return storedDecimals(writer, e, target);
+    if (encoding === "fractions")
+      return writer.withFractions(() => storedDecimals(writer, e, target));
+    store(writer, e, encoding, at);
+    return (made) => made.computed(at);
+  };
+  if (!/^(times|texts|decimals|fractions)$/.test(encoding) || !writer.choosesNull(e))
+    return write();
+  const nulls = addIntegers();
+  const values = writer.markingNulls(`out${nulls}`, write);
+  return (made) => withNullsAt(values(made), columnOfFlags(made.integers(nulls)), made.rows);
+}
+
+function storedDecimals(
+  writer: ResultWriter,
+  e: Expression,
+  { at, addIntegers }: Target,
+): Assemble {
+  const { scale, isMixed } = chosenDecimalsOf(writer, e)!;
+  const own = isMixed ? addIntegers() : undefined;
+  storeDecimals(writer, e, {
+    result: `result${at}`,
+    out: `out${at}`,
+    scales: isMixed ? `out${own}` : undefined,
+  });
+  return (made) => {
+    const unscaled = made.computed(at) as NumberColumn;
+    if (own === undefined) return columnOfDecimals(unscaled, scale);
+    noteFastPath("mixed decimals", made.rows.length);
+    return columnOfMixedDecimals({ unscaled, scale, scales: made.integers(own) });
+  };
+}
+
+function store(writer: ResultWriter, e: Expression, encoding: Encoding, at: number): void {
   const [result, out, { place }] = [`result${at}`, `out${at}`, writer];
   if (encoding === "times") return writer.storeTime(e, out);
   if (encoding === "texts") return writer.storeText(e, result, out);
   if (encoding === "labels") return writer.storeLabels(e, result, out);
   if (encoding === "dictionary") return writer.storeCode(e, result, out);
-  if (encoding === "default decimals") return storeWithDefault(writer, e, result, out);
-  if (encoding === "decimals")
-    return void writer.line(`${out}[${place}] = ${writer.storedDigits(e, result)};`);
   const value = writer.value(e);
   if (encoding === "flags") writer.line(`${out}[${place}] = ${value} & 1;`);
   else {

@@ -103,11 +103,12 @@ export class OutcomeWriter extends ColumnWriter {
   }
 
   /** What `store` writes then stores `undefined` for null, and marks these rows in `out`. */
-  markingNulls(out: string, store: () => void): void {
+  markingNulls<T>(out: string, store: () => T): T {
     this.line(`${out}[${this.place}] = 0;`);
     this.nulls = out;
-    store();
+    const result = store();
     this.nulls = undefined;
+    return result;
   }
 
   /** Whether `storeTime` takes this date. */

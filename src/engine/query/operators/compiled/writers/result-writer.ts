@@ -1,12 +1,12 @@
 /**
  * The writer of a map's loop. It adds the code that stores a computed text as its code in a
- * dictionary (`runtime/result-dictionary.ts`).
+ * dictionary (`batches/result-dictionary.ts`).
  */
 
 import { constant, type Expression, operator } from "../../../expressions/expression.ts";
 import { isPrimitive } from "../../../expressions/value-type.ts";
 import { childrenOf, nodesOf } from "../../../expressions/walk.ts";
-import { PARTS_MAX } from "../runtime/result-dictionary.ts";
+import { PARTS_MAX } from "../../batches/result-dictionary.ts";
 import { isBySite } from "./spelt-records.ts";
 import { filteredBy, TextWriter } from "./text-writer.ts";
 

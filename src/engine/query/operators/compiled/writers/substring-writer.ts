@@ -11,6 +11,7 @@ import {
   type ExpressionOf,
   operator,
 } from "../../../expressions/expression.ts";
+import { TextBytes } from "../../batches/text-bytes.ts";
 import { RecentTexts } from "../../encoding/recent-texts.ts";
 import type { Slot } from "../layout.ts";
 import {
@@ -22,7 +23,6 @@ import {
   Range,
 } from "../substrings/cutters.ts";
 import { type Cut, Cuts } from "../substrings/find-cuts.ts";
-import { TextBytes } from "../substrings/text-bytes.ts";
 import type { Bound } from "./cell-writer.ts";
 import { ItemWriter } from "./item-writer.ts";
 import { type Dependency, dependenciesOf } from "./memos.ts";

@@ -19,20 +19,55 @@ export class TextWriter extends OutcomeWriter {
     return this.outcomes(whole).some((e) => {
       const slot = this.slot(e);
       if (slot) return slot.kind === "text" && slot.dictionary !== "small";
-      return this.isJoined(e) || this.#isJoinedList(e) || this.#isEdit(e);
+      return (
+        this.isJoined(e) ||
+        this.#isJoinedList(e) ||
+        this.#isEdit(e) ||
+        this.#formatOf(e) !== undefined
+      );
     });
   }
 
-  /** Whether it may be a part of a text. Mostly few of these differ. */
-  isSubstring(whole: Expression): boolean {
+  /** Whether it may be a part of a text, or one formatted value. Often few of these differ. */
+  mayRepeat(whole: Expression): boolean {
     return this.outcomes(whole).some(
-      (e) => this.isCut(e) || (e.kind === "call" && e.name === "slice"),
+      (e) =>
+        this.isCut(e) ||
+        (e.kind === "call" && e.name === "slice") ||
+        this.#formatOf(e) !== undefined,
     );
   }
 
   protected isJoined(e: Expression): boolean {
     if (e.kind !== "operator" || !/^[`+]$/.test(e.name) || this.hasMemo(e)) return false;
-    return this.type(e).kind === "string" && e.args.every((it) => isPrimitive(this.type(it)));
+    const isSpelt = (it: Expression) =>
+      isPrimitive(this.type(it)) || (e.name === "`" && this.scaleOf(it, true) !== undefined);
+    return this.type(e).kind === "string" && e.args.every(isSpelt);
+  }
+
+  /** For a formatted time, number or decimal: what writes the call of `ResultTexts`. */
+  #formatOf(e: Expression): (() => string) | undefined {
+    if (e.kind !== "call" || this.#isRemembered(e)) return undefined;
+    const [{ name }, [value, digits, more]] = [e, e.args];
+    if (!value || more) return undefined;
+    if (digits) {
+      const isFixed = name === "toFixed" && this.type(value).kind === "number";
+      return isFixed ? () => `addFixed(${this.numeric(value)}, ${this.value(digits)})` : undefined;
+    }
+    if (name === "toISOString" && this.hasTime(value))
+      return () => `addIsoTime(${this.time(value)})`;
+    return name === "String" || name === "toString" ? this.#decimalOf(value) : undefined;
+  }
+
+  #decimalOf(e: Expression): (() => string) | undefined {
+    return this.scaleOf(e, true) === undefined
+      ? undefined
+      : () => `addDecimal(${this.digitsAndScale(e)})`;
+  }
+
+  /** A memo of exact times is of no use once a dictionary is full. */
+  #isRemembered(e: Expression): boolean {
+    return Boolean(this.dependencies.get(e)?.key);
   }
 
   #isJoinedList(e: Expression): boolean {
@@ -44,7 +79,11 @@ export class TextWriter extends OutcomeWriter {
   }
 
   #isEdit(e: Expression): boolean {
-    if (e.kind !== "call" || !/^(to(Low|Upp)erCase|trim|slice)$/.test(e.name) || this.hasMemo(e))
+    if (
+      e.kind !== "call" ||
+      !/^(to(Low|Upp)erCase|trim|slice)$/.test(e.name) ||
+      this.#isRemembered(e)
+    )
       return false;
     const [text, ...rest] = e.args;
     const areIntegers = rest.every((it) => it.kind === "constant" && Number.isInteger(it.value));
@@ -87,7 +126,13 @@ export class TextWriter extends OutcomeWriter {
       if (isConstant(e, "")) return;
       // Within a text, null is spelt out or fails.
       this.nulls = undefined;
-      if (this.isJoined(e)) for (const part of childrenOf(e)) this.#append(part, "part", names);
+      const format = this.#formatOf(e) ?? (role === "part" ? this.#decimalOf(e) : undefined);
+      if (format)
+        this.block(`if (!${texts}.${format()})`, this.newName(), () =>
+          this.line(`${texts}.addValue(${this.value(e)});`),
+        );
+      else if (this.isJoined(e))
+        for (const part of childrenOf(e)) this.#append(part, "part", names);
       else if (e.kind === "call" && this.#isJoinedList(e))
         this.#appendList(e.args[0]!, e.args[1]!, names);
       else if (e.kind === "call" && !this.isCut(e) && this.#isEdit(e)) {

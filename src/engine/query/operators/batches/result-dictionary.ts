@@ -3,12 +3,12 @@
  * later expressions then work on codes.
  */
 
-import { BATCH_ROWS_MAX, type Column, type TextColumn } from "../../../../../api/batch.ts";
-import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
-import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
-import { KeyTable } from "../../../../../base/bytes/key-table.ts";
-import { interned } from "../../../../../base/compiled.ts";
-import type { TextBytes } from "../substrings/text-bytes.ts";
+import { BATCH_ROWS_MAX, type Column, type TextColumn } from "../../../../api/batch.ts";
+import { isWellFormed } from "../../../../api/codec/wtf8.ts";
+import { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { KeyTable } from "../../../../base/bytes/key-table.ts";
+import { interned } from "../../../../base/compiled.ts";
+import type { TextBytes } from "./text-bytes.ts";
 
 const CHARS_MAX = 64;
 /** More of them are copied faster than they are looked up. */

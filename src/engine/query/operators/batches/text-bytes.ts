@@ -1,7 +1,7 @@
 /** The UTF-8 bytes of a text column, for as long as they do not change. */
 
-import { readWtf8 } from "../../../../../api/codec/wtf8.ts";
-import { viewOf } from "../../../../../base/bytes/byte-views.ts";
+import { readWtf8 } from "../../../../api/codec/wtf8.ts";
+import { viewOf } from "../../../../base/bytes/byte-views.ts";
 
 const HIGH_BITS = 0x80808080 | 0;
 /** A call of the decoder costs as much as many slices. A slice keeps its window in memory. */

@@ -69,8 +69,8 @@ export interface LineParser {
   /** The value of a text that is valid JSON. */
   readonly parse: (text: string) => unknown;
   readonly inFolder?: InFolder;
-  /** For declared columns: those that `ITEMS` or `LENGTH` marks. */
-  readonly lists?: LookedAt | undefined;
+  /** For declared columns: the parts of their values that are read. */
+  readonly inner?: LookedAt | undefined;
   /** Set if the columns are only some of the records' properties, as JSON has them. */
   readonly whole?: Whole;
 }
@@ -219,7 +219,7 @@ export class JsonBatches {
   #columnOf(range: CellRange, { name, kind, timeZone }: WantedProperty): Column | undefined {
     const batched = this.#batched!;
     if (kind === "bigint" || kind === "int64") return batched.bigintsOf(range);
-    if (kind in CELLS_OF) return batched.columnOf(range, name, this.#parser.lists?.get(name));
+    if (kind in CELLS_OF) return batched.columnOf(range, name, this.#parser.inner?.get(name));
     const column = batched.exactOf(range, kind);
     if (timeZone === undefined || !isInstant(kind)) return column;
     const isPlaced =

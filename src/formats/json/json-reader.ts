@@ -95,12 +95,12 @@ export class JsonReader implements RecordReader<Position, unknown> {
   }
 
   #newBatches(): JsonBatches {
-    const [{ text, columns, lookedAt, lists }, seen] = [this.#settings, this.#finder?.names];
+    const [{ text, columns, lookedAt, inner }, seen] = [this.#settings, this.#finder?.names];
     const parse = (json: string): unknown =>
       LONG_DIGITS.test(json) ? this.#parseExactly(json, false) : JSON.parse(json);
     const parser = lookedAt
       ? { parse, whole: { lookedAt, recordAt: this.#recordAt, seen } }
-      : { parse, inFolder: this.#inFolder, lists };
+      : { parse, inFolder: this.#inFolder, inner };
     const read = columns?.hasOthers === false ? columns : anyColumns(seen ?? lookedAt);
     return new JsonBatches(read, text.lineBytesMax, parser);
   }

@@ -15,8 +15,8 @@ export interface JsonSettings {
   readonly columns?: JsonColumns | undefined;
   /** For whole values: the properties that batches have as columns. Without it there are none. */
   readonly lookedAt?: LookedAt | undefined;
-  /** Of `columns`: those that `ITEMS` or `LENGTH` marks. */
-  readonly lists?: LookedAt | undefined;
+  /** Of `columns`: the parts of their values that are read. */
+  readonly inner?: LookedAt | undefined;
   readonly integers: (typeof BIG_INTEGERS)[number];
   /** Undefined if all files are NDJSON. */
   readonly finder: LayoutFinder | undefined;

@@ -5,7 +5,7 @@
  */
 
 import { checkArity } from "../../api/arity.ts";
-import { ITEMS, LENGTH, type LookedAt } from "../../api/batch.ts";
+import type { LookedAt } from "../../api/batch.ts";
 import { byteCount, checkNames, flag, oneOf, timeZoneOption } from "../../api/format-options.ts";
 import type { InputFile, InputFormat, Position } from "../../api/input.ts";
 import type { Schema } from "../../api/params.ts";
@@ -162,7 +162,7 @@ export function ndjson(
   const formatOf = (
     read: JsonColumns | undefined,
     lookedAt?: LookedAt,
-    lists?: LookedAt,
+    inner?: LookedAt,
   ): InputFormat<Position, unknown> => ({
     name: schema === undefined ? "ndjson()" : "ndjson(schema)",
     mayGrow: () => true,
@@ -189,10 +189,8 @@ export function ndjson(
     }),
     ...(columns?.hasOthers === false && {
       columns: typesOf(columns.wanted),
-      only(fields, inner = new Map()) {
-        const lists = new Map([...inner].filter(([, it]) => it === ITEMS || it === LENGTH));
-        return formatOf(new JsonColumns(options.columns, fields, options), undefined, lists);
-      },
+      only: (fields, inner) =>
+        formatOf(new JsonColumns(options.columns, fields, options), undefined, inner),
       folderValue: (file, field) => certainValue(file, () => folderValueOf(file, field, columns)),
     }),
     // The kernel would not find the integer that is too big in a line that nobody parses.
@@ -211,7 +209,7 @@ export function ndjson(
     open: (split) =>
       new JsonReader(
         split,
-        { schema, lookedAt, lists, columns: read, integers, finder, text },
+        { schema, lookedAt, inner, columns: read, integers, finder, text },
         READING,
       ),
   });

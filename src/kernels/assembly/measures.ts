@@ -12,29 +12,12 @@
 
 import { copyBytes } from "./parts/copy-bytes";
 import { ADDEND_MAX, addTo, DIGITS } from "./parts/exact-sum";
-import {
-  KEY_DATE,
-  KEY_FALSE,
-  KEY_MISSING,
-  writeBigintKey,
-  writeNumberKey,
-  writeTextKey,
-} from "./parts/keys";
+import { writeKey, writeObjectKey } from "./parts/group-keys";
 import { pinned } from "./parts/pinned";
-import {
-  DATE,
-  FALSE,
-  INT64,
-  isNumber,
-  NULL,
-  numberAt,
-  numberBytes,
-  SHORT_TEXT,
-  SMALL_NUMBERS,
-  TEXT,
-  TRUE,
-  writeNumber,
-} from "./parts/values";
+import { DATE, SMALL_NUMBERS, writeNumber } from "./parts/values";
+
+// They stay functions, which keep their variables in registers.
+export { writeKey, writeObjectKey, writeOtherPart } from "./parts/group-keys";
 
 const SQUARES_BYTES: usize = 40;
 const SPLITTER: f64 = 134217729; // 2^27 + 1, which splits a double into halves (Dekker, 1971).
@@ -155,67 +138,6 @@ function addSquare(state: usize, first: usize, value: f64, rests: usize): usize 
   return rest === 0 ? rests : addRest(rests, state, rest);
 }
 
-/** The address after the value that `readNumber` has read. */
-let after: usize = 0;
-
-function readNumber(at: usize): f64 {
-  after = at + inline.always(numberBytes(at));
-  return inline.always(numberAt(at));
-}
-
-/** Writes the value at `after` as a key, and moves past it. Returns 0 if it has other values. */
-export function writeKeyPart(end: usize): usize {
-  const tag = load<u8>(after) as i32;
-  if (tag === SHORT_TEXT || tag === TEXT) {
-    const text = after + (tag === TEXT ? 5 : 2);
-    const length = tag === TEXT ? load<u32>(after, 1) : (load<u8>(after, 1) as u32);
-    after = text + length;
-    return writeTextKey(end, text, length);
-  }
-  if (isNumber(tag)) return writeNumberKey(end, readNumber(after));
-  if (tag === DATE) {
-    store<u8>(end, KEY_DATE);
-    return writeNumberKey(end + 1, readNumber(after + 1));
-  }
-  if (tag === INT64) {
-    after += 9;
-    return writeBigintKey(end, load<i64>(after - 8));
-  }
-  if (tag > TRUE) return 0;
-  store<u8>(end, tag <= NULL ? KEY_MISSING : KEY_FALSE + tag - FALSE);
-  after++;
-  return end + 1;
-}
-
-/** Writes the values in [from, to) as a key. Returns its end; 0 if a value has other values. */
-export function writeKey(from: usize, to: usize, start: usize): usize {
-  let end = start;
-  for (after = from; after < to && end !== 0; ) end = writeKeyPart(end);
-  return end;
-}
-
-/**
- * As `writeKey`, for one object without a missing field. `object` says how its shape is written:
- *
- *     [2 bytes of the shape][fields][first byte][length of the last bytes]
- *     [for each field of the key, its index in the object][the last bytes]
- */
-export function writeObjectKey(from: usize, object: usize, start: usize): usize {
-  if (load<u16>(from) !== load<u16>(object)) return 0;
-  const last = object + 5 + load<u8>(object, 2);
-  store<u8>(start, load<u8>(object, 3));
-  let end = start + 1;
-  for (let field = object + 5; field < last; field++) {
-    after = from + 2;
-    // The fields before it are written too, and then overwritten.
-    for (let left = load<u8>(field) as i32; left > 0; left--) if (writeKeyPart(end) === 0) return 0;
-    if ((load<u8>(after) as i32) <= NULL) return 0;
-    end = writeKeyPart(end);
-    if (end === 0) return 0;
-  }
-  return copyBytes(last, load<u8>(object, 4), end);
-}
-
 /** The steps of a plan. A number above these stands for a sum of so many doubles. */
 const LAST_STEP = 0;
 /** The step -1 is that of a chosen number. */
@@ -259,7 +181,7 @@ export function writeStates(states: usize, plan: usize, written: usize, start: u
       const value = load<f64>(states);
       if (step < 0) store<u8>(end++, i32(!Number.isNaN(value)));
       if (step === CHOSEN_DATE_STEP && !Number.isNaN(value)) store<u8>(end++, DATE);
-      if (!Number.isNaN(value)) end = writeNumber(end, value);
+      if (!Number.isNaN(value)) end = inline.always(writeNumber(end, value));
       states += 8;
       continue;
     }
@@ -267,7 +189,7 @@ export function writeStates(states: usize, plan: usize, written: usize, start: u
     store<u8>(parts, SMALL_NUMBERS);
     for (const stop = states + (step << 3); states < stop; states += 8) {
       if (load<f64>(states) === 0) continue;
-      end = writeNumber(end, load<f64>(states));
+      end = inline.always(writeNumber(end, load<f64>(states)));
       store<u8>(parts, load<u8>(parts) + 1);
     }
   }
@@ -306,7 +228,8 @@ export function writeRecords(
     const own = copied ? load<u32>(copied + (written << 2)) : 0;
     const ownBytes = copied ? load<u32>(copied + (written << 2), 4) - own : 0;
     if (out + ownBytes + 8 * length + 2 * statesBytes + 320 > limit) break;
-    const group = copyBytes(heads, keyHeadBytes, out);
+    const group = out + keyHeadBytes;
+    v128.store(out, v128.load(heads));
     const groupEnd = object
       ? writeObjectKey(key, object, group)
       : writeKey(key, key + length, group);
@@ -316,7 +239,8 @@ export function writeRecords(
     store<u32>(border, out);
     store<u32>(border + 4 * rowsMax, groupEnd);
     store<u32>(border + 8 * rowsMax, groupEnd + 1);
-    out = copyBytes(key, length, copyBytes(heads + 16, valueHeadBytes, groupEnd + 1));
+    v128.store(groupEnd, v128.load(heads, 16), 1);
+    out = inline.always(copyBytes(key, length, groupEnd + 1 + valueHeadBytes));
     out = writeStates(stopped + 8, plan, own, out);
     if (out === 0) break;
     store<u32>(border + 12 * rowsMax, out);

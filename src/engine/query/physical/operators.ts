@@ -82,6 +82,8 @@ export interface NamedSide {
 /** The first values of `Picked` are those of the key: its fields, or one object of a function. */
 export interface Grouping {
   readonly names: readonly string[] | undefined;
+  /** The fields that the key's function is expected to give; see `writeRecordKey`. */
+  readonly expected?: ReadonlySet<string> | undefined;
   readonly site: Site;
 }
 

@@ -96,3 +96,8 @@ export function writeTextKey(at: usize, from: usize, length: usize): usize {
   store<u8>(end, 0);
   return end + 1;
 }
+
+/** As `writeNumberKey`, without a detour through a double. */
+export function writeIntegerKey(at: usize, value: i32): usize {
+  return inline.always(writeWhole(at, ((value as i64) << 2) + WHOLE));
+}

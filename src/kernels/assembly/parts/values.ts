@@ -17,6 +17,7 @@ export const TEXT = 8;
 export const INT64 = 9;
 export const DATE = 11;
 const FINE_DATE = 19;
+export const DECIMAL = 23;
 export const SMALL_NUMBERS = 0x40;
 export const SHAPES = 0x80;
 
@@ -57,12 +58,17 @@ export function isNumber(tag: i32): bool {
 export function numberAt(at: usize): f64 {
   const tag = load<u8>(at) as i32;
   if (tag === DOUBLE) return load<f64>(at, 1);
+  return inline.always(integerAt(at, tag)) as f64;
+}
+
+/** For the tag of any number but a double. */
+export function integerAt(at: usize, tag: i32): i32 {
   const bits = load<i32>(at, 1);
   return select(
     tag - SMALL_NUMBERS,
     select(bits, bits & 0xffff, tag === INT32),
     tag >= SMALL_NUMBERS,
-  ) as f64;
+  );
 }
 
 export function numberBytes(at: usize): u32 {

@@ -7,6 +7,7 @@
 import { ByteViews } from "../../../../base/bytes/byte-views.ts";
 import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { copyBytes } from "../../../../base/bytes/copy-bytes.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { code } from "../../../../kernels/generated/measures.ts";
 import { ENTRY_HEAD_BYTES, type GroupTable } from "../../../../kernels/group-table.ts";
 import {
@@ -22,9 +23,10 @@ import {
 import type { Accumulator, StateWriter } from "../../aggregates/aggregate.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import type { RowBytes } from "../batches/row-bytes.ts";
-import { objectKeyOf, writeKey } from "../encoding/keys.ts";
+import { objectKeyOf } from "../encoding/keys.ts";
 import { RecordDecoder } from "../encoding/record-decoder.ts";
 import { SHAPES } from "../encoding/record-format.ts";
+import { writeKeyValue } from "../groups/groups.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { sendGroup, stateWriterOf } from "./accumulators.ts";
 import { WRITTEN_STEP } from "./state-layout.ts";
@@ -53,6 +55,7 @@ interface Functions {
 const HEADS = CONSTANTS;
 const PLAN = CONSTANTS + 32;
 const OBJECT = CONSTANTS + 8192;
+const OBJECT_FIELDS_MAX = 64;
 /** Where the staged states of each entry begin, and where the last ones end. */
 const STAGED_STARTS = RESTS;
 
@@ -125,8 +128,14 @@ export class StateSender {
     if (operator.grouping === undefined) return undefined;
     const key = this.#keyStart(table.first);
     const names = this.#decoder.shapes[bytes.readUInt16BE(key) - (SHAPES << 8)];
-    const { before, sorted, after } = objectKeyOf(names ?? []);
-    if (names === undefined || after.length > 255) return undefined;
+    if (names === undefined || names.length > OBJECT_FIELDS_MAX) return undefined;
+    const { expected } = operator.grouping;
+    const { before, sorted, after } = expected
+      ? { before: [0], sorted: [...expected], after: [] }
+      : objectKeyOf(names);
+    const areAll = sorted.length === names.length && sorted.every((it) => names.includes(it));
+    if (!areAll || after.length > 255) return undefined;
+    if (expected) noteFastPath("record keys", table.count);
     const head = [bytes[key]!, bytes[key + 1]!, names.length, before[0]!, after.length];
     bytes.set([...head, ...sorted.map((name) => names.indexOf(name)), ...after], OBJECT);
     return OBJECT;
@@ -148,7 +157,8 @@ export class StateSender {
   writeKey(to: ByteWriter, entry: number): void {
     const [{ rows, operator }, reader] = [this.#parts, this.#reader];
     reader.reset(rows.bytes, this.#keyStart(entry), this.#keyEnd(entry));
-    while (reader.position < reader.end) writeKey(to, this.#decoder.read(reader), operator.site);
+    while (reader.position < reader.end)
+      writeKeyValue(to, this.#decoder.read(reader), operator.grouping!);
   }
 
   #keyStart(entry: number): number {

@@ -12,7 +12,7 @@ import type { Grouping, OperatorOf, Picked } from "../../physical/operators.ts";
 import { sentProjection } from "../../physical/projections.ts";
 import { fieldsOf } from "../batches/columns.ts";
 import { keyParts, valueParts } from "../batches/row-parts.ts";
-import { writeKey } from "../encoding/keys.ts";
+import { writeKey, writeRecordKey } from "../encoding/keys.ts";
 import { RecordCopier } from "../encoding/record-decoder.ts";
 import { isPlainObject } from "../encoding/record-format.ts";
 import { type FlowTask, makerOf, refusedAt, type Sink } from "../flow-task.ts";
@@ -28,12 +28,20 @@ import { Projector } from "../vectors/projector.ts";
 /** Appends the key of a row's group. */
 export function writeGroupKey(
   key: ByteWriter,
-  { names, site }: Grouping,
+  grouping: Grouping,
   { values }: Picked,
   row: unknown,
 ): void {
-  if (names === undefined) return writeKey(key, checkGroupKey(values[0]!(row), site), site);
+  const { names, site } = grouping;
+  if (names === undefined)
+    return writeKeyValue(key, checkGroupKey(values[0]!(row), site), grouping);
   for (let i = 0; i < names.length; i++) writeKey(key, values[i]!(row), site);
+}
+
+/** Appends a field of the key, or the object that its function has returned. */
+export function writeKeyValue(key: ByteWriter, value: unknown, { expected, site }: Grouping): void {
+  if (expected) writeRecordKey(key, value, expected, site);
+  else writeKey(key, value, site);
 }
 
 /** The columns of the key among those that are picked; undefined if a function gave no objects. */

@@ -28,7 +28,7 @@ export interface Casts {
   /** For each picked value, on each side of a join. */
   readonly values: readonly (Cast | null)[];
   readonly measures?: readonly Typing[];
-  /** Those of a `distinct`. */
+  /** Those of the records of a `distinct`, or of the objects that an aggregate is grouped by. */
   readonly names?: readonly string[];
 }
 
@@ -39,12 +39,19 @@ export interface Casts {
  */
 export function castsOf(operator: Operator, schemas: Schemas, isFinal: boolean): Casts | undefined {
   if (!("picked" in operator)) return undefined;
-  if (operator.kind === "distinct") return expectedNames(operator, schemas.of(operator));
+  if (operator.kind === "distinct") {
+    const { values, record } = operator.picked;
+    const names = values[0] === record ? expectedNames(schemas.of(operator)) : undefined;
+    return names && { values: [], names };
+  }
   const [types = [], others = []] = [operator.picked].flat().map(({ fields }, port) => {
     const row = schemas.of(operator.parents[port]!);
     return fields.map((name) => (name === undefined ? UNKNOWN : memberOf(row, name)));
   });
-  if (operator.kind === "aggregate") return measureCasts(operator, types, isFinal);
+  if (operator.kind === "aggregate") {
+    const names = operator.grouping && !operator.grouping.names && expectedNames(types[0]!);
+    return { ...measureCasts(operator, types, isFinal), ...(names && { names }) };
+  }
   if (operator.kind === "window") {
     const casts = measureCasts(operator, types, false);
     const end = types.length - operator.measures.length;
@@ -63,11 +70,10 @@ export function castsOf(operator: Operator, schemas: Schemas, isFinal: boolean):
   return values.some(Boolean) ? { values } : undefined;
 }
 
-function expectedNames({ picked }: OperatorOf<"distinct">, type: DataType): Casts | undefined {
+function expectedNames(type: DataType): string[] | undefined {
   const isKnown =
     type.kind === "struct" && !type.isOpen && !type.isTentative && type.fields.length > 0;
-  if (!isKnown || picked.values[0] !== picked.record) return undefined;
-  return { values: [], names: type.fields.map(({ name }) => name).sort() };
+  return isKnown ? type.fields.map(({ name }) => name).sort() : undefined;
 }
 
 /** The last part of the key is compared with both bounds of a range, so they are cast alike. */
@@ -166,7 +172,8 @@ export function withCasts(operator: Operator, { values: casts, measures, names }
   if (!("measures" in operator))
     return "picked" in operator ? { ...operator, picked: cast(operator.picked) } : operator;
   const typed = operator.measures.map((measure, index) => ({ ...measure, ...measures?.[index] }));
-  return { ...operator, picked: cast(operator.picked), measures: typed };
+  const grouping = names ? { ...operator.grouping!, expected: new Set(names) } : operator.grouping;
+  return { ...operator, picked: cast(operator.picked), grouping, measures: typed };
 }
 
 /** A value of another type passes unchanged, since a cast may rest on a tentative type. */

@@ -19,6 +19,8 @@ export const PARTS_MAX = 3;
 /** The parts of a text are remembered after its template, and before its code. */
 const NOTED = 2 + PARTS_MAX;
 
+export const NOTED_PERIODS = 16_384;
+
 export class ResultDictionary {
   readonly codes: Int32Array = new Int32Array(BATCH_ROWS_MAX);
   /** Set once a value did not fit. */
@@ -30,6 +32,7 @@ export class ResultDictionary {
   /** A cache of the short ones: three words of the bytes, and one of the code and the length. */
   #short: Int32Array | undefined;
   readonly #byEntry = new WeakMap<Int32Array, Map<object, Int32Array>>();
+  readonly #byPeriod = new WeakMap<object, Float64Array>();
   readonly #lastTexts: unknown[];
   readonly #lastCodes: Int32Array;
   #lastParts: unknown[] | undefined;
@@ -96,6 +99,13 @@ export class ResultDictionary {
     const tables = this.#byEntry.get(places)!;
     if (!tables.has(outcome)) tables.set(outcome, new Int32Array(places.length / 2));
     return tables.get(outcome)!;
+  }
+
+  /** The same for a text that follows from a day or another period: pairs of that and its code. */
+  codesByPeriod(outcome: object): Float64Array {
+    if (!this.#byPeriod.has(outcome))
+      this.#byPeriod.set(outcome, new Float64Array(2 * NOTED_PERIODS).fill(Number.NaN));
+    return this.#byPeriod.get(outcome)!;
   }
 
   /** As `codeOf` without hashing, for a text that mostly follows from `key`. */

@@ -6,7 +6,7 @@
 import { constant, type Expression, operator } from "../../../expressions/expression.ts";
 import { isPrimitive } from "../../../expressions/value-type.ts";
 import { childrenOf, nodesOf } from "../../../expressions/walk.ts";
-import { PARTS_MAX } from "../../batches/result-dictionary.ts";
+import { NOTED_PERIODS, PARTS_MAX } from "../../batches/result-dictionary.ts";
 import { isBySite } from "./spelt-records.ts";
 import { filteredBy, TextWriter } from "./text-writer.ts";
 
@@ -26,6 +26,9 @@ export class ResultWriter extends TextWriter {
       }
       const column = this.#dictionaryOf(e);
       if (column !== undefined) return this.#storeByEntry(e, column, dictionary, out);
+      const period = this.dependencies.get(e)?.key;
+      if (period && period !== "entry" && !nodesOf(e).some(isBySite))
+        return this.#storeByPeriod(e, dictionary, out);
       if (e !== whole && this.labelsOf(e)) return this.storeLabels(e, dictionary, out);
       const value = this.value(e);
       if (e.kind === "constant") {
@@ -63,6 +66,17 @@ export class ResultWriter extends TextWriter {
       this.line(`${noted} = ${dictionary}.codeOf(${this.value(e)}) + 1;`),
     );
     this.line(`${out}[${this.place}] = ${noted} - 1;`);
+  }
+
+  #storeByPeriod(e: Expression, dictionary: string, out: string): void {
+    const [table, period] = [this.newName(), this.keyOf(e)];
+    this.lasting.push(`const ${table} = ${dictionary}.codesByPeriod(${this.constant({})});`);
+    const at = this.shared(`(${period} & ${NOTED_PERIODS - 1}) << 1`);
+    this.block(`if (${table}[${at}] !== ${period})`, this.newName(), () => {
+      this.line(`${table}[${at} + 1] = ${dictionary}.codeOf(${this.value(e)});`);
+      this.line(`${table}[${at}] = ${period};`);
+    });
+    this.line(`${out}[${this.place}] = ${table}[${at} + 1];`);
   }
 
   /** The number by which a constant is looked up, as in `NAMES[hour]`. */

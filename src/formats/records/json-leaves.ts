@@ -16,7 +16,7 @@ export class JsonLeaves {
   }
 
   add(column: Column): void {
-    if (allFieldsOf(column)?.present || !this.addRecords(column)) this.#addCell(column);
+    if (allFieldsOf(column)?.present || !this.addRecords(column)) this.addCell(column);
   }
 
   /** For records that all rows have. False if it has added nothing. */
@@ -48,9 +48,9 @@ export class JsonLeaves {
       const column = some.columns[some.names.indexOf(name)]!;
       const mayLack = own.some((shape) => !shape.includes(name));
       if (mayLack)
-        this.#addCell({ kind: "skip", codes: shapes.codes, lacks: lacking(shapes.all, name) });
+        this.addCell({ kind: "skip", codes: shapes.codes, lacks: lacking(shapes.all, name) });
       this.#write(`${index === 0 ? "{" : ","}${JSON.stringify(name)}:`);
-      if (mayLack) this.#addCell(column);
+      if (mayLack) this.addCell(column);
       else this.add(column);
     }
     this.#write("}");
@@ -58,7 +58,7 @@ export class JsonLeaves {
     return true;
   }
 
-  #addCell(cell: LineCell): void {
+  addCell(cell: LineCell): void {
     this.cells.push(cell);
     this.texts.push("");
   }

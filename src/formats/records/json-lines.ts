@@ -25,6 +25,7 @@ const NULL = "null";
 
 export class JsonLines {
   readonly #write: LineStyle["write"];
+  readonly #end: string;
   #known: { readonly frame: string; readonly lines: BatchLines } | undefined;
   /** By the index of a cell. */
   readonly #inner: JsonLines[] = [];
@@ -32,7 +33,9 @@ export class JsonLines {
   #rows: Int32Array | undefined;
   #lines: ByteWriter | undefined;
 
-  constructor(write: LineStyle["write"]) {
+  /** `end` follows each line. */
+  constructor(write: LineStyle["write"], end = "\n") {
+    this.#end = end;
     this.#write = write;
   }
 
@@ -47,7 +50,7 @@ export class JsonLines {
     const frame = texts.join("\n");
     if (this.#known?.frame !== frame) {
       const fields = cells.map((_, at) => [String(at), texts[at]!] as const);
-      const style = { fields, end: `${texts.at(-1)}\n`, separator: -1, missing: NULL };
+      const style = { fields, end: texts.at(-1) + this.#end, separator: -1, missing: NULL };
       this.#known = { frame, lines: new BatchLines({ ...style, write: this.#write }) };
     }
     const written = cells.map((cell, at): LineCell => {

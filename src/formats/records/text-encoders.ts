@@ -1,12 +1,13 @@
 /** The formats of a dataset that are lines of text: CSV, NDJSON, JSON and text itself. */
 
-import { type Batch, NO_COLUMN } from "../../api/batch.ts";
+import { type Batch, NO_COLUMN, type TextColumn } from "../../api/batch.ts";
 import { type CsvStyle, csvDialect } from "../../api/csv-style.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { writePlainNumber } from "../../base/bytes/number-text.ts";
 import { cellSpeller } from "../csv/write/csv-cell.ts";
 import { writeJsonCell, writePlainText } from "../csv/write/plain-cells.ts";
 import { JSON_FRAME } from "../json/json-output.ts";
+import { encodedColumn } from "../rows/encoded-column.ts";
 import { rowValues } from "../rows/make-row.ts";
 import type { Cell } from "../rows/table.ts";
 import { BatchLines } from "./batch-lines.ts";
@@ -26,20 +27,24 @@ function lineEncoder(encode: (record: unknown) => string): RecordEncoder<string>
 export function ndjsonEncoder(without: readonly string[]): RecordEncoder<string> {
   const json = jsonWithout(without);
   const lines = new JsonLines(writeJson);
-  const appendBatch = (part: ByteWriter, batch: Batch, room: BatchRoom): boolean => {
-    const { rows, recordAt } = batch;
-    const leaves = new JsonLeaves(rows);
-    if (recordAt === undefined) leaves.addFields(batch);
-    else leaves.add({ kind: "values", at: recordAt });
-    return lines.append(part, leaves, rows, room);
-  };
+  const appendBatch = (part: ByteWriter, batch: Batch, room: BatchRoom): boolean =>
+    lines.append(part, leavesOf(batch), batch.rows, room);
   return {
     encode: (record) => `${json(record)}\n`,
     open: () => ({ append: appendText, appendBatch, takesRecordAt: true }),
   };
 }
 
+function leavesOf(batch: Batch, before?: TextColumn): JsonLeaves {
+  const leaves = new JsonLeaves(batch.rows);
+  if (before) leaves.addCell({ kind: "written", texts: before });
+  if (batch.recordAt === undefined) leaves.addFields(batch);
+  else leaves.add({ kind: "values", at: batch.recordAt });
+  return leaves;
+}
+
 export function jsonEncoder(without: readonly string[]): RecordEncoder<string> {
+  const lines = new JsonLines(writeJson, "");
   return {
     frame: JSON_FRAME,
     encode: jsonWithout(without),
@@ -50,6 +55,16 @@ export function jsonEncoder(without: readonly string[]): RecordEncoder<string> {
           part.writeText(lineStart + text);
           lineStart = ",\n";
         },
+        appendBatch(part, batch, room) {
+          const { rows } = batch;
+          const starts = encodedColumn(rows, (to, row) =>
+            to.writeText(row === rows[0] ? lineStart : ",\n"),
+          );
+          if (!lines.append(part, leavesOf(batch, starts), rows, room)) return false;
+          lineStart = ",\n";
+          return true;
+        },
+        takesRecordAt: true,
       };
     },
   };

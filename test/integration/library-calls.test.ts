@@ -1,0 +1,64 @@
+/** A function that calls a library leaves the operators around it their batches. */
+
+import { expect, test } from "vitest";
+import type { FastPath } from "../../src/base/fast-paths.ts";
+import { onFastPath } from "../support/fast-paths.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+const ROWS = 3000;
+const OPTIONS = { inline: true, slots: 1, mapTasks: 1, maxAttempts: 1 };
+const lines = Array.from({ length: ROWS }, (_, id) => `${id},a${id}.e${id % 3},${id % 70}.25\n`);
+
+function folderFor(query: string): RunFolder {
+  const job = `import { extname } from "node:path";
+import { csv, from } from "sheaf";
+const rows = from(csv({ columns: { id: "int", file: "string", price: "decimal(9,2)" } }));
+let calls = 0;
+export default ${query};`;
+  return new RunFolder({ in: `id,file,price\n${lines.join("")}`, "job.ts": job });
+}
+
+function counted(path: FastPath) {
+  const count = { rows: 0 };
+  onFastPath(path, (rows) => {
+    count.rows += rows;
+  });
+  return count;
+}
+
+test.each([
+  'rows.map((r) => ({ ...r, type: extname(r.file) })).filter((r) => r.type === ".e1" && r.id < 5)',
+  'rows.filter((r) => extname(r.file) === ".e1").filter((r) => r.id < 5)',
+])("later functions are compiled in %s", async (query) => {
+  using folder = folderFor(`${query}.select("id").write({ format: "csv" })`);
+  const compiled = counted("compiled loop");
+  expect((await folder.run(OPTIONS)).text).toBe("id\n1\n4\n");
+  expect(compiled.rows).toBeGreaterThan(ROWS / 4);
+});
+
+test("a later function that reads its state still takes turns with it", async () => {
+  using folder = folderFor(
+    `rows.map((r) => ({ id: r.id, n: ++calls })).filter((r) => r.n !== calls).write({ format: "ndjson" })`,
+  );
+  expect((await folder.run(OPTIONS)).text).toBe("");
+});
+
+test.each(["csv", "json", "parquet"])("its records reach %s as batches", async (format) => {
+  using folder = folderFor(
+    `rows.flatMap((r) => [{ ...r, tags: [extname(r.file), '"'].slice(r.id % 3), at: r.id % 2 ? { day: new Date(r.id) } : null }])
+      .write({ format: "${format}" })`,
+  );
+  // A task that may skip a record collects none.
+  const { parts } = await folder.run({ slots: 1, mapTasks: 1, skipBadRecords: 1 });
+  const collected = counted("collected in loops");
+  expect((await folder.run(OPTIONS)).parts).toEqual(parts);
+  expect(collected.rows).toBeGreaterThan(0.9 * ROWS);
+});
+
+test("a collected value that the output refuses is named with its record", async () => {
+  using folder = folderFor(
+    `rows.flatMap((r) => [{ n: r.id === 2000 ? 1.5 : extname(r.file).length }])
+      .write({ format: "parquet", columns: { n: "int32" } })`,
+  );
+  expect((await folder.fail(OPTIONS)).error.message).toContain("2000,a2000.e2");
+});

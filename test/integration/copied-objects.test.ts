@@ -263,7 +263,7 @@ const QUERIES: [name: string, FastPath, times: number, (rows: Invoices) => unkno
   ],
   [
     "sums of decimals, of one scale or of two",
-    "computed decimals",
+    "merged digits",
     0.4,
     (rows) =>
       rows

@@ -14,7 +14,7 @@ import { copyBytes } from "./parts/copy-bytes";
 import { ADDEND_MAX, addTo, DIGITS } from "./parts/exact-sum";
 import { writeKey, writeObjectKey } from "./parts/group-keys";
 import { pinned } from "./parts/pinned";
-import { DATE, SMALL_NUMBERS, writeNumber } from "./parts/values";
+import { DATE, DECIMAL, INT64, powerOfTen, SMALL_NUMBERS, writeNumber } from "./parts/values";
 
 // They stay functions, which keep their variables in registers.
 export { writeKey, writeObjectKey, writeOtherPart } from "./parts/group-keys";
@@ -148,6 +148,26 @@ const COUNT_STEP = 1;
 const WRITTEN_STEP = -16;
 /** This step, plus a scale, writes the count and the sum of decimals or bigints as digits. */
 const DIGITS_STEP = 16;
+/** Likewise for a chosen decimal or bigint, and for a sum whose count has a `SCALE_RANK`. */
+const CHOSEN_DIGITS_STEP = 48;
+const MIXED_DIGITS_STEP = 80;
+const SCALE_RANK: f64 = 35184372088832;
+
+function writeChosenDigits(at: usize, digits: f64, scale: i32): usize {
+  store<u8>(at++, i32(!Number.isNaN(digits)));
+  if (Number.isNaN(digits)) return at;
+  if (scale >= 0) store<u8>(at++, DECIMAL);
+  store<u8>(at, INT64);
+  store<i64>(at, digits as i64, 1);
+  store<u8>(at, SMALL_NUMBERS + scale, 9);
+  return at + 9 + usize(scale >= 0);
+}
+
+function writeMixedDigits(at: usize, count: f64, digits: f64, scale: i32): usize {
+  const own = ((count / SCALE_RANK) as i32) - 1;
+  if (own < 0) return writeNumber(writeNumber(at, count), 0);
+  return writeNumber(writeNumber(writeNumber(at, DIGITS), own), digits / powerOfTen(scale - own));
+}
 
 /**
  * Writes the states at `states` as `plan`, a list of i32, says. Returns their end. `written` has
@@ -162,10 +182,17 @@ export function writeStates(states: usize, plan: usize, written: usize, start: u
       states += 8 * (WRITTEN_STEP - step);
       continue;
     }
+    if (step >= CHOSEN_DIGITS_STEP - 1 && step < MIXED_DIGITS_STEP) {
+      end = writeChosenDigits(end, load<f64>(states), step - CHOSEN_DIGITS_STEP);
+      states += 8;
+      continue;
+    }
     if (step >= DIGITS_STEP - 1) {
       const digits = load<f64>(states, 8) + load<f64>(states, 16);
       if (!(abs(digits) <= f64.MAX_SAFE_INTEGER)) return 0;
       if (load<f64>(states) === 0) end = writeNumber(writeNumber(end, 0), 0);
+      else if (step >= MIXED_DIGITS_STEP)
+        end = writeMixedDigits(end, load<f64>(states), digits, step - MIXED_DIGITS_STEP);
       else end = writeNumber(writeNumber(writeNumber(end, DIGITS), step - DIGITS_STEP), digits);
       states += 24;
       continue;

@@ -8,12 +8,23 @@
  */
 
 import { ADDEND_MAX, addTo, DIGITS } from "./parts/exact-sum";
-import { DATE, isNumber, numberAt, numberBytes } from "./parts/values";
+import {
+  DATE,
+  DECIMAL,
+  isNumber,
+  isShortDecimal,
+  numberAt,
+  numberBytes,
+  powerOfTen,
+  SMALL_NUMBERS,
+} from "./parts/values";
 
 /** The results. A state is refused if doubles cannot hold it. */
 const REFUSED = 0;
 const NUMBERS = 1;
 const DATES = 2;
+/** This one, plus their scale. */
+const DECIMALS = 3;
 
 /** Reads the number at a cursor, and moves past it. */
 function take(cursor: usize): f64 {
@@ -84,6 +95,44 @@ export function digits(groups: usize, starts: usize, cursors: usize, totals: usi
   return scale;
 }
 
+/**
+ * For sums of decimals of any scales and of zeros, as `MixedDecimals`. `scales` has an i32 for each
+ * group. A total is NaN if it has no addend. Returns as `digits` does, with the greatest scale.
+ */
+export function mixedDigits(
+  groups: usize,
+  starts: usize,
+  cursors: usize,
+  totals: usize,
+  scales: usize,
+): f64 {
+  let most = 0;
+  for (let group: usize = 0, cursor = cursors; group < groups; group++) {
+    let total: f64 = NaN;
+    let scale = -1;
+    for (const end = cursors + 4 * load<u32>(starts + 4 * group, 4); cursor < end; cursor += 4) {
+      const first = inline.always(take(cursor));
+      const own = inline.always(take(cursor)) as i32;
+      if (first !== 0 && Number.isNaN(total)) total = 0;
+      if (first >= 0 && own === 0) continue;
+      if (first !== DIGITS || own < 0) return NaN;
+      const addend = inline.always(take(cursor)) * powerOfTen(scale - own);
+      total = total * powerOfTen(own - scale) + addend;
+      if (max(abs(total), abs(addend)) >= 1e15) return NaN;
+      scale = max(scale, own);
+    }
+    store<f64>(totals + 8 * group, total);
+    store<i32>(scales + 4 * group, scale);
+    most = max(most, scale);
+  }
+  for (let group: usize = 0; group < groups; group++) {
+    const total = load<f64>(totals + 8 * group) * powerOfTen(most - load<i32>(scales + 4 * group));
+    if (abs(total) >= 1e15) return NaN;
+    store<f64>(totals + 8 * group, total);
+  }
+  return most;
+}
+
 export function least(groups: usize, starts: usize, cursors: usize, totals: usize): i32 {
   return choose(groups, starts, cursors, totals, -1);
 }
@@ -93,7 +142,7 @@ export function most(groups: usize, starts: usize, cursors: usize, totals: usize
 }
 
 function choose(groups: usize, starts: usize, cursors: usize, totals: usize, sign: f64): i32 {
-  let kinds = 0;
+  let kind = REFUSED;
   for (let group: usize = 0, cursor = cursors; group < groups; group++) {
     let best: f64 = NaN;
     for (const end = cursors + 4 * load<u32>(starts + 4 * group, 4); cursor < end; cursor += 4) {
@@ -102,13 +151,20 @@ function choose(groups: usize, starts: usize, cursors: usize, totals: usize, sig
       const isDate = hasValue && (load<u8>(at, 1) as i32) === DATE;
       store<u32>(cursor, at + 1 + u32(isDate));
       if (!hasValue) continue;
-      if (!isNumber(load<u8>(load<u32>(cursor)))) return REFUSED;
-      const value = sign * inline.always(take(cursor));
-      if (Number.isNaN(value)) return REFUSED;
-      kinds |= isDate ? DATES : NUMBERS;
+      const isDecimal = (load<u8>(at, 1) as i32) === DECIMAL && isShortDecimal(at + 1);
+      if (isDecimal) store<u32>(cursor, at + 12);
+      else if (!isNumber(load<u8>(load<u32>(cursor)))) return REFUSED;
+      const value = sign * (isDecimal ? (load<i64>(at, 3) as f64) : inline.always(take(cursor)));
+      const own = isDecimal
+        ? DECIMALS + (load<u8>(at, 11) as i32) - SMALL_NUMBERS
+        : isDate
+          ? DATES
+          : NUMBERS;
+      if (Number.isNaN(value) || (kind !== REFUSED && own !== kind)) return REFUSED;
+      kind = own;
       best = Number.isNaN(best) ? value : max(best, value);
     }
     store<f64>(totals + 8 * group, sign * best);
   }
-  return kinds === (DATES | NUMBERS) ? REFUSED : max(kinds, NUMBERS);
+  return max(kind, NUMBERS);
 }

@@ -16,7 +16,8 @@ import {
   usesEachItem,
 } from "../expressions/uses.ts";
 import type { WholeGraph } from "./add-writers.ts";
-import { isFilter, type Operator, type OperatorOf, pickedUses, wholeUseOf } from "./operators.ts";
+import { pickedUses, wholeUseOf } from "./group-uses.ts";
+import { isFilter, type Operator, type OperatorOf } from "./operators.ts";
 
 /**
  * The whole value, or these fields of it, sorted by name, or only `EACH_ITEM`. It is plain data,

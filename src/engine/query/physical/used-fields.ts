@@ -13,14 +13,8 @@ import {
   withItemsOf,
 } from "../expressions/uses.ts";
 import { has } from "../expressions/walk.ts";
-import {
-  functionsAt,
-  type Graph,
-  isFilter,
-  type Operator,
-  pickedUses,
-  wholeUseOf,
-} from "./operators.ts";
+import { pickedUses, wholeUseOf } from "./group-uses.ts";
+import { functionsAt, type Graph, isFilter, type Operator } from "./operators.ts";
 
 /**
  * For each operator, what later ones use of its records. Of one that makes the rows of `Picked`,

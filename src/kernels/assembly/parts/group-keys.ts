@@ -20,9 +20,11 @@ import {
   FALSE,
   INT64,
   integerAt,
+  isShortDecimal,
   NULL,
   numberAt,
   numberBytes,
+  powerOfTen,
   SHORT_TEXT,
   SMALL_NUMBERS,
   TEXT,
@@ -49,12 +51,6 @@ function sizeOf(at: usize): usize {
   return usize(tag <= TRUE);
 }
 
-/** With up to 15 digits and a scale of up to 22, a decimal has the key of its nearest number. */
-function isShortDecimal(at: usize): bool {
-  const scale = (load<u8>(at, 10) as u32) - SMALL_NUMBERS;
-  return load<u8>(at, 1) === INT64 && abs(load<i64>(at, 2) as f64) < 1e15 && scale <= 22;
-}
-
 function writePart(from: usize, to: usize): usize {
   const tag = load<u8>(from) as i32;
   if (!inline.always(isInteger(tag))) return writeOtherPart(from, to, tag);
@@ -71,8 +67,8 @@ export function writeOtherPart(from: usize, to: usize, tag: i32): usize {
     return writeNumberKey(to + 1, inline.always(numberAt(from + 1)));
   }
   if (tag === DECIMAL) {
-    let power: f64 = 1;
-    for (let left = load<u8>(from, 10) as i32; left > SMALL_NUMBERS; left--) power *= 10;
+    // A short decimal has the key of its nearest number.
+    const power = powerOfTen((load<u8>(from, 10) as i32) - SMALL_NUMBERS);
     return writeNumberKey(to, (load<i64>(from, 2) as f64) / power);
   }
   store<u8>(to, tag <= NULL ? KEY_MISSING : KEY_FALSE + tag - FALSE);

@@ -1,6 +1,7 @@
 /**
- * Writes the keys of datasets, whose bytes sort as the keys do. `engine/query/operators/encoding/keys.ts`
- * defines the format. Each function returns the address after the key, and may overwrite 16 more.
+ * Writes the keys of datasets, whose bytes sort as the keys do.
+ * `engine/query/operators/encoding/keys.ts` defines the format. Each function returns the address
+ * after the key, and may overwrite 16 more.
  */
 
 import { writeInt } from "./int";

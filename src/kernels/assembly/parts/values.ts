@@ -1,6 +1,7 @@
 /**
- * Writes the values of a dataset's records. `engine/query/operators/encoding/record-format.ts` defines the
- * format. Each function returns the address after the value, and may overwrite 16 more bytes.
+ * Writes the values of a dataset's records. `engine/query/operators/encoding/record-format.ts`
+ * defines the format. Each function returns the address after the value, and may overwrite 16 more
+ * bytes.
  */
 
 import { copyBytes } from "./copy-bytes";
@@ -95,4 +96,19 @@ function isLong(from: usize, length: usize): bool {
     units += u32((byte & 0xc0) !== 0x80) + u32(byte >= 0xf0);
   }
   return units > SHORT_TEXT_UNITS_MAX;
+}
+
+/**
+ * Whether the decimal at this tag has up to 15 digits and a scale of up to 22. It takes 11 bytes.
+ */
+export function isShortDecimal(at: usize): bool {
+  const scale = (load<u8>(at, 10) as u32) - SMALL_NUMBERS;
+  return load<u8>(at, 1) === INT64 && abs(load<i64>(at, 2) as f64) < 1e15 && scale <= 22;
+}
+
+/** It is exact up to the exponent 22. */
+export function powerOfTen(exponent: i32): f64 {
+  let power: f64 = 1;
+  for (; exponent > 0; exponent--) power *= 10;
+  return power;
 }

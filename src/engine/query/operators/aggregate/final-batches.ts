@@ -3,7 +3,13 @@
  * each measure becomes a column. `final-rows.ts` defines the result.
  */
 
-import { type Column, columnOfDecimals, rowRange, valueAt } from "../../../../api/batch.ts";
+import {
+  type Column,
+  columnOfDecimals,
+  columnOfMixedDecimals,
+  rowRange,
+  valueAt,
+} from "../../../../api/batch.ts";
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
@@ -64,6 +70,7 @@ export function finalInBatches(
       const column =
         mergedByKernel(measures[index]!, accumulator, keys.cursors, own, result.numbers) ??
         mergedDigits(accumulator, keys.cursors, own, result) ??
+        mergedMixed(accumulator, keys.cursors, own, result.numbers) ??
         choices[index]?.merge(bytes, keys.cursors, own, decoder);
       if (column !== undefined) return column;
       mergeAll(accumulator, states, keys.cursors, own, result);
@@ -120,12 +127,16 @@ function uncontinued({ count, starts, values, bytes }: WholeGroups): number {
 }
 
 /** The results of `assembly/merged-states.ts`. */
-const [REFUSED, DATES] = [0, 2];
+const [REFUSED, DATES, DECIMALS] = [0, 2, 3];
 /** Three lists, in a room that is free between two batches. */
 const [CURSORS, TOTALS, COUNTS] = [SLOTS, SLOTS + SLOTS_BYTES / 4, SLOTS + SLOTS_BYTES / 2];
 
 /** It moves a copy of the cursors. */
-function runKernel(name: Kernel | "digits", cursors: Int32Array, starts: Int32Array) {
+function runKernel(
+  name: Kernel | "digits" | "mixedDigits",
+  cursors: Int32Array,
+  starts: Int32Array,
+) {
   const [memory, count] = [currentSlotMemory()!, starts.length - 1];
   const moved = new Int32Array(memory.buffer, CURSORS, starts[count]);
   moved.set(cursors.subarray(0, moved.length));
@@ -151,6 +162,8 @@ function mergedByKernel(
   values.set(totals);
   noteFastPath("merged states", count);
   const mayLack = kernel !== "count" && values.subarray(0, count).includes(Number.NaN);
+  if (found >= DECIMALS)
+    return columnOfDecimals({ kind: "number", values, mayLack }, found - DECIMALS);
   return { kind: found === DATES ? "date" : "number", values, mayLack };
 }
 
@@ -175,4 +188,26 @@ function mergedDigits(
   for (let group = 0; group < totals.length; group++)
     result.keep(group, Number.isNaN(totals[group]) ? undefined : BigInt(totals[group]!));
   return result.take(rowRange(0, totals.length));
+}
+
+/** The same if their scales differ, or some sums are the number 0. */
+function mergedMixed(
+  accumulator: Accumulator,
+  cursors: Int32Array,
+  starts: Int32Array,
+  values: Float64Array,
+): Column | undefined {
+  if (accumulator.givesDigits === undefined) return undefined;
+  const { found: scale, moved, totals, counts } = runKernel("mixedDigits", cursors, starts);
+  if (Number.isNaN(scale)) return undefined;
+  const scales = new Int32Array(counts.buffer, counts.byteOffset, totals.length).slice();
+  const mayLack = accumulator.givesDigits(scale, true);
+  for (let group = 0; group < totals.length; group++) {
+    if (!accumulator.givesDigits(scales[group]! < 0 ? scale : scales[group]!, false))
+      return undefined;
+    values[group] = mayLack ? totals[group]! : totals[group] || 0;
+  }
+  cursors.set(moved);
+  noteFastPath("merged digits", totals.length);
+  return columnOfMixedDecimals({ unscaled: { kind: "number", values, mayLack }, scale, scales });
 }

@@ -280,8 +280,10 @@ export class GroupStates {
     counters.COMBINE_OUTPUT_RECORDS += table.count;
     const measures = this.#operator.measures.map(({ kind }, index): SentMeasure => {
       const hasRests = this.#rests.size > 0 && stepsOf(kind).length > 1;
-      const isUsual = !this.#fed.has(index) && !hasRests && !this.#areMixed[index];
-      const steps = isUsual ? sentStepsOf(kind, this.#forms[index], this.#kinds[index]) : undefined;
+      const isUsual = !this.#fed.has(index) && !hasRests;
+      const steps = isUsual
+        ? sentStepsOf(kind, this.#forms[index], this.#kinds[index], this.#areMixed[index])
+        : undefined;
       return { steps, doubles: doublesOf(kind), write: this.#writerOf(index) };
     });
     this.#sender.sendAll(measures);

@@ -16,7 +16,7 @@ import { copyDate, FineDate } from "../../../../base/fine-date.ts";
 import { lacksLong, nearestLong, wordsOf } from "../../../../base/longs.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import { isUnchanged } from "../batches/cast-column.ts";
-import { decimalsAmong } from "../batches/column-values.ts";
+import { decimalsAmong, mixedAmong } from "../batches/column-values.ts";
 import {
   columnOf,
   fieldsOf,
@@ -181,6 +181,20 @@ export function decimalsOf(column: Column, rows: Int32Array): Decimals | undefin
   const { padded } = column;
   if (padded !== undefined) return { unscaled: padded.unscaled, scale: BIGINTS - padded.zeros };
   return decimalsAmong((row) => column.at(row), rows, scratch);
+}
+
+/** For a sum, unless kernels know the column's type. `before` is the scale of the last batch. */
+export function mixedOf(given: Column, rows: Int32Array, before = 0): MixedDecimals | undefined {
+  const column = withoutNull(given);
+  if (
+    column.kind !== "values" ||
+    column.isPrimitive ||
+    column.decimals ||
+    column.longs ||
+    column.padded
+  )
+    return undefined;
+  return column.mixed ?? mixedAmong((row) => column.at(row), rows, before);
 }
 
 /** See `SCALE_RANK`. */

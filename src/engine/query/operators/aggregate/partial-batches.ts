@@ -14,8 +14,6 @@ import {
   columnOfDecimals,
   type NumberColumn,
   rowRange,
-  type ValueColumn,
-  withoutNull,
 } from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { compiled } from "../../../../base/compiled.ts";
@@ -47,6 +45,7 @@ import {
   heldPair,
   heldRecord,
   heldValue,
+  mixedOf,
   nullsAsMissing,
   ranksMissing,
   ranksOfScales,
@@ -117,6 +116,7 @@ class BatchedAggregate implements Sink {
   readonly #choices: readonly EncodedChoices[];
   /** For each measure whose batches have had nulls. */
   readonly #nullable: Float64Array[] = [];
+  readonly #scales: (number | undefined)[] = [];
 
   constructor(parts: Parts) {
     const { measures } = parts.operator;
@@ -252,7 +252,8 @@ class BatchedAggregate implements Sink {
     for (const [index, { kind, by }] of measures.entries()) {
       const { takes, keepsDecimals } = AGGREGATES[kind];
       let column = inputs[index]!;
-      const mixed = kind === "sum" ? (withoutNull(column) as ValueColumn).mixed : undefined;
+      const mixed = kind === "sum" ? mixedOf(column, batch.rows, this.#scales[index]) : undefined;
+      this.#scales[index] = mixed?.scale;
       if (mixed) column = columnOfDecimals(mixed.unscaled, mixed.scale);
       else if (takes === "numbers" || takes === "keys")
         column = nullsAsMissing(

@@ -24,6 +24,8 @@ const { COUNT, CHOSEN, ENCODED, SUM, SQUARES } = STEP;
 export const WRITTEN_STEP = -16;
 /** This step, plus a scale, writes the count and the sum of decimals or bigints as digits. */
 const DIGITS_STEP = 16;
+/** Likewise for a chosen one, and for a sum of `MixedDecimals`. */
+const [CHOSEN_DIGITS_STEP, MIXED_DIGITS_STEP] = [48, 80];
 /** What the step `ENCODED` holds after its key and its length. */
 export const ENCODED_BYTES_MAX = 63;
 /** In the place of a scale: the digits are those of bigints. Each step below it adds a zero. */
@@ -51,11 +53,12 @@ export function sentStepsOf(
   kind: MeasureKind,
   form: StateForm,
   chosen: "number" | "date" | undefined,
+  isMixed = false,
 ): readonly number[] | undefined {
   if (typeof form !== "number") return chosen === "date" ? [STEP.CHOSEN_DATE] : stepsOf(kind);
-  if (kind !== "sum" || form < BIGINTS) return undefined;
+  if (form < BIGINTS) return undefined;
   noteFastPath("written digits", 1);
-  return [DIGITS_STEP + form];
+  return [form + (kind !== "sum" ? CHOSEN_DIGITS_STEP : isMixed ? MIXED_DIGITS_STEP : DIGITS_STEP)];
 }
 
 export function initialOf(step: number): number[] {

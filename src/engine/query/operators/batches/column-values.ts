@@ -1,6 +1,6 @@
 /** The values that columns of numbers can hold, so that they give equal values back. */
 
-import type { Decimals } from "../../../../api/batch.ts";
+import type { Decimals, MixedDecimals } from "../../../../api/batch.ts";
 import { FineDate, nanosOf, restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { clearLong, NO_LONG, setNanos } from "../../../../base/longs.ts";
 import { Decimal, EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
@@ -61,4 +61,29 @@ export function decimalsAmong(
   }
   if (scale === undefined || scale >= EXACT_POWERS.length) return undefined;
   return { unscaled: { kind: "number", values: digits, mayLack: true }, scale };
+}
+
+/** The same for `MixedDecimals`, whose digits have at least the scale `least`. */
+export function mixedAmong(
+  at: (row: number) => unknown,
+  rows: Int32Array,
+  least: number,
+): MixedDecimals | undefined {
+  const length = (rows.at(-1) ?? 0) + 1;
+  const [values, scales] = [new Float64Array(length), new Int32Array(length)];
+  let scale = least;
+  for (let i = 0; i < rows.length; i++) {
+    const value = at(rows[i]!);
+    const own = scaleOf(value);
+    if (own < 0 && value != null && !Object.is(value, 0)) return undefined;
+    values[rows[i]!] =
+      own >= 0 ? Number((value as Decimal).unscaled) : value === 0 ? 0 : Number.NaN;
+    scales[rows[i]!] = own;
+    scale = Math.max(scale, own);
+  }
+  for (let i = 0; i < rows.length; i++) {
+    values[rows[i]!]! *= EXACT_POWERS[scale - Math.max(0, scales[rows[i]!]!)]!;
+    if (Math.abs(values[rows[i]!]!) >= 10 ** EXACT_DIGITS) return undefined;
+  }
+  return { unscaled: { kind: "number", values, mayLack: true }, scale, scales };
 }

@@ -377,6 +377,7 @@ test.each([
   "[(r.s ?? r.c).slice(-2), (r.c || r.s).startsWith('a'), (r.n > 1 ? r.s : r.c).at(0)]",
   "[[r.s, r.m, r.c].filter(Boolean).join(', '), [r.c, r.n ? 'n' : null].filter((it) => it).join('')]",
   "[[r.c, r.m].sort().join(), String(r.m).padStart(r.n % 4, '0'), r.n.toString(2).toUpperCase()]",
+  "[r.s + new Date(r.n * 123456789).toISOString(), r.s + (r.m / -7).toFixed(r.n % 5), r.s + String(r.paid)]",
   "new Tree(r).size()",
   "new Tree(r).depth()",
   "new Tree(r).push(...r.ns)",

@@ -28,6 +28,8 @@ export type FastPath =
   | "hash shuffle"
   | "ignored nulls"
   | "indexed lists"
+  | "json fields"
+  | "json lists"
   | "key codes"
   | "key hashes"
   | "key table"

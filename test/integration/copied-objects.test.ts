@@ -262,6 +262,12 @@ const QUERIES: [name: string, FastPath, times: number, (rows: Invoices) => unkno
     (rows) => rows.fullJoin(rows, "prior", "no").map(([a, b]) => b ?? a),
   ],
   [
+    "decimals that a function parses",
+    "computed decimals",
+    1,
+    (rows) => rows.map(({ id }) => ({ id, fee: LocalDecimal.from(`${id}.50`) })),
+  ],
+  [
     "sums of decimals, of one scale or of two",
     "merged digits",
     0.4,

@@ -113,7 +113,7 @@ export class StepRunner {
       const inspected = inspectInput(format, files, options.skipBadRecords > 0);
       lines.push((await unlessCancelled(inspected, signal)) ?? "");
     }
-    const input = lines.filter((line) => line !== "").join("; ");
+    const input = [...new Set(lines)].filter((line) => line !== "").join("; ");
     const count = (isSource: boolean): number =>
       inputs.flatMap(({ format, files }) =>
         isSource === (format.pieces !== undefined) ? files : [],

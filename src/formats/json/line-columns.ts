@@ -20,6 +20,7 @@ import {
   type TextColumn,
   valueAt,
 } from "../../api/batch.ts";
+import { noteFastPath } from "../../base/fast-paths.ts";
 import { code } from "../../kernels/generated/json-columns.ts";
 import { JSON_COLUMNS_SCRATCH, type Scratch } from "../../kernels/scratch.ts";
 import type { TypeName } from "../../types/type-names.ts";
@@ -231,6 +232,7 @@ export class LineColumns {
     const room = Math.min(BATCH_ROWS_MAX, Math.floor((this.#limit - cells) / CELL_BYTES));
     const count = room > 0 ? this.#cells.readItems(first, stride, rows, [start, cells], room) : -1;
     if (count < 0) return undefined;
+    noteFastPath("json lists", rows);
     this.#end = cells + CELL_BYTES * count;
     const range = { first: cells, stride: CELL_BYTES, rows: count };
     const itemAt = this.valuesOf(range, true);
@@ -278,6 +280,7 @@ export class LineColumns {
     const areWhole =
       !mayLack && this.#cells.areInOrder() && !this.hasAbsent(cellsAt(all, names.length - 1));
     const hasOthers = this.#cells.hasOthers();
+    noteFastPath("json fields", rows);
     this.#end += inner * rows;
     const columns = this.columnsOf(all, lookedAt);
     if (areWhole) {

@@ -6,7 +6,7 @@ import { onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const ROWS = 3000;
-const OPTIONS = { inline: true, slots: 1, mapTasks: 1, maxAttempts: 1 };
+const OPTIONS = { inline: true, slots: 1, splitBytes: 2 ** 24, maxAttempts: 1 };
 const lines = Array.from({ length: ROWS }, (_, id) => `${id},a${id}.e${id % 3},${id % 70}.25\n`);
 
 function folderFor(query: string): RunFolder {
@@ -14,6 +14,7 @@ function folderFor(query: string): RunFolder {
 import { csv, from } from "sheaf";
 const rows = from(csv({ columns: { id: "int", file: "string", price: "decimal(9,2)" } }));
 let calls = 0;
+const seen = new Set();
 export default ${query};`;
   return new RunFolder({ in: `id,file,price\n${lines.join("")}`, "job.ts": job });
 }
@@ -43,13 +44,37 @@ test("a later function that reads its state still takes turns with it", async ()
   expect((await folder.run(OPTIONS)).text).toBe("");
 });
 
+test.each([
+  ["rows.map((r) => ({ id: ++calls })).filter((r) => r.id > 0)", "s + (id === calls)", ROWS],
+  ["rows.map((r) => ({ id: ++calls }))", "s + (id === calls)", ROWS],
+  [
+    "rows.filter((r) => !seen.has(r.id % 3)).map((r) => ({ id: r.id + 3 }))",
+    "(seen.add(id % 3), s + 1)",
+    3,
+  ],
+])("so does a fold after %s", async (rows, add, n) => {
+  using folder = folderFor(
+    `${rows}.aggregate((of) => ({ n: of.fold("id", { start: () => 0, add: (s, id) => ${add}, merge: (a, b) => a + b }) }))`,
+  );
+  expect(JSON.parse((await folder.run(OPTIONS)).text)).toEqual({ n });
+});
+
+test("the excerpts of a batch do not keep their texts in memory", async () => {
+  using folder = folderFor(
+    `rows.map((r) => ({ text: Buffer.alloc(2e5, r.file).toString().slice(0, 40), heap: process.memoryUsage().heapUsed }))
+      .filter((r) => r.text > "").aggregate((of) => ({ heap: of.max("heap") }))`,
+  );
+  const { text } = await folder.run({ slots: 1, splitBytes: 2 ** 24 });
+  expect(JSON.parse(text).heap).toBeLessThan((ROWS * 2e5) / 4);
+});
+
 test.each(["csv", "json", "parquet"])("its records reach %s as batches", async (format) => {
   using folder = folderFor(
     `rows.flatMap((r) => [{ ...r, tags: [extname(r.file), '"'].slice(r.id % 3), at: r.id % 2 ? { day: new Date(r.id) } : null }])
       .write({ format: "${format}" })`,
   );
   // A task that may skip a record collects none.
-  const { parts } = await folder.run({ slots: 1, mapTasks: 1, skipBadRecords: 1 });
+  const { parts } = await folder.run({ slots: 1, splitBytes: 2 ** 24, skipBadRecords: 1 });
   const collected = counted("collected in loops");
   expect((await folder.run(OPTIONS)).parts).toEqual(parts);
   expect(collected.rows).toBeGreaterThan(0.9 * ROWS);

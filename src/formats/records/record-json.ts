@@ -111,8 +111,8 @@ export function writeJson(to: ByteWriter, value: unknown, field: string, depth =
 }
 
 function writeList(to: ByteWriter, items: readonly unknown[], field: string, depth: number): void {
-  const isNative = items.length >= NATIVE_ITEMS_MIN || "toJSON" in items;
-  if (isNative && depth <= 1 && isExact(items, depth)) return to.writeText(JSON.stringify(items));
+  const isNative = (depth <= 1 && items.length >= NATIVE_ITEMS_MIN) || "toJSON" in items;
+  if (isNative && isExact(items, depth)) return to.writeText(JSON.stringify(items));
   to.writeText("[");
   for (let i = 0; i < items.length; i++) {
     if (i > 0) to.writeByte(COMMA);

@@ -10,7 +10,7 @@ import type { Batch } from "../../../api/batch.ts";
 import type { Expression } from "../expressions/expression.ts";
 import { isMovable } from "../expressions/tree.ts";
 import { typeOf } from "../expressions/typing.ts";
-import { ANY_EFFECTS, type Effects } from "../expressions/uses.ts";
+import { ANY_EFFECTS, type Effects, interfere } from "../expressions/uses.ts";
 import { DATA, type ValueType } from "../expressions/value-type.ts";
 import { nodesOf } from "../expressions/walk.ts";
 import { functionsAt, type Graph, isFilter, type Operator } from "../physical/operators.ts";
@@ -61,10 +61,28 @@ export function intoBranches(linked: Linked, from: Operator, all: readonly Branc
 }
 
 /** The user's functions that get an operator's records later in the task. */
-export function functionsAfter(linked: Linked, { id }: Operator): object[] {
+function functionsAfter(linked: Linked, { id }: Operator): object[] {
   return linked.links.flatMap(([from, to]) =>
     from === id ? functionsFrom(linked, linked.task.graph.operators[to]!) : [],
   );
+}
+
+/** Whether a function after this operator may change what another one of the task reads. */
+export function mustTakeTurns(linked: Linked, operator: Operator): boolean {
+  const { graph, work } = linked.task;
+  const folds = linked.links.some(([, to]) => {
+    const reader = graph.operators[to]!;
+    return (
+      work.shuffles.includes(to) &&
+      reader.kind === "aggregate" &&
+      reader.measures.some((it) => it.fold)
+    );
+  });
+  // The functions of a fold run before the shuffle too, and have no expression.
+  return interfere([
+    ...effectsIn(graph, functionsAfter(linked, operator)),
+    ...(folds ? [ANY_EFFECTS] : []),
+  ]);
 }
 
 /** What gets an operator's records later in the task. */

@@ -8,17 +8,10 @@ import { compiled } from "../../../base/compiled.ts";
 import { isSwitchedOff } from "../../../kernels/slot-memory.ts";
 import { STORE_ID } from "../../task/attempt-metrics.ts";
 import type { TaskFiles } from "../../task/task-files.ts";
-import { interfere } from "../expressions/uses.ts";
 import type { Operator, OperatorOf } from "../physical/operators.ts";
 import { BatchWays } from "./batches/batch-ways.ts";
 import { checkedTaker, leavesNoTrace } from "./batches/careful-batches.ts";
-import {
-  type Branch,
-  effectsIn,
-  functionsAfter,
-  intoBranches,
-  laterFunctions,
-} from "./branches.ts";
+import { type Branch, intoBranches, laterFunctions, mustTakeTurns } from "./branches.ts";
 import { Calls } from "./calls.ts";
 import {
   CollectingSink,
@@ -145,9 +138,7 @@ export class Flow {
   /** The way of an operator's batches into `push`. Undefined if the task needs single records. */
   batchesInto(push: Push, operator: Operator): TakeBatch | undefined {
     if (!this.#allowsBatches) return undefined;
-    return interfere(effectsIn(this.#parts.task.graph, functionsAfter(this.#parts, operator)))
-      ? undefined
-      : this.#ways.into(push, operator);
+    return mustTakeTurns(this.#parts, operator) ? undefined : this.#ways.into(push, operator);
   }
 
   get #allowsBatches(): boolean {

@@ -6,6 +6,9 @@ import { clearLong, NO_LONG, setNanos } from "../../../../base/longs.ts";
 import { Decimal, EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { isOfDate } from "../frozen-values.ts";
 
+/** From this length on, V8 makes a text a slice, which keeps its whole line in memory. */
+export const SLICED_CHARS_MIN = 13;
+
 /** NaN unless the value is a date that one number holds. */
 export function timeOf(value: unknown): number {
   if (!(value instanceof Date)) return Number.NaN;

@@ -19,7 +19,14 @@ import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { copyDate } from "../../../../base/fine-date.ts";
 import { NO_LONG, wordsOf } from "../../../../base/longs.ts";
 import { Decimal } from "../../../../types/decimal.ts";
-import { decimalsAmong, isLong, isNanos, putNanos, timeOf } from "./column-values.ts";
+import {
+  decimalsAmong,
+  isLong,
+  isNanos,
+  putNanos,
+  SLICED_CHARS_MIN,
+  timeOf,
+} from "./column-values.ts";
 import { ResultDictionary } from "./result-dictionary.ts";
 
 const [MISSING, NULL, TEXT, DATE, FLAG] = [1, 2, 4, 8, 16];
@@ -82,6 +89,9 @@ export class ResultColumn {
     if (typeof value === "string") {
       this.#kinds |= isWellFormed.call(value) ? TEXT : PRIMITIVE;
       if (this.#held) this.#held.bytes += value.length;
+      // A slice would keep all that the function has read in memory. V8 copies a rope to cut it.
+      if (this.#hasEffects && value.length >= SLICED_CHARS_MIN)
+        this.#others[row] = ` ${value}`.slice(1);
     } else if (value === undefined) this.#kinds |= MISSING;
     else if (value === null) this.#kinds |= NULL;
     else if (typeof value === "boolean") this.#kinds |= FLAG;

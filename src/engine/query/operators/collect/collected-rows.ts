@@ -20,7 +20,7 @@ import { NO_LONG } from "../../../../base/longs.ts";
 import { columnOfLists } from "../../../../formats/rows/list-items.ts";
 import { codesIn } from "../../../../formats/rows/record-shapes.ts";
 import type { Getter } from "../../physical/operators.ts";
-import { putNanos } from "../batches/column-values.ts";
+import { putNanos, SLICED_CHARS_MIN } from "../batches/column-values.ts";
 import { columnNamed, columnOf, columnOfShapes, listOf, withNullsAt } from "../batches/columns.ts";
 import { fieldsOfArray } from "../encoding/record-format.ts";
 import type { Push } from "../flow-task.ts";
@@ -33,8 +33,6 @@ const ROW_CHARS_MAX = 4096;
 const BATCH_CHARS_MAX = 256 * 1024;
 /** What an item counts besides its texts. So the items of a batch do not exceed its rows. */
 const ITEM_CHARS = Math.floor(ROW_CHARS_MAX / ITEMS_MAX);
-/** From this length on, V8 makes a text a slice, which keeps its whole line in memory. */
-const SLICED_CHARS_MIN = 13;
 /** The texts are encoded after so many rows that may have a slice. */
 const SLICED_ROWS_MAX = 32;
 

@@ -161,7 +161,7 @@ function functionsFrom(linked: Linked, reader: Operator): object[] {
   return [...functionsAt(reader), ...functionsAfter(linked, reader)];
 }
 
-export function effectsIn({ effects }: Graph, functions: readonly object[]): Effects[] {
+function effectsIn({ effects }: Graph, functions: readonly object[]): Effects[] {
   return functions.map((f) => effects.get(f) ?? ANY_EFFECTS);
 }
 

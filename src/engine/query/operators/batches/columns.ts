@@ -79,9 +79,13 @@ export function columnOfShapes(
   return { kind: "values", at: Object.assign(at, { some }), nonNull };
 }
 
-/** As `columnOfShapes`. More operators take records of one shape. */
-function columnOfRecords(fields: InnerColumns, shapes: RecordShapes): Column {
-  const [names, other] = shapes.all;
+/** As `columnOfShapes`, for rows with the shapes `used`. More operators take those of one. */
+export function columnOfRecords(
+  fields: InnerColumns,
+  shapes: RecordShapes,
+  used: readonly Shape[] = shapes.all,
+): Column {
+  const [names, other] = used;
   if (names === undefined || other !== undefined) return columnOfShapes(fields, shapes);
   return columnOf({ ...fields, names, columns: names.map((name) => columnNamed(fields, name)!) });
 }

@@ -21,7 +21,7 @@ import { columnOfLists } from "../../../../formats/rows/list-items.ts";
 import { codesIn } from "../../../../formats/rows/record-shapes.ts";
 import type { Getter } from "../../physical/operators.ts";
 import { putNanos, SLICED_CHARS_MIN } from "../batches/column-values.ts";
-import { columnNamed, columnOf, columnOfShapes, listOf, withNullsAt } from "../batches/columns.ts";
+import { columnOf, columnOfRecords, listOf, withNullsAt } from "../batches/columns.ts";
 import { fieldsOfArray } from "../encoding/record-format.ts";
 import type { Push } from "../flow-task.ts";
 import { JoinedTexts } from "./joined-texts.ts";
@@ -206,11 +206,9 @@ class CollectedLists {
   }
 }
 
-/** More operators take records of one shape. */
 function shapedColumn(fields: InnerColumns, shapes: RecordShapes, rows: Int32Array): Column {
-  const [names, other] = codesIn(shapes, rows, fields.present).map((code) => shapes.all[code]!);
-  if (names === undefined || other !== undefined) return columnOfShapes(fields, shapes);
-  return columnOf({ ...fields, names, columns: names.map((name) => columnNamed(fields, name)!) });
+  const used = codesIn(shapes, rows, fields.present).map((code) => shapes.all[code]!);
+  return columnOfRecords(fields, shapes, used);
 }
 
 function codeOf(

@@ -1,6 +1,6 @@
 /**
- * Stores decimals that have no one scale, as `amount.times(RATES[currency])` and `test ? amount :
- * 0` do, or that are chosen beside a missing value.
+ * Stores decimals that have no one scale, as `amount.times(RATES[currency])` and
+ * `test ? amount : 0` do, or that are chosen beside a missing value.
  */
 
 import type { Expression } from "../../../expressions/expression.ts";

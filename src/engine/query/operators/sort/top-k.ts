@@ -11,7 +11,8 @@ import { asKeyColumn, nearestOfLongs, pickedColumns } from "../batches/columns.t
 import { RecordCopier } from "../encoding/record-decoder.ts";
 import { makerOf, type Push, type Sink } from "../flow-task.ts";
 import { selectUpTo, unbeaten } from "./beaten-rows.ts";
-import { writeOrders } from "./sort.ts";
+import { orderParts, writeOrders } from "./sort.ts";
+import { belowKey, TIED_ROWS_MIN } from "./tied-rows.ts";
 
 /** The records are sorted and cut when there are twice as many as wanted, and this many more. */
 const SPARE_RECORDS = 16;
@@ -84,12 +85,15 @@ export function bestSink(
   };
   return {
     mayBeBest(batch) {
-      const first = pickedColumns(batch, picked)?.values[0];
-      if (first === undefined) return undefined;
-      const column = asKeyColumn(first, batch.rows);
-      const rows = withinBound(column, batch.rows);
-      const areMany = mayLookAhead && rows.length > count + SPARE_RECORDS;
-      return withRows(batch, areMany ? unbeaten(column, rows, sign, count, passed) : rows);
+      const values = pickedColumns(batch, picked)?.values;
+      if (values === undefined) return undefined;
+      const column = asKeyColumn(values[0]!, batch.rows);
+      let rows = withinBound(column, batch.rows);
+      if (mayLookAhead && rows.length > count + SPARE_RECORDS)
+        rows = unbeaten(column, rows, sign, count, passed);
+      if (rows.length < count + TIED_ROWS_MIN) return withRows(batch, rows);
+      const limits = { worst, count: mayLookAhead ? count : undefined };
+      return withRows(batch, belowKey(orderParts(values, rows, operator), rows, limits, passed));
     },
     check(row) {
       writeKeyOf(row);

@@ -4,6 +4,7 @@ import { type Batch, NO_COLUMN, type TextColumn } from "../../api/batch.ts";
 import { type CsvStyle, csvDialect } from "../../api/csv-style.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { writePlainNumber } from "../../base/bytes/number-text.ts";
+import { noteFastPath } from "../../base/fast-paths.ts";
 import { cellSpeller } from "../csv/write/csv-cell.ts";
 import { writeJsonCell, writePlainText } from "../csv/write/plain-cells.ts";
 import { JSON_FRAME } from "../json/json-output.ts";
@@ -17,11 +18,9 @@ import type { BatchRoom, RecordEncoder } from "./record-encoder.ts";
 import { dateText, recordJson, rowJson, writeJson } from "./record-json.ts";
 import { isNested, kindOf, rowOf, unwritable } from "./record-values.ts";
 
-const appendText = (part: ByteWriter, text: string): void => part.writeText(text);
+const LINE_FEED = 0x0a;
 
-function lineEncoder(encode: (record: unknown) => string): RecordEncoder<string> {
-  return { encode, open: () => ({ append: appendText }) };
-}
+const appendText = (part: ByteWriter, text: string): void => part.writeText(text);
 
 /** The fields in `without` are in the names of folders. */
 export function ndjsonEncoder(without: readonly string[]): RecordEncoder<string> {
@@ -76,7 +75,7 @@ function jsonWithout(without: readonly string[]): (record: unknown) => string {
 
 /** A record is one value, or has one field. */
 export function textEncoder(without: readonly string[]): RecordEncoder<string> {
-  return lineEncoder((record) => {
+  const encode = (record: unknown): string => {
     if (typeof record === "string") return `${record}\n`;
     const kind = kindOf(record, "");
     const values =
@@ -92,7 +91,24 @@ export function textEncoder(without: readonly string[]): RecordEncoder<string> {
       "",
       "a line of text is one value. Make the line with .map((record) => `...`), or write CSV or NDJSON.",
     );
-  });
+  };
+  return { encode, open: () => ({ append: appendText, appendBatch: appendLines }) };
+}
+
+/** For records whose only field is a string. */
+function appendLines(part: ByteWriter, { columns, rows }: Batch, { blocks }: BatchRoom): boolean {
+  if (columns.length !== 1 || columns[0]!.kind !== "text") return false;
+  const { bytes, places, codes } = columns[0]!;
+  for (let i = 0; i < rows.length; i++)
+    if (places[2 * (codes ? codes[rows[i]!]! : rows[i]!) + 1]! < 0) return false;
+  for (let i = 0; i < rows.length; i++) {
+    const at = 2 * (codes ? codes[rows[i]!]! : rows[i]!);
+    part.writeBytes(bytes, places[at]!, places[at]! + places[at + 1]!);
+    part.writeByte(LINE_FEED);
+    blocks.flushIfLarge();
+  }
+  noteFastPath("written lines", rows.length);
+  return true;
 }
 
 /** A value as people read it: a date as ISO 8601, bytes as base64, a list or an object as JSON. */

@@ -101,11 +101,13 @@ export async function partsSink(
   open: () => OpenFile,
 ): Promise<Sink> {
   const tasks = task.spec.kind === "reduce" ? task.work.partitions : undefined;
+  const isText = destination.format === "text" && destination.partitionBy.length === 0;
   const writer = await openRecordWriter({ destination, shapes: summaries, tasks, openPart: open });
   return {
     check: atLineOf(operator, (record) => writer.check(record)),
     push: atLineOf(operator, (record) => writer.write(record)),
-    takeBatch: (batch) => writer.writeBatch(batch, RowBytes.current()),
+    takeBatch: (batch) =>
+      writer.writeBatch(isText ? withLineField(batch) : batch, RowBytes.current()),
     ...(destination.partitionBy.length > 0 && {
       firstPiece: (batch: Batch) =>
         mappedOf(withRows(batch, batch.rows.subarray(0, writer.rowsInFolder(batch))), batch.rows),
@@ -113,6 +115,12 @@ export async function partsSink(
     finish: () => writer.finish(),
     discard: () => writer.discard(),
   };
+}
+
+/** As a line of text, a string is the same as a record with it as the only field. */
+function withLineField(batch: Batch): Batch {
+  const column = asColumn(batch);
+  return column.kind === "text" ? { names: ["line"], columns: [column], rows: batch.rows } : batch;
 }
 
 /** Gives one record at the end: the shapes of all that it got. */

@@ -13,6 +13,7 @@ import { DAY_MS } from "../../../../../types/times.ts";
 import { digitsOf } from "../../../expressions/quick/fixed-string.ts";
 import { dayText } from "../../../expressions/quick/iso-string.ts";
 import { TextBytes } from "../../batches/text-bytes.ts";
+import type { Replacer } from "./replacer.ts";
 import { isSpace } from "./text-functions.ts";
 
 export type Edit = "toLowerCase" | "toUpperCase" | "trim" | "slice";
@@ -24,7 +25,7 @@ const INT_DIGITS = 9;
 const TIME_MAX = 8.64e15;
 
 export class ResultTexts {
-  /** Set once a value was no well-formed string. */
+  /** Set once a value was no well-formed string, or strings have proved to be faster. */
   isFull = false;
   readonly to: ByteWriter = new ByteWriter();
   readonly places: Int32Array = new Int32Array(2 * BATCH_ROWS_MAX);
@@ -125,6 +126,13 @@ export class ResultTexts {
     else changeCase(bytes, start, position, name === "toLowerCase" ? 0x41 : 0x61);
   }
 
+  replace(start: number, replacer: Replacer): void {
+    if (replacer.ofBytes(this.to, start)) return;
+    const text = readWtf8(this.to.bytes, start, this.to.position);
+    this.to.position = start;
+    this.addValue(replacer.ofString(text));
+  }
+
   #trim(start: number): void {
     const { bytes } = this.to;
     let first = start;
@@ -156,7 +164,7 @@ export class ResultTexts {
 }
 
 /** The place of an index that `slice` has got. */
-function within(start: number, end: number, index: number): number {
+export function within(start: number, end: number, index: number): number {
   return index < 0 ? Math.max(start, end + index) : Math.min(end, start + index);
 }
 

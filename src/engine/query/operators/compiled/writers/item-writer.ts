@@ -3,8 +3,10 @@
  * neither the list nor its items.
  */
 
+import { type Column, itemsOf, type TextColumn } from "../../../../../api/batch.ts";
+import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
 import { type Turns, UNFIT } from "../../../expressions/code-writer.ts";
-import type { Expression } from "../../../expressions/expression.ts";
+import type { Expression, ExpressionOf } from "../../../expressions/expression.ts";
 import {
   isEndless,
   type Loop,
@@ -16,7 +18,8 @@ import {
 import { isCostlyCall } from "../../../expressions/standard.ts";
 import { formOf, isPrimitive } from "../../../expressions/value-type.ts";
 import { nodesOf } from "../../../expressions/walk.ts";
-import { isIndexed, ownerOf } from "../layout.ts";
+import { isIndexed, ownerOf, slotOf } from "../layout.ts";
+import { joining, slicing } from "../runtime/item-functions.ts";
 import { CellWriter } from "./cell-writer.ts";
 
 /** A longer loop goes to the user's function, where a watcher can name its record. */
@@ -59,6 +62,28 @@ export class ItemWriter extends CellWriter {
     const [list, index] = [e.args[0]!, this.value(e.args[1]!)];
     this.require(list);
     return this.shared(`(${index} >>> 0) !== ${index} || ${index} >= ${this.length(list)}`);
+  }
+
+  protected override write(e: Expression): string {
+    const method = e.kind === "call" && this.#methodOf(e);
+    if (!method) return super.write(e);
+    const list = e.args[0]!;
+    const call = this.cell(list, `${this.newName()}method`, (it) => method(itemsOf(it)!.column));
+    this.require(list);
+    return this.variable(`${call}(${this.start(list)}, ${this.length(list)})`);
+  }
+
+  /** For `slice` and `join` with constants: what makes the function for a column of items. */
+  #methodOf({ name, args: [list, ...rest] }: ExpressionOf<"call">) {
+    const item = list && slotOf(this.bound.input, list)?.item;
+    if (!item || !rest.every((it) => it.kind === "constant")) return undefined;
+    const values = rest.map((it) => it.value);
+    // An object would not be the one that the list has.
+    if (name === "slice" && isPrimitive(item.type) && values.every(Number.isInteger))
+      return (items: Column) => slicing(items, ...(values as number[]));
+    const areTexts = values.every((it) => typeof it === "string" && isWellFormed.call(it));
+    if (name !== "join" || item.kind !== "text" || !areTexts) return undefined;
+    return (items: Column) => joining(items as TextColumn, ...(values as string[]));
   }
 
   protected override loop(e: Loop): string {

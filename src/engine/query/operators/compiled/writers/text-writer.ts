@@ -2,10 +2,12 @@
 
 import type { TextColumn } from "../../../../../api/batch.ts";
 import { viewOf } from "../../../../../base/bytes/byte-views.ts";
-import type { Expression } from "../../../expressions/expression.ts";
+import { noteFastPath } from "../../../../../base/fast-paths.ts";
+import type { Expression, ExpressionOf } from "../../../expressions/expression.ts";
 import { partsOf } from "../../../expressions/loops.ts";
 import { isPrimitive } from "../../../expressions/value-type.ts";
 import { childrenOf, isConstant } from "../../../expressions/walk.ts";
+import { Replacer } from "../runtime/replacer.ts";
 import { OutcomeWriter } from "./outcome-writer.ts";
 
 /** A missing value stays missing, a template spells it out, `join` omits it, or a call fails. */
@@ -33,7 +35,7 @@ export class TextWriter extends OutcomeWriter {
     return this.outcomes(whole).some(
       (e) =>
         this.isCut(e) ||
-        (e.kind === "call" && e.name === "slice") ||
+        (e.kind === "call" && /^(slice|replace(All)?)$/.test(e.name)) ||
         this.#formatOf(e) !== undefined,
     );
   }
@@ -79,15 +81,30 @@ export class TextWriter extends OutcomeWriter {
   }
 
   #isEdit(e: Expression): boolean {
-    if (
-      e.kind !== "call" ||
-      !/^(to(Low|Upp)erCase|trim|slice)$/.test(e.name) ||
-      this.#isRemembered(e)
-    )
-      return false;
-    const [text, ...rest] = e.args;
-    const areIntegers = rest.every((it) => it.kind === "constant" && Number.isInteger(it.value));
-    return areIntegers && this.type(text!).kind === "string" && this.isBuilt(text!);
+    if (e.kind !== "call" || this.#isRemembered(e)) return false;
+    const [[text], values] = [e.args, argumentsOf(e)];
+    const isKnown = /^(to(Low|Upp)erCase|trim|slice)$/.test(e.name)
+      ? values.every(Number.isInteger)
+      : Replacer.takes(e.name, values);
+    return isKnown && this.type(text!).kind === "string" && this.isBuilt(text!);
+  }
+
+  #appendEdited(e: ExpressionOf<"call">, role: Role, names: Names): void {
+    const { texts } = names;
+    const edit = (method: string, args: string): void => {
+      const start = this.variable(`${texts}.to.position`);
+      this.#append(e.args[0]!, "receiver", names);
+      this.line(`${texts}.${method}(${start}, ${args});`);
+    };
+    if (e.name !== "replace" && e.name !== "replaceAll")
+      return edit("edit", `"${e.name}", ${e.args.slice(1).map((it) => this.value(it))}`);
+    const [pattern, by] = argumentsOf(e) as [string | RegExp, string];
+    const replacer = this.constant(new Replacer(e.name, pattern, by));
+    this.block(`if (${replacer}.pays)`, this.newName(), () => edit("replace", replacer));
+    this.block("else", this.newName(), () =>
+      this.line(role === "result" ? `${texts}.refuse();` : `${texts}.addValue(${this.value(e)});`),
+    );
+    noteFastPath("replaced bytes", 1);
   }
 
   /** `texts` names a `ResultTexts`, and `out` its places. */
@@ -135,13 +152,9 @@ export class TextWriter extends OutcomeWriter {
         for (const part of childrenOf(e)) this.#append(part, "part", names);
       else if (e.kind === "call" && this.#isJoinedList(e))
         this.#appendList(e.args[0]!, e.args[1]!, names);
-      else if (e.kind === "call" && !this.isCut(e) && this.#isEdit(e)) {
-        const start = this.variable(`${texts}.to.position`);
-        this.#append(e.args[0]!, "receiver", names);
-        this.line(
-          `${texts}.edit(${start}, "${e.name}", ${e.args.slice(1).map((it) => this.value(it))});`,
-        );
-      } else if (this.slot(e)?.kind === "text") {
+      else if (e.kind === "call" && !this.isCut(e) && this.#isEdit(e))
+        this.#appendEdited(e, role, names);
+      else if (this.slot(e)?.kind === "text") {
         const view = this.cell<TextColumn>(e, "view", (it) => viewOf(it.bytes));
         this.line(`${unless(this.isMissing(e))} ${texts}.addBytes(${this.bytes(e, view)});`);
       } else if (e.kind === "constant" && !e.source && isShortAscii(e.value)) {
@@ -163,6 +176,11 @@ export function filteredBy(e: Expression): Expression | undefined {
   const { list, item, body } = partsOf(e);
   const tested = body.kind === "call" && body.name === "Boolean" ? body.args[0] : body;
   return list.kind === "array" && tested === item ? list : undefined;
+}
+
+/** Those of a method, with `undefined` for any that is no constant. */
+function argumentsOf({ args }: ExpressionOf<"call">): unknown[] {
+  return args.slice(1).map((it) => (it.kind === "constant" ? it.value : undefined));
 }
 
 function isShortAscii(value: unknown): value is string {

@@ -1,0 +1,38 @@
+/** Texts that are replaced and written as bytes are those that the methods of strings give. */
+
+import { readFileSync } from "node:fs";
+import fc from "fast-check";
+import { from, run, text } from "sheaf";
+import { expect, test } from "vitest";
+import { onFastPath } from "../support/fast-paths.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+const lineOf = (line: string) =>
+  [
+    ...[line.replace("a", ""), line.replaceAll("aa", "a"), line.replace("a-", "<a->")],
+    ...[line.replace(/\s+/g, " "), line.replace(/[^a-z]/gi, "__"), line.replace(/\+/g, " ")],
+    ...[line.replace(/./g, "*"), line.replaceAll(/[\]+]+/g, ""), line.replace(/\D+/g, "#").trim()],
+    // These are left to V8.
+    ...[line.replace(/a/, "b"), line.replace(/a+?/g, "b"), line.replace(/\b/g, "!")],
+    ...[
+      line.replace(/a*/g, "b").length,
+      line.replaceAll("a", "$&$&"),
+      line.replaceAll("", "-").length,
+    ],
+  ].join("|");
+
+test("replace and a text output work on bytes", async () => {
+  const unit = fc.constantFrom(..."aaaaA11-- \t+]".repeat(6), "é", "\u00a0", "😀", "a".repeat(300));
+  const lines = fc.sample(fc.noBias(fc.string({ unit, minLength: 1 })), 3000);
+  using folder = new RunFolder({ "a.txt": `${lines.join("\n")}\n` });
+  const taken = { read: 0, replaced: 0, written: 0 };
+  onFastPath("replaced bytes", () => taken.replaced++);
+  onFastPath("written lines", () => taken.written++);
+  const output = folder.at("out.txt");
+  // A function that changes a variable keeps the run in this thread.
+  const read = from(text(), { path: folder.at("a.txt") }).filter(() => ++taken.read > 0);
+  await run(read.map(lineOf), { output, slots: 1 });
+  expect(readFileSync(output, "utf8")).toBe(`${lines.map(lineOf).join("\n")}\n`);
+  expect(taken.replaced).toBe(9);
+  expect(taken.written).toBeGreaterThan(0);
+});

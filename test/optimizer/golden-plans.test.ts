@@ -46,7 +46,7 @@ const QUERIES = {
     .sortBy({ descending: "amount" }).distinct("shop", (it) => it.product)`,
   "first and last after a sort are chosen by its key": `sales.sortBy({ descending: "amount" })
     .groupBy("shop").aggregate((of) => ({ a: of.first("note"), z: of.last("note"), n: of.count() }))`,
-  "a list needs its sort": `sales.groupBy("shop").sortBy("amount")
+  "a list is sorted within its group": `sales.groupBy("shop").sortBy("amount")
     .aggregate((of) => ({ a: of.first("note"), all: of.list("note") }))`,
   "many distinct values get a shuffle of their own, and few do not": `sales.aggregate((of) => ({
     shops: of.countDistinct("shop"), notes: of.countDistinct("note"), n: of.countDistinct("amount") }))`,

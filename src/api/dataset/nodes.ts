@@ -143,6 +143,8 @@ type Unary = { readonly parent: DatasetNode } & (
   | { readonly kind: "sort"; readonly orders: readonly SortOrder[] }
   | {
       readonly kind: "aggregate";
+      /** Set by the optimizer. Its own shuffle sorts each group, and no sort comes before it. */
+      readonly sortsGroups?: boolean | undefined;
       /** Undefined for one record of the whole dataset. */
       readonly key: GroupKey | undefined;
       readonly measures: readonly MeasureNode[];

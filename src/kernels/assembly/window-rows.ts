@@ -1,6 +1,6 @@
 /**
- * Copies the records that a merge has in memory as the rows of a window's block
- * (`operators/window/row-block.ts`). `whole-groups.ts` has the layout of a record.
+ * Copies the records that a merge has in memory as the rows of a block
+ * (`operators/shuffle/encoded-rows.ts`). `whole-groups.ts` has the layout of a record.
  */
 
 import { copyBytes } from "./parts/copy-bytes";

@@ -188,7 +188,8 @@ function partitionsOf(
  * small result is in the order of its keys.
  */
 export function hashesRecords({ shuffles }: GraphStep, partitions: number): boolean {
-  const needsNoOrder = (it: Operator) => it.kind === "distinct" || it.kind === "aggregate";
+  const needsNoOrder = (it: Operator) =>
+    it.kind === "distinct" || (it.kind === "aggregate" && it.descending.length === 0);
   const fits = partitions > 1 && partitions <= BUCKETS && shuffles.length <= HASHED_CHANNELS_MAX;
   return fits && shuffles.every(needsNoOrder);
 }
@@ -250,7 +251,7 @@ function folds(operator: Operator): boolean {
   if (operator.kind === "distinct")
     return parent?.kind === "map" && parent.selects !== undefined && parent.selects.length <= 4;
   if (operator.kind !== "aggregate") return operator.kind === "sort" && isOneGroup(operator);
-  return operator.measures.every(({ kind }) => kind !== "list");
+  return operator.descending.length === 0 && operator.measures.every(({ kind }) => kind !== "list");
 }
 
 function splitsOfRuns({ label, runs, keepsBorders }: Stored, count: number): Split[] {

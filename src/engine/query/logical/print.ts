@@ -76,6 +76,7 @@ function wordsOf(node: PlanNode, properties: Properties): (string | undefined)[]
         )
         .join(", ");
       const by = node.key && `by ${[node.key.by].flat().map(text).join(", ")}`;
+      if ("sortsGroups" in node) return [node.kind, measures, by, "(sorts each group)"];
       return [node.kind, measures, by, "limit" in node ? `(top ${node.limit})` : undefined];
     }
     case "groups":

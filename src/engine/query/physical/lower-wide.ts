@@ -123,9 +123,10 @@ async function lowerAggregate(lowerer: Lowerer, node: NodeOf<"aggregate">): Prom
   const fields = lowerer.declared.of(from);
   for (const measure of measures) checkFieldNames([measure.by, measure.key], fields, measure.site);
   checkFieldNames(pickersOf(orders), fields, site);
-  // If all records are in this order, so are those of each group.
   const seesOrder = measures.some(({ kind }) => AGGREGATES[kind].isOrderSensitive);
-  if (seesOrder && orders.length > 0) {
+  const ownOrders = node.sortsGroups ? orders : [];
+  // If all records are in this order, so are those of each group.
+  if (seesOrder && orders.length > ownOrders.length) {
     from = lowerSort(lowerer, from, orders, undefined, {
       site,
       calls: [{ method: "sortBy", site }],
@@ -133,6 +134,7 @@ async function lowerAggregate(lowerer: Lowerer, node: NodeOf<"aggregate">): Prom
   }
   const pickers = [
     ...keyPickers,
+    ...pickersOf(ownOrders),
     ...measures.flatMap((it) => it.key ?? []),
     ...measures.map(({ by }) => by),
   ];
@@ -141,6 +143,7 @@ async function lowerAggregate(lowerer: Lowerer, node: NodeOf<"aggregate">): Prom
     kind: "aggregate",
     grouping: key && groupingOf(key),
     picked,
+    descending: ownOrders.map(({ isDescending }) => isDescending),
     measures,
   } as const;
   return lowerer.builder.add(aggregate, [edge], { site, calls: groupCalls(key, node) });

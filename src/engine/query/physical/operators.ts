@@ -119,11 +119,13 @@ export interface Sorting {
 
 /** Needs a shuffle. A join needs none if one side is small. */
 type Wide =
-  /** After the key, `picked` has the `key` of each measure with one, then a value for each. */
+  /** `picked` has the key, the orders, the `key` of each measure with one, and a value for each. */
   | {
       readonly kind: "aggregate";
       readonly grouping: Grouping | undefined;
       readonly picked: Picked;
+      /** One for each order. If there are any, the shuffle sorts the rows of each group. */
+      readonly descending: readonly boolean[];
       readonly measures: readonly (MeasureNode & Typing)[];
     }
   | ({

@@ -1,12 +1,12 @@
 /**
  * Drops a sort of all records before `groupBy`. Groups and windows sort in their own shuffle
  * instead. In an aggregate, `first` and `last` become `minBy` and `maxBy`, which map tasks can
- * fold.
+ * fold. With `list`, or with several sort keys, it also sorts in its own shuffle.
  */
 
 import type { MeasureNode, SortOrder } from "../../../api/dataset/nodes.ts";
 import { AGGREGATES } from "../aggregates/registry.ts";
-import { type Expression, INPUT } from "../expressions/expression.ts";
+import { INPUT } from "../expressions/expression.ts";
 import { field, isMovable } from "../expressions/tree.ts";
 import { typeOf } from "../expressions/typing.ts";
 import { mayBeNull } from "../expressions/value-type.ts";
@@ -18,18 +18,37 @@ import type { Rule } from "./rule.ts";
 export const sortElimination: Rule = {
   name: "sort elimination",
   rewrite(node, { properties, isShared }) {
-    if (node.kind === "aggregate")
-      return unordered(node, isShared(node.parent) ? node : withoutSort(node), properties);
+    if (node.kind === "aggregate") {
+      const sorted = isShared(node.parent) ? node : withoutSort(node);
+      return unordered(node, sorted, properties) ?? sortingGroups(sorted, properties);
+    }
     if (node.kind !== "groups" && node.kind !== "window") return undefined;
     if (node.parent.kind !== "sort" || isShared(node.parent)) return undefined;
     // Further sort keys would break the ties that these frames see.
     const seesTies = ({ frame = "" }) => /rank|peers|range|duration/i.test(frame);
     if (node.kind === "window" && node.measures.some(seesTies)) return undefined;
     const sorted = withoutSort(node);
-    const isPure = (it: Expression) => isMovable(it, properties.typeOf(sorted.parent));
-    return properties.evaluatedBy(sorted).every(isPure) ? sorted : undefined;
+    return isPure(sorted, properties) ? sorted : undefined;
   },
 };
+
+/** Whether its functions may get the records in another order. */
+function isPure(node: NodeOf<"aggregate" | "groups" | "window">, properties: Properties): boolean {
+  return properties.evaluatedBy(node).every((it) => isMovable(it, properties.typeOf(node.parent)));
+}
+
+function sortingGroups(node: NodeOf<"aggregate">, properties: Properties): PlanNode | undefined {
+  const { key, orders, measures } = node;
+  if (node.sortsGroups || !key || orders.length === 0 || !measures.some(isOrdered))
+    return undefined;
+  // These need a map task: to name the record at which they fail, or to spill their values.
+  const needsMap = ({ kind }: MeasureNode) =>
+    kind !== "list" && (AGGREGATES[kind].callsUser || AGGREGATES[kind].holdsValues);
+  if (measures.some(needsMap) || !isPure(node, properties)) return undefined;
+  return { ...node, sortsGroups: true };
+}
+
+const isOrdered = ({ kind }: MeasureNode) => AGGREGATES[kind].isOrderSensitive;
 
 function unordered(
   written: NodeOf<"aggregate">,
@@ -37,7 +56,6 @@ function unordered(
   properties: Properties,
 ): PlanNode | undefined {
   const { measures, orders } = sorted;
-  const isOrdered = ({ kind }: MeasureNode) => AGGREGATES[kind].isOrderSensitive;
   // Such an aggregate ignores its own order.
   if (orders.length === 0 || (written.orders.length > 0 && !measures.some(isOrdered)))
     return undefined;

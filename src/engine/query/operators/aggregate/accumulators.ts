@@ -59,7 +59,7 @@ export function inputsOf<T>(
   pair: (a: T, b: T) => T,
 ): T[] {
   const first = picked.length - operator.measures.length;
-  let next = keyLengthOf(operator);
+  let next = keyLengthOf(operator) + operator.descending.length;
   return operator.measures.map(({ key }, at) =>
     key === undefined ? picked[first + at]! : pair(picked[first + at]!, picked[next++]!),
   );

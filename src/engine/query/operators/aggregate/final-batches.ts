@@ -7,6 +7,7 @@ import {
   type Column,
   columnOfDecimals,
   columnOfMixedDecimals,
+  NO_COLUMN,
   rowRange,
   valueAt,
 } from "../../../../api/batch.ts";
@@ -20,7 +21,7 @@ import { SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
 import { currentSlotMemory } from "../../../../kernels/slot-memory.ts";
 import type { Accumulator, Kernel, StateReader } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
-import type { Grouping } from "../../physical/operators.ts";
+import type { OperatorOf } from "../../physical/operators.ts";
 import { ColumnDecoder } from "../batches/column-decoder.ts";
 import { columnOf, fieldsOf, listOf } from "../batches/columns.ts";
 import { gathered } from "../batches/gathered.ts";
@@ -29,10 +30,11 @@ import type { ChannelReducer } from "../shuffle/channel.ts";
 import type { WholeGroups } from "../shuffle/whole-groups.ts";
 import { CONTINUED, EncodedStates } from "./accumulators.ts";
 import { MergedChoices } from "./merged-choices.ts";
+import { MergedLists } from "./merged-lists.ts";
+import { resultsOfRows } from "./sorted-rows.ts";
 
 export function finalInBatches(
-  grouping: Grouping,
-  measures: readonly MeasureNode[],
+  { grouping, measures, descending }: OperatorOf<"aggregate">,
   accumulators: readonly Accumulator[],
 ): NonNullable<ChannelReducer["reduceBatch"]> {
   const keys = new ColumnDecoder();
@@ -42,24 +44,25 @@ export function finalInBatches(
     const { chooses, kernel, takes } = AGGREGATES[it.kind];
     return chooses || (kernel && takes === "keys") ? new MergedChoices(it) : undefined;
   });
+  const lists: MergedLists[] = [];
   const value = new ByteReader();
   let known: { keyNames: readonly string[]; names: readonly string[] } | undefined;
   const mayContinue = accumulators.some((it) => it.writeMore);
   return (groups) => {
     const { starts, values, bytes } = groups;
-    const count = mayContinue ? uncontinued(groups) : groups.count;
-    const [rows, records] = [rowRange(0, count), rowRange(0, starts[count]!)];
+    let count = mayContinue ? uncontinued(groups) : groups.count;
+    const records = rowRange(0, starts[count]!);
     const decoder = groups.decoderOf(records);
     // The plain path refuses a list that is too long. An array takes 8 bytes for a value of one.
     if (decoder === undefined || groups.valueBytes > LIST_BYTES_MAX / 8) return undefined;
-    if (count === 0) return [{ names: [], columns: [], rows }, 0];
+    if (count === 0) return [{ names: [], columns: [], rows: rowRange(0, 0) }, 0];
     keys.begin(bytes, records);
     keys.cursors.set(values.subarray(0, records.length));
     const firstOf = (): Column => {
       const column = keys.read(decoder, false);
       return count === records.length ? column : gathered(column, starts.subarray(0, count));
     };
-    const key = grouping.names
+    const key = grouping?.names
       ? { names: grouping.names, columns: grouping.names.map(firstOf) }
       : fieldsOf(firstOf());
     if (key === undefined) return undefined;
@@ -67,13 +70,26 @@ export function finalInBatches(
     const states = new EncodedStates(value, () => decoder.read(value));
     const measured = accumulators.map((accumulator, index) => {
       const [result, own] = [results[index]!, starts.subarray(0, count + 1)];
+      const measure = measures[index]!;
+      if (count === 0) return NO_COLUMN;
+      if (descending.length > 0) {
+        const inputs = keys.read(decoder, measure.key !== undefined);
+        return resultsOfRows(measure, accumulator, inputs, own, result);
+      }
+      if (measure.kind === "list") {
+        lists[index] ??= new MergedLists();
+        const merged = lists[index].merge(bytes, keys.cursors, own, decoder);
+        count = lists[index].count;
+        return merged;
+      }
       const column =
-        mergedByKernel(measures[index]!, accumulator, keys.cursors, own, result.numbers) ??
+        mergedByKernel(measure, accumulator, keys.cursors, own, result.numbers) ??
         mergedDigits(accumulator, keys.cursors, own, result) ??
         mergedMixed(accumulator, keys.cursors, own, result.numbers) ??
         choices[index]?.merge(bytes, keys.cursors, own, decoder);
       if (column !== undefined) return column;
       mergeAll(accumulator, states, keys.cursors, own, result);
+      const rows = rowRange(0, count);
       const [merged, items] = [result.take(rows), ofShares[index]];
       return items ? tuplesOf(merged, rows, items) : merged;
     });
@@ -85,7 +101,7 @@ export function finalInBatches(
       const names = asKeys(all);
       known = { keyNames: key.names, names };
     }
-    const { names } = known;
+    const [{ names }, rows] = [known, rowRange(0, count)];
     return [{ names, columns: names.map((name) => columns[all.lastIndexOf(name)]!), rows }, count];
   };
 }

@@ -10,6 +10,8 @@ import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
 import { accumulatorsOf, CONTINUED, EncodedStates, keyLengthOf } from "./accumulators.ts";
 import { isEarlier, mergeEarlier } from "./earlier-states.ts";
 import { finalInBatches } from "./final-batches.ts";
+import { addInput } from "./sorted-rows.ts";
+
 export function aggregateReducer(
   task: FlowTask,
   operator: OperatorOf<"aggregate">,
@@ -18,6 +20,7 @@ export function aggregateReducer(
   const keyLength = keyLengthOf(operator);
   const accumulators = accumulatorsOf(task, operator);
   const hasKeyObject = grouping !== undefined && grouping.names === undefined;
+  const isSorted = operator.descending.length > 0;
   const names = measures.map(({ name }) => name);
   const make = rowMaker([...(grouping?.names ?? []), ...names]);
   const callsUser = measures.some(({ kind }) => AGGREGATES[kind].callsUser);
@@ -39,14 +42,16 @@ export function aggregateReducer(
     for (let i = 0; i < accumulators.length; i++) accumulators[i]!.start(0);
     for (let isFirst = true; groups?.next(); isFirst = false) {
       states ??= new EncodedStates(groups.value, () => groups.read());
-      if (isEarlier(groups))
+      if (!isSorted && isEarlier(groups))
         mergeEarlier(groups, measures, accumulators, readKey.bind(undefined, groups, isFirst));
       else if (!isFirst && mayContinue && groups.value.bytes[groups.value.position] === CONTINUED) {
         groups.value.position++;
         accumulators[states.number()]!.merge(states);
       } else {
         readKey(groups, isFirst);
-        for (let i = 0; i < accumulators.length; i++) accumulators[i]!.merge(states);
+        for (let i = 0; i < accumulators.length; i++)
+          if (isSorted) addInput(measures[i]!, accumulators[i]!, states);
+          else accumulators[i]!.merge(states);
       }
     }
     for (let i = 0; i < accumulators.length; i++) values[first + i] = accumulators[i]!.finish();
@@ -60,8 +65,7 @@ export function aggregateReducer(
       return [resultOf(groups)];
     },
     callsUser,
-    ...(grouping &&
-      !callsUser && { reduceBatch: finalInBatches(grouping, measures, accumulators) }),
+    ...(grouping && !callsUser && { reduceBatch: finalInBatches(operator, accumulators) }),
     key: () => (keyLength === 1 ? key[0] : hasGroup ? key.slice(0, keyLength) : undefined),
     close() {
       for (const accumulator of accumulators) accumulator.close?.();

@@ -42,7 +42,20 @@ export function accumulatorTakes({ kind, key }: MeasureNode, column: Column): bo
   return isPlain(by) && withNested(value).every((it) => isPlain(it) || innerOf(it));
 }
 
-export function isPlain(given: Column): boolean {
+export function takesAnyRecord({ kind, key }: MeasureNode): boolean {
+  return AGGREGATES[kind].takes === "values" && key === undefined && !AGGREGATES[kind].callsUser;
+}
+
+/** Whether a reduce task can add each value of this column that can be sent to it. */
+export function isValidInput(measure: MeasureNode, given: Column): boolean {
+  const [{ takes, callsUser }, column] = [AGGREGATES[measure.kind], withoutNull(given)];
+  if (callsUser) return false;
+  if (takesAnyRecord(measure) || (column.kind === "values" && column.decimals)) return true;
+  if (takes === "numbers") return /^(number|bigint)$/.test(scalarKindOf(column) ?? "");
+  return accumulatorTakes(measure, column) || isPlain(column);
+}
+
+function isPlain(given: Column): boolean {
   const column = withoutNull(given);
   return column.kind !== "values" || column.isPrimitive === true || column.longs !== undefined;
 }

@@ -12,6 +12,7 @@ import {
   columnOfFlags,
   columnOfLongs,
   FLAGS,
+  NO_COLUMN,
   rowRange,
 } from "../../../../api/batch.ts";
 import { viewOf } from "../../../../base/bytes/byte-views.ts";
@@ -21,9 +22,10 @@ import { clearLong, lacksLong, setNanos, setTime } from "../../../../base/longs.
 import { columnOfLists } from "../../../../formats/rows/list-items.ts";
 import { commonOrder, lacking, mayShareColumns } from "../../../../formats/rows/record-shapes.ts";
 import { EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
+import { RecentTexts } from "../encoding/recent-texts.ts";
 import { readNumber } from "../encoding/record-decoder.ts";
 import { isNumberTag, SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
-import { columnOf, columnOfShapes, listOf, sortedFields, textAt, withNullsAt } from "./columns.ts";
+import { columnOf, columnOfShapes, listOf, sortedFields, withNullsAt } from "./columns.ts";
 import {
   type Decoders,
   decoderAt,
@@ -59,6 +61,7 @@ export class ColumnDecoder {
   readonly #rooms: Room[] = [];
   /** For the items of lists, by the index of their room. */
   readonly #inner: ColumnDecoder[] = [];
+  readonly #recent: RecentTexts[] = [];
   #taken = 0;
   readonly #depth: number;
   readonly #reader = new ByteReader();
@@ -87,7 +90,10 @@ export class ColumnDecoder {
     const [tag, second] = [bytes[cursors[first]!]!, bytes[cursors[first]! + 1]!];
     let column: Column | undefined;
     if (this.#taken >= COLUMNS_MAX || this.#rows.length === 0) column = undefined;
-    else if (tag >= SHAPES) {
+    else if (tag === TAG.undefined) {
+      skipHeads(bytes, cursors, this.#rows.length);
+      return NO_COLUMN;
+    } else if (tag >= SHAPES) {
       const names = "shapes" in decoder && decoder.shapes[((tag - SHAPES) << 8) | second];
       if (names && names.length <= COLUMNS_MAX && this.#skipSame(tag, second))
         return columnOf({ names, columns: names.map(() => this.read(decoder, false)) });
@@ -284,9 +290,15 @@ export class ColumnDecoder {
 
   #texts(): Column | undefined {
     const { bytes } = this.#reader;
-    const { places } = this.#room;
+    this.#recent[this.#taken] ??= new RecentTexts();
+    const [{ places }, recent] = [this.#room, this.#recent[this.#taken]!];
     if (!readTexts(bytes, this.cursors, this.#moved, this.#rows, places)) return undefined;
-    return { kind: "text", bytes, places, at: (row) => textAt(bytes, places, row) };
+    const at = (row: number): string | undefined => {
+      const start = places[2 * row]!;
+      const length = places[2 * row + 1]!;
+      return length < 0 ? undefined : recent.read(bytes, start, start + length);
+    };
+    return { kind: "text", bytes, places, at };
   }
 
   /** A value is decoded when it is asked for. Most then die young, and some are never made. */

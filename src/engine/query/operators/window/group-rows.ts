@@ -5,16 +5,15 @@
 
 import { join } from "node:path";
 import { valueAt } from "../../../../api/batch.ts";
-import { ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
 import { MIB } from "../../../../base/limits.ts";
 import { sizeInWords } from "../../../../base/wording/size.ts";
-import type { GroupedSource } from "../../../shuffle/groups/group.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { type FlowTask, refusedAt } from "../flow-task.ts";
 import { tableBytesOf } from "../shuffle/channel.ts";
+import { ChannelRows, MARK } from "../shuffle/encoded-rows.ts";
 import { KeptValues } from "../shuffle/kept-values.ts";
 import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
-import { MARK, RowBlock } from "./row-block.ts";
+import { RowBlock } from "./row-block.ts";
 
 /** The start of a group that is read twice stays decoded. */
 const DECODED_BYTES_MAX = 4 * MIB;
@@ -29,10 +28,7 @@ export class GroupRows {
   readonly #kept: KeptValues;
   /** How many blocks are still to be read from there. */
   #keptCount = 0;
-  /** That of the shuffle's next row, unless it is a peer; undefined after the last. */
-  #nextMark: number | undefined = MARK.first;
-  /** The latest key, if peers matter. */
-  readonly #key: ByteWriter | undefined;
+  readonly #rows: ChannelRows;
   readonly #blocks: RowBlock[] = [];
   readonly #spare: RowBlock[] = [];
   /** The block that was last asked for. */
@@ -54,8 +50,8 @@ export class GroupRows {
       join(directory, `${fileName}.window-${window.id}`),
       tableBytesOf(task),
     );
-    if (window.measures.some(({ frame = "" }) => /rank|peers/i.test(frame)))
-      this.#key = new ByteWriter();
+    const seesPeers = window.measures.some(({ frame = "" }) => /rank|peers/i.test(frame));
+    this.#rows = new ChannelRows(groups, seesPeers);
   }
 
   /** Begins the group whose first row has this number. */
@@ -154,7 +150,7 @@ export class GroupRows {
   #load(): boolean {
     const block = this.#spare.pop() ?? new RowBlock();
     if (this.#keptCount > 0 && this.#kept.next(block)) this.#keptCount--;
-    else this.#read(block);
+    else this.#rows.read(block);
     this.#task.progress.showAlive();
     if (block.encoded.position === 0) return false;
     block.decode(this.#groups.decoders, this.#window.picked);
@@ -167,20 +163,6 @@ export class GroupRows {
     if (this.#bytes <= memoryBytes || this.#blocks.length <= 3) return true;
     const message = `A frame of window() does not fit in ${sizeInWords(memoryBytes)}. Raise --memory, narrow the frame, or aggregate the records first.`;
     throw refusedAt(this.#window.site, message);
-  }
-
-  #read(block: RowBlock): void {
-    const [groups, key] = [this.#groups, this.#key];
-    const { source } = groups;
-    while (this.#nextMark !== undefined && !block.isFull) {
-      if (source.next()) {
-        const mark = key && hasKey(source, key) ? MARK.peer : this.#nextMark;
-        block.add(mark, source.valueBytes, source.valueStart, source.valueEnd);
-        block.addMerged(groups);
-        if (key) keepKey(key, source);
-        this.#nextMark = MARK.other;
-      } else this.#nextMark = groups.nextInChannel() ? MARK.first : undefined;
-    }
   }
 
   /** Lets go of the blocks that end before this position. */
@@ -200,14 +182,4 @@ export class GroupRows {
   close(): void {
     this.#kept.clear();
   }
-}
-
-function hasKey(source: GroupedSource, key: ByteWriter): boolean {
-  const { recordKeyBytes: bytes, recordKeyStart: start, recordKeyEnd: end } = source;
-  return compareBytes(key.bytes, 0, key.position, bytes, start, end) === 0;
-}
-
-function keepKey(key: ByteWriter, source: GroupedSource): void {
-  key.position = 0;
-  key.writeBytes(source.recordKeyBytes, source.recordKeyStart, source.recordKeyEnd);
 }

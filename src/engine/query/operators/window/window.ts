@@ -8,11 +8,10 @@ import type { Column } from "../../../../api/batch.ts";
 import { type Batch, rowRange, withoutNull } from "../../../../api/batch.ts";
 import { MIB } from "../../../../base/limits.ts";
 import { show } from "../../../../base/wording/show.ts";
-import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { sentProjection } from "../../physical/projections.ts";
 import { accumulatorsOf } from "../aggregate/accumulators.ts";
-import { accumulatorTakes, isPlain } from "../aggregate/input-values.ts";
+import { isValidInput } from "../aggregate/input-values.ts";
 import {
   asBatch,
   asColumn,
@@ -29,6 +28,7 @@ import { type FlowTask, makerOf, refusedAt, type Sink } from "../flow-task.ts";
 import { keyColumns, writeGroupKey } from "../groups/groups.ts";
 import { BatchedSends } from "../shuffle/batched-sends.ts";
 import { type ChannelReducer, sendingSink } from "../shuffle/channel.ts";
+import { BLOCK_ROWS_MAX, MARK } from "../shuffle/encoded-rows.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { orderParts, writeOrders } from "../sort/sort.ts";
 import { Projector } from "../vectors/projector.ts";
@@ -38,7 +38,7 @@ import { frameOf, sortingOf } from "./frames.ts";
 import { GroupRows } from "./group-rows.ts";
 import { heldValues } from "./held-values.ts";
 import { positionOf } from "./positions.ts";
-import { BLOCK_ROWS_MAX, MARK, type RowBlock } from "./row-block.ts";
+import type { RowBlock } from "./row-block.ts";
 
 type Window = OperatorOf<"window">;
 
@@ -68,15 +68,7 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
     ranges.every(
       ({ frame }) =>
         scalarKindOf(withoutNull(values[firstOrder]!)) === (frame === "range" ? "number" : "date"),
-    ) &&
-    measures.every(({ kind }, at) => {
-      const column = withoutNull(values[first + at]!);
-      if (AGGREGATES[kind].callsUser) return false;
-      if (column.kind === "values" && column.decimals) return true;
-      if (AGGREGATES[kind].takes === "numbers")
-        return /^(number|bigint)$/.test(scalarKindOf(column) ?? "");
-      return accumulatorTakes(measures[at]!, column) || isPlain(column);
-    });
+    ) && measures.every((it, at) => isValidInput(it, values[first + at]!));
   const sink = sendingSink(writer, picked, write, () => false);
   return {
     ...(sends?.around(sink) ?? sink),

@@ -52,15 +52,7 @@ export function castsOf(operator: Operator, schemas: Schemas, isFinal: boolean):
     const names = operator.grouping && !operator.grouping.names && expectedNames(types[0]!);
     return { ...measureCasts(operator, types, isFinal), ...(names && { names }) };
   }
-  if (operator.kind === "window") {
-    const casts = measureCasts(operator, types, false);
-    const end = types.length - operator.measures.length;
-    const isOrder = (at: number) => at < end && at >= end - operator.descending.length;
-    return {
-      ...casts,
-      values: casts.values.map((it, at) => (isOrder(at) ? orderCast(types[at]!) : it)),
-    };
-  }
+  if (operator.kind === "window") return measureCasts(operator, types, false);
   const values =
     operator.kind === "join"
       ? joinCasts(operator, types[0]!, others)
@@ -140,9 +132,10 @@ function measureCasts(
   types: readonly DataType[],
   isFinal: boolean,
 ): Casts {
-  const values = types.map((): Cast | null => null);
   const first = types.length - operator.measures.length;
   let nextKey = first - operator.measures.filter(({ key }) => key !== undefined).length;
+  const isOrder = (at: number) => at < nextKey && at >= nextKey - operator.descending.length;
+  const values = types.map((type, at) => (isOrder(at) ? orderCast(type) : null));
   const measures = operator.measures.map(({ kind, key }, index): Typing => {
     const type = types[first + index]!;
     const { takes } = AGGREGATES[kind];

@@ -1,0 +1,137 @@
+/** The batch forms that depend on the order of rows run, and give what the array model does. */
+
+import fc from "fast-check";
+import { type Dataset, Decimal, from, parquet, run } from "sheaf";
+import { testDataset } from "sheaf/testing";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import type { FastPath } from "../../src/base/fast-paths.ts";
+import { onFastPath } from "../support/fast-paths.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+/** One list of all exceeds a batch. */
+const ROWS = 40_000;
+const OPTIONS = { slots: 1, partitions: 2, memoryBytes: 16 * 2 ** 20 };
+const maybe = <T>(values: fc.Arbitrary<T>) => fc.option(values, { nil: undefined, freq: 9 });
+const drawn = fc.record({
+  at: maybe(fc.nat(50)),
+  price: maybe(fc.integer({ min: -500, max: 500 }).map((cents) => cents / 100)),
+  name: maybe(fc.stringMatching(/^[a-cé]{0,2}$/)),
+});
+const some = fc.sample(fc.noBias(drawn), 997);
+const plays = Array.from({ length: ROWS }, (_, id) => ({
+  ...{ id, user: id % 3 === 0 ? 7 : id % 1009 === 1 ? undefined : id % 1009 },
+  ...some[id % some.length]!,
+}));
+type Plays = Dataset<(typeof plays)[number]>;
+
+// The test runner turns an import into a getter, which no expression reads.
+const LocalDecimal = Decimal;
+
+const QUERIES: [FastPath, string, (rows: Plays) => unknown][] = [
+  [
+    "sorted groups",
+    "each kind of measure, with ties and a large group",
+    (rows) =>
+      rows
+        .groupBy("user")
+        .sortBy({ descending: "at" }, "name")
+        .aggregate((of) => ({
+          ...{ ids: of.list("id"), first: of.first((it) => it), last: of.last("name") },
+          ...{ all: of.count(), named: of.count((it) => it.name), total: of.sum("price") },
+          ...{ cheapest: of.minBy("id", "price"), most: of.max("name") },
+          mean: of.average("at"),
+          exact: of.sum((it) => LocalDecimal.from(it.price ?? 0).round(2)),
+        })),
+  ],
+  [
+    "sorted groups",
+    "a sort before a computed key, and items of which one field is read",
+    (rows) =>
+      rows
+        .sortBy("price")
+        .groupBy((it) => ({ key: it.user ?? (it.id % 2 ? null : undefined) }))
+        .aggregate((of) => ({ all: of.list((it) => it), pairs: of.list((it) => [it.at, it.id]) }))
+        .map(({ key, all, pairs }) => ({ key, pairs, names: all.map((it) => it.name) })),
+  ],
+  [
+    "merged lists",
+    "more items than a batch has rows, between other measures",
+    (rows) =>
+      rows
+        .flatMap((it) => [0, 1, 2].map((n) => ({ user: it.user, at: it.at, n })))
+        .groupBy("user")
+        .aggregate((of) => ({
+          ...{ total: of.sum("at"), times: of.list("at"), last: of.last("at") },
+          ...{ mixed: of.list((it) => (it.n ? it.n : null)), kinds: of.countDistinct("at") },
+        })),
+  ],
+  ...(["sliced items", "joined items"] as const).map((path): (typeof QUERIES)[number] => [
+    path,
+    "missing and empty strings",
+    (rows) =>
+      rows
+        .groupBy((it) => ({ key: it.id % 9001 }))
+        .aggregate((of) => ({ names: of.list("name") }))
+        .map(({ key, names }) => ({
+          ...{ key, head: names.slice(0, 2), tail: names.slice(-3), none: names.slice(4, -9) },
+          ...{ path: names.join(" → "), plain: names.join(), copy: names.slice() },
+        }))
+        .sortBy("key"),
+  ]),
+  [
+    "latest matches",
+    "a match that lasts for several blocks, and keys with missing parts",
+    (rows) =>
+      rows.asOfJoin(
+        rows.filter((it) => it.user !== 7 || it.at === 2),
+        (it) => [it.user, it.at],
+        (it) => [it.user, it.at],
+      ),
+  ],
+  ["tied rows", "a first key with few values", (rows) => rows.sortBy("at", "price").take(5)],
+  ["tied rows", "equal keys", (rows) => rows.sortBy((it) => it.id % 2 > 0).take(30)],
+  [
+    "tied rows",
+    "the end of a log",
+    (rows) => rows.sortBy({ descending: (it) => [it.user === 7, `é${it.id >> 2}`] }).take(7),
+  ],
+];
+
+const folder = new RunFolder();
+const columns = { id: "int", user: "int?", at: "int?", price: "number?", name: "string?" } as const;
+const table = from(parquet({ columns }), { path: folder.at("a.parquet") }) as Plays;
+beforeAll(() => run(from(plays), { output: folder.at("a.parquet"), slots: 1 }));
+afterAll(() => folder[Symbol.dispose]());
+
+const lines = (all: readonly unknown[]) =>
+  all
+    .map((it) => JSON.stringify(it, (_, value) => (value === undefined ? "undefined" : value)))
+    .sort()
+    .join("\n");
+
+test.each(QUERIES)("%s: %s", async (path, _, given) => {
+  const query = given as (rows: Plays) => Plays;
+  let taken = 0;
+  onFastPath(path, (rows) => {
+    taken += rows;
+  });
+  const found = await query(table).toArray(OPTIONS);
+  expect(taken).toBeGreaterThan(0);
+  expect(lines(found)).toBe(lines((await testDataset(query(from(plays)), {})).output));
+});
+
+test("sorted groups keep their order when the shuffle spills", async () => {
+  const query = (rows: Plays) =>
+    rows
+      .groupBy("user")
+      .sortBy("at")
+      .aggregate((of) => ({ ids: of.list("id"), wide: of.last((it) => `${it.id}`.padEnd(600)) }));
+  const output = folder.at("spilled.parquet");
+  const { counters } = await run(query(table), { ...OPTIONS, output, mapTasks: 1 });
+  expect(counters.task.SPILLED_RECORDS).toBeGreaterThan(ROWS / 2);
+  const kept = { user: "int?", ids: "json", wide: "string" } as const;
+  const found = await from(parquet({ columns: kept }), { path: output })
+    .map((it) => ({ ...it, ids: (it.ids as bigint[]).map(Number) }))
+    .toArray(OPTIONS);
+  expect(lines(found)).toBe(lines((await testDataset(query(from(plays)), {})).output));
+});

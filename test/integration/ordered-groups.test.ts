@@ -37,7 +37,7 @@ const QUERIES: [FastPath, string, (rows: Plays) => unknown][] = [
         .sortBy({ descending: "at" }, "name")
         .aggregate((of) => ({
           ...{ ids: of.list("id"), first: of.first((it) => it), last: of.last("name") },
-          ...{ all: of.count(), named: of.count((it) => it.name), total: of.sum("price") },
+          ...{ all: of.count(), named: of.count((it) => it.name !== ""), total: of.sum("price") },
           ...{ cheapest: of.minBy("id", "price"), most: of.max("name") },
           mean: of.average("at"),
           exact: of.sum((it) => LocalDecimal.from(it.price ?? 0).round(2)),

@@ -30,7 +30,9 @@ test("replace and a text output work on bytes", async () => {
   onFastPath("written lines", () => taken.written++);
   const output = folder.at("out.txt");
   // A function that changes a variable keeps the run in this thread.
-  const read = from(text(), { path: folder.at("a.txt") }).filter(() => ++taken.read > 0);
+  const read = from(text(), { path: folder.at("a.txt") })
+    .filter(() => ++taken.read > 0)
+    .sortBy(() => 0);
   await run(read.map(lineOf), { output, slots: 1 });
   expect(readFileSync(output, "utf8")).toBe(`${lines.map(lineOf).join("\n")}\n`);
   expect(taken.replaced).toBe(9);

@@ -7,13 +7,11 @@ import type { Operator } from "../physical/operators.ts";
 import { shuffleProjection } from "../physical/projections.ts";
 import { aggregateReducer } from "./aggregate/final-rows.ts";
 import { aggregateSink } from "./aggregate/partial-batches.ts";
-import { sortedRowsSink } from "./aggregate/sorted-rows.ts";
 import { distinctSink } from "./distinct/distinct.ts";
 import type { FlowTask, Sink } from "./flow-task.ts";
 import { groupReducer, groupSink } from "./groups/groups.ts";
 import { BucketPacker } from "./hash-shuffle/bucket-packer.ts";
-import { asOfSink, rangeReducer } from "./join/ordered/as-of-join.ts";
-import { asOfReducer } from "./join/ordered/latest-matches.ts";
+import { asOfReducer, asOfSink } from "./join/ordered/as-of-join.ts";
 import { shuffleJoinReducer } from "./join/shuffle-join.ts";
 import { shuffleJoinSink } from "./join/shuffle-join-sink.ts";
 import { projected } from "./outputs.ts";
@@ -46,9 +44,7 @@ function sinkOf(task: FlowTask, operator: Operator, port: number, writer: Channe
   const projecting = (sink: Sink) => projected(shuffleProjection(task.graph, operator), sink);
   switch (operator.kind) {
     case "aggregate":
-      return projecting(
-        (operator.descending.length > 0 ? sortedRowsSink : aggregateSink)(task, operator, writer),
-      );
+      return projecting(aggregateSink(task, operator, writer));
     case "groups":
       return projecting(groupSink(task, operator, writer));
     case "distinct":
@@ -82,8 +78,7 @@ export async function channelReducer(task: FlowTask, operator: Operator): Promis
     case "window":
       return windowReducer(task, operator);
     case "join":
-      if (operator.how === "rangeJoin") return rangeReducer(task, operator);
-      return operator.how === "asOfJoin"
+      return isOrderedJoin(operator.how)
         ? asOfReducer(task, operator)
         : shuffleJoinReducer(task, operator);
     default:

@@ -156,6 +156,13 @@ export class DecimalStore extends NumberStore {
     return Math.abs(digits) < 10 ** EXACT_DIGITS && super.add(digits, length);
   }
 
+  addFrom(column: Column, row: number, length: number): boolean {
+    const decimals = column.kind === "values" ? column.decimals : undefined;
+    if (decimals?.scale !== this.#scale) return false;
+    this.addNumber(decimals.unscaled.values[row]!, length);
+    return true;
+  }
+
   override append(column: Column, rows: Int32Array, length: number): boolean {
     const decimals = column.kind === "values" ? column.decimals : undefined;
     return decimals?.scale === this.#scale && super.append(decimals.unscaled, rows, length);

@@ -38,6 +38,8 @@ export interface Store {
   readonly layout: Layout;
   /** False if the value has another type. */
   add(value: unknown, length: number): boolean;
+  /** The same for the value of a row. False if the caller must make that. */
+  addFrom?(column: Column, row: number, length: number): boolean;
   /** As `add`, for these rows. False if it has taken none. */
   append(column: Column, rows: Int32Array, length: number): boolean;
   /** Each call gives new objects. */
@@ -58,8 +60,10 @@ export interface Store {
 }
 
 /** What a store needs of a `Vector` within it. */
-export interface FieldVector extends Omit<Store, "add" | "append" | "gather" | "share"> {
+export interface FieldVector
+  extends Omit<Store, "add" | "addFrom" | "append" | "gather" | "share"> {
   add(value: unknown): void;
+  addFrom(column: Column, row: number): void;
   append(column: Column, rows: Int32Array): void;
   gather(indices: Int32Array, rows: Int32Array): Column;
   share(): unknown;

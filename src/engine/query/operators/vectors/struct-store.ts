@@ -3,7 +3,13 @@
  * (`formats/rows/record-shapes.ts`); a chunk then has a byte for each, the code of its shape.
  */
 
-import { BATCH_ROWS_MAX, type Column, NO_COLUMN, type Shape } from "../../../../api/batch.ts";
+import {
+  BATCH_ROWS_MAX,
+  type Column,
+  type Fields,
+  NO_COLUMN,
+  type Shape,
+} from "../../../../api/batch.ts";
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
@@ -110,6 +116,22 @@ export class StructStore<Field extends FieldVector = FieldVector> implements Sto
     return true;
   }
 
+  /** As `add`, if the row has a record with its fields. It makes no record. */
+  addFrom(column: Column, row: number, length: number): boolean {
+    const inner = innerOf(column);
+    if (inner === undefined || !this.#hasShapeOf(inner)) return false;
+    if (inner.present && inner.present[row]! < 0) return false;
+    this.#reserve(length + 1);
+    for (let i = 0; i < this.fields.length; i++) this.fields[i]!.addFrom(inner.columns[i]!, row);
+    return true;
+  }
+
+  #hasShapeOf({ names, isList = false }: Fields): boolean {
+    if (this.#table || isList !== this.isList || names.length !== this.#names.length) return false;
+    for (let i = 0; i < names.length; i++) if (names[i] !== this.#names[i]) return false;
+    return true;
+  }
+
   #reserve(length: number): void {
     this.#present &&= grown(this.#present, length);
     this.#codes &&= grown(this.#codes, length);
@@ -140,12 +162,8 @@ export class StructStore<Field extends FieldVector = FieldVector> implements Sto
     const [inner, given] = [innerOf(column), allFieldsOf(column)];
     if (given === undefined || !given.isList === this.isList) return false;
     this.#reserve(length + rows.length);
-    const { names, present } = given;
-    const isUsual =
-      inner !== undefined &&
-      this.#table === undefined &&
-      names.length === this.#names.length &&
-      names.every((name, index) => name === this.#names[index]);
+    const { present } = given;
+    const isUsual = inner !== undefined && this.#hasShapeOf(inner);
     if (!isUsual && (this.isList || !this.#appendShapes(column, rows, length))) return false;
     let columns = isUsual
       ? given.columns

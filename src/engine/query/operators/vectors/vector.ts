@@ -103,7 +103,7 @@ export class Vector {
     this.length++;
   }
 
-  /** As `add` of a row's value. It makes no date and no string. */
+  /** As `add` of a row's value. It makes no date, string, decimal or record. */
   addFrom(column: Column, row: number): void {
     const store = this.#store;
     const isNumeric = column.kind === "number" || column.kind === "date";
@@ -112,7 +112,7 @@ export class Vector {
     else if (column.kind === "text" && store instanceof TextStore) {
       const at = 2 * (column.codes?.[row] ?? row);
       store.addBytes(column.bytes, column.places[at]!, column.places[at + 1]!, this.length++);
-    } else if (store instanceof LongStore && store.addFrom(column, row, this.length)) this.length++;
+    } else if (this.#store.addFrom?.(column, row, this.length)) this.length++;
     else return this.add(valueAt(column, row));
     this.budget.spend(VALUE_BYTES);
   }

@@ -30,7 +30,7 @@ import { OpenRanges } from "./open-ranges.ts";
 type Join = OperatorOf<"join">;
 
 /** The tag of a left record whose key has a missing part. */
-export const UNMATCHED = 0;
+const UNMATCHED = 0;
 
 export function asOfSink(task: FlowTask, join: Join, port: number, writer: ChannelWriter): Sink {
   const [picked, maker] = [join.picked[port]!, makerOf(join.parents[port]!)];
@@ -89,30 +89,33 @@ export function differentTypes({ how, site }: Join, where: string): Error {
   return refusedAt(site, `${how}() cannot order values of different types: check ${where}.`);
 }
 
-/** That of `asOfJoin` is in `latest-matches.ts`. */
-export function rangeReducer(task: FlowTask, join: Join): ChannelReducer {
+export function asOfReducer(task: FlowTask, join: Join): ChannelReducer {
   const pairs = new ResultBatches(2, listOf);
-  const ranges = new OpenRanges(task, join);
+  const ranges = join.how === "rangeJoin" ? new OpenRanges(task, join) : undefined;
   return {
     givesBatches: true,
     finish: () => pairs.take(),
     *reduce(groups) {
       const { value } = groups;
-      ranges.clear();
+      let latest: unknown;
+      ranges?.clear();
       for (let type = 0; groups.next(); ) {
         const tag = value.bytes[value.position++]!;
         type ||= tag >> 1;
         if (tag !== UNMATCHED && tag >> 1 !== type)
           throw differentTypes(join, keyNames(join).join(" and "));
         if (tag & 1) {
-          ranges.add(groups);
+          if (ranges) ranges.add(groups);
+          else latest = groups.read();
           continue;
         }
         const record = groups.read();
-        const around = tag === UNMATCHED ? undefined : ranges.around(groups);
+        const around = tag === UNMATCHED ? undefined : ranges?.around(groups);
         for (let at = 0; at < (around?.length || 1); at++) {
           pairs.vectors[0]!.add(record);
-          pairs.vectors[1]!.add(around?.[at]?.record);
+          pairs.vectors[1]!.add(
+            tag === UNMATCHED ? undefined : around ? around[at]?.record : latest,
+          );
           if (pairs.isFull) yield* pairs.take();
         }
       }

@@ -88,6 +88,19 @@ const QUERIES: [FastPath, string, (rows: Plays) => unknown][] = [
         (it) => [it.user, it.at],
       ),
   ],
+  [
+    "window rows",
+    "lag and lead of records, pairs and decimals",
+    (rows) =>
+      rows
+        .map((it) => ({ ...it, paid: LocalDecimal.from(it.price ?? 0).round(2) }))
+        .groupBy("user")
+        .sortBy("at")
+        .window((of) => ({
+          ...{ before: of.lag((it) => it), next: of.lead((it) => [it.paid, it.name]) },
+          named: of.lag((it) => (it.name ? { name: it.name } : undefined), 2),
+        })),
+  ],
   ["tied rows", "a first key with few values", (rows) => rows.sortBy("at", "price").take(5)],
   ["tied rows", "equal keys", (rows) => rows.sortBy((it) => it.id % 2 > 0).take(30)],
   [
@@ -134,4 +147,30 @@ test("sorted groups keep their order when the shuffle spills", async () => {
     .map((it) => ({ ...it, ids: (it.ids as bigint[]).map(Number) }))
     .toArray(OPTIONS);
   expect(lines(found)).toBe(lines((await testDataset(query(from(plays)), {})).output));
+});
+
+test("a value that several measures of a sorted group read counts once against the limit", async () => {
+  const found = await from([3, 1, 2, 4, 5])
+    .map((id) => ({ id, key: id > 3, text: "x".repeat(id < 3 ? 3e6 : id) }))
+    .groupBy("key")
+    .sortBy("id")
+    .aggregate((of) => ({ all: of.list("text"), last: of.last("text"), total: of.sum("id") }))
+    .map((it) => ({ ...it, all: it.all.map(({ length }) => length) }))
+    .toArray({ ...OPTIONS, partitions: 1 });
+  expect(found).toEqual([
+    { key: false, all: [3e6, 3e6, 3], last: "xxx", total: 6 },
+    { key: true, all: [4, 5], last: "xxxxx", total: 9 },
+  ]);
+});
+
+test("an as-of join that skips a key of another type keeps the other groups", async () => {
+  const rows = from(Array.from({ length: 100 }, (_, id) => ({ id, at: id === 55 ? "late" : id })));
+  const found = await rows
+    .asOfJoin(
+      rows,
+      (it) => [it.id % 10, it.at],
+      (it) => [it.id % 10, it.id],
+    )
+    .toArray({ ...OPTIONS, skipBadRecords: 1 });
+  expect(found).toHaveLength(99);
 });

@@ -3,15 +3,18 @@
 import { isOrderedJoin } from "../../../api/dataset/nodes.ts";
 import { AssertionError } from "../../../base/assert.ts";
 import { currentSlotMemory } from "../../../kernels/slot-memory.ts";
+import { maySkipRecords } from "../../task/map/record-guard.ts";
 import type { Operator } from "../physical/operators.ts";
 import { shuffleProjection } from "../physical/projections.ts";
 import { aggregateReducer } from "./aggregate/final-rows.ts";
 import { aggregateSink } from "./aggregate/partial-batches.ts";
+import { sortedRowsSink } from "./aggregate/sorted-rows.ts";
 import { distinctSink } from "./distinct/distinct.ts";
 import type { FlowTask, Sink } from "./flow-task.ts";
 import { groupReducer, groupSink } from "./groups/groups.ts";
 import { BucketPacker } from "./hash-shuffle/bucket-packer.ts";
 import { asOfReducer, asOfSink } from "./join/ordered/as-of-join.ts";
+import { latestMatches } from "./join/ordered/latest-matches.ts";
 import { shuffleJoinReducer } from "./join/shuffle-join.ts";
 import { shuffleJoinSink } from "./join/shuffle-join-sink.ts";
 import { projected } from "./outputs.ts";
@@ -44,7 +47,9 @@ function sinkOf(task: FlowTask, operator: Operator, port: number, writer: Channe
   const projecting = (sink: Sink) => projected(shuffleProjection(task.graph, operator), sink);
   switch (operator.kind) {
     case "aggregate":
-      return projecting(aggregateSink(task, operator, writer));
+      return projecting(
+        (operator.descending.length > 0 ? sortedRowsSink : aggregateSink)(task, operator, writer),
+      );
     case "groups":
       return projecting(groupSink(task, operator, writer));
     case "distinct":
@@ -78,6 +83,8 @@ export async function channelReducer(task: FlowTask, operator: Operator): Promis
     case "window":
       return windowReducer(task, operator);
     case "join":
+      if (operator.how === "asOfJoin" && !maySkipRecords(task.spec))
+        return latestMatches(task, operator);
       return isOrderedJoin(operator.how)
         ? asOfReducer(task, operator)
         : shuffleJoinReducer(task, operator);

@@ -47,7 +47,7 @@ export function finalInBatches(
   const lists: MergedLists[] = [];
   const value = new ByteReader();
   let known: { keyNames: readonly string[]; names: readonly string[] } | undefined;
-  const mayContinue = accumulators.some((it) => it.writeMore);
+  const mayContinue = descending.length > 0 || accumulators.some((it) => it.writeMore);
   return (groups) => {
     const { starts, values, bytes } = groups;
     let count = mayContinue ? uncontinued(groups) : groups.count;

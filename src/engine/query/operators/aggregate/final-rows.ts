@@ -10,7 +10,7 @@ import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
 import { accumulatorsOf, CONTINUED, EncodedStates, keyLengthOf } from "./accumulators.ts";
 import { isEarlier, mergeEarlier } from "./earlier-states.ts";
 import { finalInBatches } from "./final-batches.ts";
-import { addInput } from "./sorted-rows.ts";
+import { addInputs } from "./sorted-rows.ts";
 
 export function aggregateReducer(
   task: FlowTask,
@@ -42,16 +42,16 @@ export function aggregateReducer(
     for (let i = 0; i < accumulators.length; i++) accumulators[i]!.start(0);
     for (let isFirst = true; groups?.next(); isFirst = false) {
       states ??= new EncodedStates(groups.value, () => groups.read());
-      if (!isSorted && isEarlier(groups))
+      if (isSorted)
+        addInputs(measures, accumulators, states, readKey.bind(undefined, groups, isFirst));
+      else if (isEarlier(groups))
         mergeEarlier(groups, measures, accumulators, readKey.bind(undefined, groups, isFirst));
       else if (!isFirst && mayContinue && groups.value.bytes[groups.value.position] === CONTINUED) {
         groups.value.position++;
         accumulators[states.number()]!.merge(states);
       } else {
         readKey(groups, isFirst);
-        for (let i = 0; i < accumulators.length; i++)
-          if (isSorted) addInput(measures[i]!, accumulators[i]!, states);
-          else accumulators[i]!.merge(states);
+        for (let i = 0; i < accumulators.length; i++) accumulators[i]!.merge(states);
       }
     }
     for (let i = 0; i < accumulators.length; i++) values[first + i] = accumulators[i]!.finish();

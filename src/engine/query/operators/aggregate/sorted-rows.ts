@@ -3,26 +3,29 @@
  * group, and the reduce task adds them to its states. A value of the shuffle is:
  *
  *     [the group's key, as a record has it][the input of each measure]
+ *     [CONTINUED][a measure's index][the group's key][its input]      for each, if they are large
  */
 
-import { type Column, rowRange, valueAt } from "../../../../api/batch.ts";
+import { type Batch, type Column, rowRange, valueAt } from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { columnOfLists } from "../../../../formats/rows/list-items.ts";
 import type { Accumulator, StateReader } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
+import { PIECE_BYTES } from "../../aggregates/values/grouped-values.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
-import { columnOf, listOf } from "../batches/columns.ts";
+import { columnOf, listOf, pickedColumns } from "../batches/columns.ts";
 import { gathered } from "../batches/gathered.ts";
 import type { ResultColumn } from "../batches/result-column.ts";
 import { keyParts, valueParts } from "../batches/row-parts.ts";
+import { writeNumber } from "../encoding/record-encoder.ts";
 import type { FlowTask, Sink } from "../flow-task.ts";
 import { keyColumns, writeGroupKey } from "../groups/groups.ts";
 import { BatchedSends } from "../shuffle/batched-sends.ts";
-import { sendingSink } from "../shuffle/channel.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { orderParts, writeOrders } from "../sort/sort.ts";
 import {
   accumulatorsOf,
+  CONTINUED,
   inputGettersOf,
   inputsOf,
   keyLengthOf,
@@ -42,36 +45,69 @@ export function sortedRowsSink(
   const sorting = { ...operator, picked: { ...picked, values: picked.values.slice(0, ordersEnd) } };
   const [getters, accumulators] = [inputGettersOf(operator), accumulatorsOf(task, operator)];
   const sends = BatchedSends.of(task, writer);
-  const write = (row: unknown): boolean => {
+  const write = (row: unknown, only?: number): void => {
+    writer.begin();
     writeGroupKey(writer.key, grouping, picked, row);
     writer.endGroup();
     writeOrders(writer.key, sorting, row);
+    if (only !== undefined) {
+      writer.value.writeByte(CONTINUED);
+      writeNumber(writer.value, only);
+    }
     for (let i = 0; i < keyLength; i++) encoder.write(writer.value, picked.values[i]!(row), site);
     for (const [index, measure] of measures.entries()) {
+      if (index !== (only ?? index)) continue;
       const value = getters[index]!(row);
       if (!takesAnyRecord(measure)) accumulators[index]!.check(value);
       const isCondition = AGGREGATES[measure.kind].takes === "conditions";
       encoder.write(writer.value, isCondition ? Boolean(value) : value, measure.site);
     }
-    return true;
   };
-  return sendingSink(writer, picked, write, ({ values }, rows) => {
+  const writeAll = (row: unknown, end: "send" | "checkSize"): void => {
+    write(row);
+    if (measures.length === 1 || writer.value.position <= PIECE_BYTES) return writer[end]();
+    for (const index of measures.keys()) {
+      write(row, index);
+      writer[end]();
+    }
+  };
+  const takeBatch = (batch: Batch): boolean => {
+    const [{ rows }, values] = [batch, pickedColumns(batch, picked)?.values];
+    if (!sends || !values) return false;
     const keys = keyColumns(grouping, values);
     const inputs = inputsOf(operator, values, (a, b) => columnOf(listOf([a, b])));
     if (!keys || !measures.every((it, at) => isValidInput(it, inputs[at]!))) return false;
-    return sends?.send(rows, {
+    return sends.send(rows, {
       group: keys.flatMap((column) => keyParts(column, rows)),
       order: orderParts(values.slice(0, ordersEnd), rows, operator),
       value: [...keys, ...inputs].flatMap((column) => valueParts(column, rows, encoder)),
     });
-  });
+  };
+  return {
+    takeBatch,
+    check: (row) => writeAll(row, "checkSize"),
+    push: (row) => writeAll(row, "send"),
+  };
 }
 
-/** Adds the next input to group 0. A list takes it as a state of one value, and checks its size. */
-export function addInput({ kind }: Measure, accumulator: Accumulator, from: StateReader): void {
-  if (kind === "list")
-    accumulator.merge({ bytes: from.bytes, value: () => from.value(), number: ONE });
-  else accumulator.add(0, from.value(), true);
+/** Adds the inputs of a value of the shuffle to group 0. `readKey` moves past the group's key. */
+export function addInputs(
+  measures: readonly Measure[],
+  accumulators: readonly Accumulator[],
+  from: StateReader,
+  readKey: () => void,
+): void {
+  const { bytes } = from;
+  const isAlone = bytes.bytes[bytes.position] === CONTINUED;
+  if (isAlone) bytes.position++;
+  const first = isAlone ? from.number() : 0;
+  readKey();
+  for (let i = first; i < (isAlone ? first + 1 : measures.length); i++) {
+    // A list takes it as a state of one value, and checks its size.
+    if (measures[i]!.kind === "list")
+      accumulators[i]!.merge({ bytes, value: () => from.value(), number: ONE });
+    else accumulators[i]!.add(0, from.value(), true);
+  }
 }
 
 const ONE = (): number => 1;

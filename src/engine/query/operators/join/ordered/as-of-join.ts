@@ -30,7 +30,7 @@ import { OpenRanges } from "./open-ranges.ts";
 type Join = OperatorOf<"join">;
 
 /** The tag of a left record whose key has a missing part. */
-const UNMATCHED = 0;
+export const UNMATCHED = 0;
 
 export function asOfSink(task: FlowTask, join: Join, port: number, writer: ChannelWriter): Sink {
   const [picked, maker] = [join.picked[port]!, makerOf(join.parents[port]!)];
@@ -89,6 +89,7 @@ export function differentTypes({ how, site }: Join, where: string): Error {
   return refusedAt(site, `${how}() cannot order values of different types: check ${where}.`);
 }
 
+/** One group at a time, so that a group that fails can be skipped alone. */
 export function asOfReducer(task: FlowTask, join: Join): ChannelReducer {
   const pairs = new ResultBatches(2, listOf);
   const ranges = join.how === "rangeJoin" ? new OpenRanges(task, join) : undefined;

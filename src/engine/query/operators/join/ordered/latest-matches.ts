@@ -1,6 +1,7 @@
 /**
- * The reducer of `asOfJoin` (`as-of-join.ts`). It matches a block of rows at a time, across groups,
- * and decodes each side as columns. The latest right record stays as the first row of the next one.
+ * The batch form of the reducer of `asOfJoin` (`as-of-join.ts`). It matches a block of rows at a
+ * time, across groups, so it cannot skip one. Each side is decoded as columns. The latest right
+ * record stays as the first row of the next block.
  */
 
 import { type Batch, type Column, rowRange } from "../../../../../api/batch.ts";
@@ -24,7 +25,7 @@ import {
 import { differentTypes, UNMATCHED } from "./as-of-join.ts";
 
 /** The first call of `reduce` takes all groups of the channel. */
-export function asOfReducer({ progress }: FlowTask, join: OperatorOf<"join">): ChannelReducer {
+export function latestMatches({ progress }: FlowTask, join: OperatorOf<"join">): ChannelReducer {
   return {
     givesBatches: true,
     *reduce(groups) {

@@ -93,6 +93,7 @@ const QUERIES: [FastPath, string, (rows: Plays) => unknown][] = [
     "lag and lead of records, pairs and decimals",
     (rows) =>
       rows
+        .filter((it) => it.id < 10_000)
         .map((it) => ({ ...it, paid: LocalDecimal.from(it.price ?? 0).round(2) }))
         .groupBy("user")
         .sortBy("at")
@@ -173,4 +174,23 @@ test("an as-of join that skips a key of another type keeps the other groups", as
     )
     .toArray({ ...OPTIONS, skipBadRecords: 1 });
   expect(found).toHaveLength(99);
+});
+
+test("a failure that would lose other records is not skipped as one", async () => {
+  const rows = from(Array.from({ length: 100 }, (_, id) => ({ id })));
+  const options = { ...OPTIONS, skipBadRecords: 5 };
+  const add = (sum: number, id: number) => {
+    if (sum > 1000) throw new Error("overdrawn");
+    return sum + id;
+  };
+  const folded = rows
+    .sortBy("id")
+    .window((of) => ({ sum: of.running().fold("id", { start: () => 0, add, merge: add }) }));
+  await expect(folded.toArray(options)).rejects.toThrow(/overdrawn/);
+  const joined = rows.asOfJoin(rows, (it) => (it.id > 50 ? "late" : it.id), "id");
+  await expect(joined.toArray(options)).rejects.toThrow(/different types/);
+  const wide = rows.map(({ id }) => ({ id, end: 100, text: "x".repeat(200_000) }));
+  await expect(rows.rangeJoin(wide, "id", "id", "end").take(1).toArray(options)).rejects.toThrow(
+    /do not fit/,
+  );
 });

@@ -290,6 +290,7 @@ export class MapLoop {
           return;
         }
       } catch (error) {
+        if (!isCausedByRecord(error)) throw error;
         // Trying again would not help to decode the record.
         progress.begin(ordinal);
         guard.skipFailed(this.#origin(ordinal), error);

@@ -8,6 +8,7 @@ import type { Column } from "../../../../api/batch.ts";
 import { type Batch, rowRange, withoutNull } from "../../../../api/batch.ts";
 import { MIB } from "../../../../base/limits.ts";
 import { show } from "../../../../base/wording/show.ts";
+import { FinalSharedFailure, isCausedByRecord } from "../../../task/record-failure.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { sentProjection } from "../../physical/projections.ts";
 import { accumulatorsOf } from "../aggregate/accumulators.ts";
@@ -102,9 +103,14 @@ export function windowReducer(task: FlowTask, window: Window): ChannelReducer {
   return {
     givesBatches: true,
     close: () => rows?.close(),
-    reduce(groups) {
+    *reduce(groups) {
       rows = new GroupRows(task, window, groups);
-      return resultsOf(task, window, rows);
+      try {
+        yield* resultsOf(task, window, rows);
+      } catch (error) {
+        // Skipping it as one record would lose all rows that have been read.
+        throw isCausedByRecord(error) ? new FinalSharedFailure(error) : error;
+      }
     },
   };
 }

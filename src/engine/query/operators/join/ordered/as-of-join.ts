@@ -9,6 +9,7 @@
 
 import { valueAt } from "../../../../../api/batch.ts";
 import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
+import { FinalSharedFailure } from "../../../../task/record-failure.ts";
 import type { OperatorOf } from "../../../physical/operators.ts";
 import { joinProjection } from "../../../physical/projections.ts";
 import { keyNames } from "../../../physical/schema/casts.ts";
@@ -89,7 +90,7 @@ export function differentTypes({ how, site }: Join, where: string): Error {
   return refusedAt(site, `${how}() cannot order values of different types: check ${where}.`);
 }
 
-/** One group at a time, so that a group that fails can be skipped alone. */
+/** One group at a time, so that a skipped record takes no other group with it. */
 export function asOfReducer(task: FlowTask, join: Join): ChannelReducer {
   const pairs = new ResultBatches(2, listOf);
   const ranges = join.how === "rangeJoin" ? new OpenRanges(task, join) : undefined;
@@ -103,8 +104,11 @@ export function asOfReducer(task: FlowTask, join: Join): ChannelReducer {
       for (let type = 0; groups.next(); ) {
         const tag = value.bytes[value.position++]!;
         type ||= tag >> 1;
-        if (tag !== UNMATCHED && tag >> 1 !== type)
-          throw differentTypes(join, keyNames(join).join(" and "));
+        if (tag !== UNMATCHED && tag >> 1 !== type) {
+          const error = differentTypes(join, keyNames(join).join(" and "));
+          // The rest of the group would be skipped with this record.
+          throw groups.next() ? new FinalSharedFailure(error) : error;
+        }
         if (tag & 1) {
           if (ranges) ranges.add(groups);
           else latest = groups.read();

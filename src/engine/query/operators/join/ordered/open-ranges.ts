@@ -5,6 +5,7 @@
 
 import { compareBytes } from "../../../../../base/bytes/bytes.ts";
 import { sizeInWords } from "../../../../../base/wording/size.ts";
+import { FinalSharedFailure } from "../../../../task/record-failure.ts";
 import type { OperatorOf } from "../../../physical/operators.ts";
 import { readNumber } from "../../encoding/record-decoder.ts";
 import { type FlowTask, refusedAt } from "../../flow-task.ts";
@@ -42,7 +43,7 @@ export class OpenRanges {
     if (this.#bytes > this.#nextDropBytes) this.around(groups);
     if (this.#bytes > this.#bytesMax) {
       const message = `The ranges of rangeJoin() that overlap do not fit in ${sizeInWords(this.#bytesMax)}. Raise --memory, or select() fewer fields of them.`;
-      throw refusedAt(this.#site, message);
+      throw new FinalSharedFailure(refusedAt(this.#site, message));
     }
     const { value } = groups;
     const bytes = RANGE_BYTES + 2 * (value.end - value.position);

@@ -51,7 +51,7 @@ test("aggregateReducer reads the shuffle of a task that format 3 has kept for a 
     name: kind,
     share: 0.5,
   }));
-  const operator = { grouping: { names: ["k"] }, measures };
+  const operator = { descending: [], grouping: { names: ["k"] }, measures };
   const reducer = aggregateReducer(
     task as unknown as FlowTask,
     operator as unknown as OperatorOf<"aggregate">,

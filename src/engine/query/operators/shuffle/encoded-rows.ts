@@ -35,7 +35,7 @@ interface Functions {
 export class EncodedRows {
   count = 0;
   readonly encoded: ByteWriter = new ByteWriter();
-  /** After `findRows`, for each row: its mark, its map task, and where its channel's bytes begin. */
+  /** After `findRows`, for each row: its mark, its map task, and where the rest begins. */
   readonly marks: Uint8Array = new Uint8Array(BLOCK_ROWS_MAX);
   readonly tasks: Int32Array = new Int32Array(BLOCK_ROWS_MAX);
   readonly values: Int32Array = new Int32Array(BLOCK_ROWS_MAX);

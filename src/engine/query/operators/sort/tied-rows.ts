@@ -24,7 +24,7 @@ export function belowKey(
   { worst, count }: { readonly worst: Buffer | undefined; readonly count: number | undefined },
   to: Int32Array,
 ): Int32Array {
-  const left = worst ? selectUpTo(parts, rows, worst, 0, to) : rows;
+  const left = worst ? selectKeysUpTo(parts, rows, worst, 0, to) : rows;
   if (!count || left.length < Math.max(TIED_ROWS_MIN, 16 * count)) return left;
   // This leaves about as many rows as the sample has.
   const step = Math.floor(Math.sqrt(left.length / count));
@@ -36,11 +36,11 @@ export function belowKey(
     if (size <= SAMPLE_BYTES_MAX) keys.push(Buffer.from(bytes.subarray(start, end)));
   });
   const limit = keys.sort(Buffer.compare)[count - 1];
-  return limit ? selectUpTo(parts, left, limit, count, to) : left;
+  return limit ? selectKeysUpTo(parts, left, limit, count, to) : left;
 }
 
 /** Of the rows that have the limit as their key, it keeps the first `ties`. */
-function selectUpTo(
+function selectKeysUpTo(
   parts: readonly RowPart[],
   rows: Int32Array,
   limit: Buffer,

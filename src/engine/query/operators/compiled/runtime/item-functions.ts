@@ -4,7 +4,7 @@ import { type Column, type TextColumn, valueAt } from "../../../../../api/batch.
 import { readWtf8 } from "../../../../../api/codec/wtf8.ts";
 import { viewOf } from "../../../../../base/bytes/byte-views.ts";
 import { noteFastPath } from "../../../../../base/fast-paths.ts";
-import { ResultTexts, within } from "./result-texts.ts";
+import { placeOfIndex, ResultTexts } from "./result-texts.ts";
 
 type OfItems<Result> = (start: number, length: number) => Result;
 
@@ -12,8 +12,8 @@ type OfItems<Result> = (start: number, length: number) => Result;
 export function slicing(items: Column, from = 0, to: number = 2 ** 30): OfItems<unknown[]> {
   noteFastPath("sliced items", 1);
   return (start, length) => {
-    const [end, sliced] = [within(start, start + length, to), [] as unknown[]];
-    for (let row = within(start, start + length, from); row < end; row++)
+    const [end, sliced] = [placeOfIndex(start, start + length, to), [] as unknown[]];
+    for (let row = placeOfIndex(start, start + length, from); row < end; row++)
       sliced.push(valueAt(items, row));
     return sliced;
   };

@@ -121,7 +121,7 @@ export class ResultTexts {
       this.to.position = start;
       this.addValue(readWtf8(bytes, start, position)[name](from, end));
     } else if (name === "slice")
-      this.#keep(start, within(start, position, from), within(start, position, end));
+      this.#keep(start, placeOfIndex(start, position, from), placeOfIndex(start, position, end));
     else if (name === "trim") this.#trim(start);
     else changeCase(bytes, start, position, name === "toLowerCase" ? 0x41 : 0x61);
   }
@@ -164,7 +164,7 @@ export class ResultTexts {
 }
 
 /** The place of an index that `slice` has got. */
-export function within(start: number, end: number, index: number): number {
+export function placeOfIndex(start: number, end: number, index: number): number {
   return index < 0 ? Math.max(start, end + index) : Math.min(end, start + index);
 }
 

@@ -41,7 +41,7 @@ export function latestMatches({ progress }: FlowTask, join: OperatorOf<"join">):
 }
 
 /** The records of one side that are to be decoded. */
-class Side {
+class PendingRecords {
   count = 0;
   readonly #tasks = new Int32Array(BLOCK_ROWS_MAX);
   readonly #decoder = new ColumnDecoder(BLOCK_ROWS_MAX);
@@ -60,8 +60,8 @@ class Side {
 }
 
 class MatchedRows extends EncodedRows {
-  readonly #left = new Side();
-  readonly #right = new Side();
+  readonly #left = new PendingRecords();
+  readonly #right = new PendingRecords();
   /** For each left record, its row of the right side. */
   readonly #matches = new Int32Array(BLOCK_ROWS_MAX);
   /** Of the last group: the type of its keys, and the row of its latest right record, or -1. */

@@ -25,6 +25,7 @@ import { recordsByKey } from "../engine/query/operators/map-side.ts";
 import { iterableOf, settled } from "../engine/query/operators/narrow.ts";
 import { checkWindowed } from "../engine/query/operators/window/window.ts";
 import { AttemptContext } from "../engine/task/attempt-context.ts";
+import { RecordSaver } from "../engine/task/map/saved-record.ts";
 import { grouped, identityOf, isMissing, measured, picker, sorted } from "./model-values.ts";
 import { joinedInOrder, windowed } from "./model-windows.ts";
 
@@ -202,13 +203,15 @@ export class DatasetModel {
       return records.flatMap((record) => [...iterableOf(f(record, scope), site)]);
     const results: unknown[] = [];
     const { batchRecords: size, otherwise } = node;
+    const saver = new RecordSaver(otherwise !== undefined && size !== undefined);
     const call = async (batch: unknown[]): Promise<void> => {
+      const saved = batch.map((record) => saver.save(record));
       try {
         const called = size === undefined ? [await f(batch[0], scope)] : await f([...batch], scope);
         for (const result of checkBatch(called, batch.length, site)) results.push(result);
       } catch (error) {
         if (otherwise === undefined || error instanceof SheafError) throw error;
-        if (batch.length > 1) for (const record of batch) await call([record]);
+        if (batch.length > 1) for (const record of saved) await call([record()]);
         else results.push(settled(otherwise(batch[0], error), "otherwise", site));
       }
     };

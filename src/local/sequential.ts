@@ -20,6 +20,7 @@ import { withAll } from "../engine/task/emit/emit-all.ts";
 import { EmitGate } from "../engine/task/emit/emit-gate.ts";
 import { keyTooLarge, valueTooLarge } from "../engine/task/emit/emitted-size.ts";
 import { callAgain } from "../engine/task/map/retry-wait.ts";
+import { RecordSaver } from "../engine/task/map/saved-record.ts";
 import { groupEndFunction, partitionFunction } from "../engine/task/partition.ts";
 import { LazyValues } from "../engine/task/values.ts";
 
@@ -139,12 +140,13 @@ async function callRepeatedly(
 ): Promise<void> {
   let emitted: [key: string, value: string][] = [];
   let own = context;
+  const saved = new RecordSaver(calls!.retries > 0).save(value);
   const call = (): Promise<void> | undefined => {
     emitted = [];
     own = context.forRecord();
     const gate = new EmitGate("map");
     const emit = withAll(gate.through((...record) => emitted.push(encoded(...record))));
-    return gate.during(() => map(key, value, emit, own));
+    return gate.during(() => map(key, saved(), emit, own));
   };
   await callAgain(calls!.retries, call, (ms) => setTimeout(ms));
   context.absorb(own);

@@ -14,6 +14,7 @@ import type { AttemptContext } from "../../task/attempt-context.ts";
 import type { CallJournal, JournalCall } from "../../task/call-journal.ts";
 import { CallRate } from "../../task/call-rate.ts";
 import { callAgain } from "../../task/map/retry-wait.ts";
+import { RecordSaver, type SavedRecord } from "../../task/map/saved-record.ts";
 import { FinalFailure, isCausedByRecord } from "../../task/record-failure.ts";
 import type { OperatorOf } from "../physical/operators.ts";
 import { type FlowTask, type Push, refusedAt, type Sink } from "./flow-task.ts";
@@ -26,7 +27,10 @@ const WINDOW_PER_CALL = 16;
 const ALIVE_MS = 1000;
 
 interface Waiting {
-  readonly record: unknown;
+  /** What the latest call got. */
+  record: unknown;
+  /** Set by the first call. */
+  saved?: SavedRecord;
   readonly origin: Origin;
 }
 
@@ -51,6 +55,7 @@ export class Calls implements Sink {
   readonly #begun: Call[] = [];
   #running = 0;
   readonly #rate: CallRate;
+  readonly #saver: RecordSaver;
   #wake: () => void = () => undefined;
   readonly #ended = new AbortController();
 
@@ -67,6 +72,8 @@ export class Calls implements Sink {
     this.#units = units;
     this.#next = next;
     this.#rate = new CallRate(task.spec, operator.id, operator.settings.perSecond);
+    const triesAlone = units.isGuarded || operator.otherwise !== undefined;
+    this.#saver = new RecordSaver(operator.settings.retries > 0 || triesAlone);
     this.#journal = task.journalOf?.(String(operator.id));
   }
 
@@ -155,6 +162,10 @@ export class Calls implements Sink {
     call.tries++;
     const context = this.#task.context.forRecord();
     const scope = { count: context.count, ...this.#sides };
+    for (const it of call.records) {
+      if (call.tries > 1) it.record = it.saved!();
+      it.saved ??= this.#saver.save(it.record);
+    }
     const records = call.records.map(({ record }) => record);
     const results =
       batchRecords === undefined ? [await f(records[0], scope)] : await f(records, scope);
@@ -198,7 +209,10 @@ export class Calls implements Sink {
     if (records.length === 1) return units.skip(origin, error);
     // Only the bad records of the batch are skipped. A call for each finds them.
     for (const record of records) {
-      const single: Call = { records: [record], tries: 0 };
+      const single: Call = {
+        records: [{ ...record, record: record.saved?.() ?? record.record }],
+        tries: 0,
+      };
       await this.#run(single);
       await this.#handOn(single);
     }

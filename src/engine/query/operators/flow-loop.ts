@@ -10,6 +10,7 @@ import { MapLoop } from "../../task/map/map-loop.ts";
 import { maySkipRecords, RecordGuard } from "../../task/map/record-guard.ts";
 import { originOf } from "../../task/record-failure.ts";
 import type { MapTaskSpec, ReduceTaskSpec } from "../../task/task-spec.ts";
+import { functionsAt } from "../physical/operators.ts";
 import type { Flow } from "./flow.ts";
 import type { FlowTask, TakeBatch } from "./flow-task.ts";
 import { RecordUnits } from "./record-units.ts";
@@ -35,7 +36,7 @@ export class FlowLoop {
   #rowsMax = ORIGINS_MAX;
 
   constructor(task: FlowTask, spec: MapTaskSpec | ReduceTaskSpec) {
-    const { context, progress } = task;
+    const { context, progress, graph } = task;
     this.#task = task;
     this.#split = spec.kind === "map" ? spec.split : { index: 0, segments: [], sizeBytes: 0 };
     const reader = { content: (bytesMax: number) => this.#reader!.content(bytesMax) };
@@ -48,6 +49,7 @@ export class FlowLoop {
       context,
       partitionOf: undefined,
       triesOnce,
+      isPure: graph.operators.flatMap(functionsAt).every((f) => graph.effects.get(f)?.isPure),
     });
     const guard = maySkipRecords(spec) ? this.guard : undefined;
     const current = () => {

@@ -84,10 +84,11 @@ export class RecordUnits {
       const { guard, current } = this.#source;
       if (this.isDone) return;
       if (guard === undefined) return push(record);
+      const saved = guard.saver.save(record);
       for (let tries = 1; ; tries++) {
         this.#context.save();
         try {
-          return this.run(push, record);
+          return this.run(push, tries === 1 ? record : saved());
         } catch (error) {
           if (!guard.mayRetry(error, tries, () => this.#placeOf(current()))) return;
         }

@@ -32,6 +32,7 @@ import { DoneBytes } from "./done-bytes.ts";
 import { HeldRecords, type HeldState } from "./held-records.ts";
 import type { MapLoopParts } from "./map-loop.ts";
 import { callAgain } from "./retry-wait.ts";
+import { RecordSaver } from "./saved-record.ts";
 
 /** At most `concurrency` times this many records are running, or waiting for an earlier record. */
 const WINDOW_PER_CALL = 16;
@@ -86,10 +87,12 @@ export class CallLoop {
   #running = 0;
   #heldBytes = 0;
   readonly #rate: CallRate;
+  readonly #saver: RecordSaver;
   #wake: () => void = () => undefined;
 
   constructor(parts: CallLoopParts) {
     this.#parts = parts;
+    this.#saver = new RecordSaver(parts.calls.retries > 0);
     this.#rate = new CallRate(parts.spec, parts.spec.step, parts.calls.perSecond);
     this.#done = new DoneBytes(parts.reader, parts.split);
   }
@@ -191,6 +194,7 @@ export class CallLoop {
   /** Calls map until it succeeds, or until another call would not help. It never rejects. */
   async #call(call: Call, key: unknown, value: unknown): Promise<void> {
     const { job, calls, progress, context, journal } = this.#parts;
+    const saved = this.#saver.save(value);
     const callOnce = async (): Promise<void> => {
       await this.#pause(call, this.#rate.reserve());
       call.buffer.held.clear();
@@ -199,7 +203,7 @@ export class CallLoop {
       const own = context.forRecord();
       call.context = own;
       const emit = call.buffer.emitThrough(call.gate);
-      await call.gate.during(() => job.map(key, value, emit, own));
+      await call.gate.during(() => job.map(key, call.calls === 1 ? value : saved(), emit, own));
     };
     try {
       const known = journal && (await journal(call.origin, [key, value]));

@@ -20,6 +20,7 @@ import { EndOfShare, type ProgressCells } from "../progress.ts";
 import { isCausedByRecord, originOf, RecordFailure, UndecodableRecord } from "../record-failure.ts";
 import { DoneBytes } from "./done-bytes.ts";
 import type { RecordGuard } from "./record-guard.ts";
+import type { SavedRecord } from "./saved-record.ts";
 
 /**
  * Calls a job's `map` for the rows of a batch, until it returns a promise or the gate is closed.
@@ -303,17 +304,17 @@ export class MapLoop {
         continue;
       }
       progress.begin(ordinal);
-      await guard.attempt(
-        () => this.#mapOne(reader, context),
-        () => this.#origin(ordinal),
-      );
+      let saved: SavedRecord | undefined;
+      const call = () => {
+        const value = saved ? saved() : reader.value;
+        saved ??= guard.saver.save(value);
+        return this.#mapOne(reader.key, value, context);
+      };
+      await guard.attempt(call, () => this.#origin(ordinal));
     }
   }
 
-  #mapOne(
-    { key, value }: RecordReader<unknown, unknown>,
-    context: AttemptContext,
-  ): void | Promise<void> {
+  #mapOne(key: unknown, value: unknown, context: AttemptContext): void | Promise<void> {
     const gate = this.#gate;
     gate.isOpen = true;
     let waiting: void | Promise<void>;

@@ -13,6 +13,7 @@ import type { AttemptContext } from "../attempt-context.ts";
 import type { RecordSink } from "../emit/record-sink.ts";
 import { isCausedByRecord, RecordFailure, TooManyBadRecords } from "../record-failure.ts";
 import { HeldRecords } from "./held-records.ts";
+import { RecordSaver } from "./saved-record.ts";
 
 const TRIES = 2;
 
@@ -29,6 +30,8 @@ interface GuardedSpec {
 export interface GuardParts {
   /** Set in the caller's thread, where a second try would see what the first has changed. */
   readonly triesOnce?: boolean;
+  /** Set if no function can change its record. */
+  readonly isPure?: boolean;
   readonly spec: GuardedSpec;
   readonly reader: Pick<RecordReader<unknown, unknown>, "content">;
   readonly sink: RecordSink;
@@ -44,6 +47,7 @@ export class RecordGuard implements RecordSink {
   /** Whether the job may skip records. If not, nothing is buffered. */
   readonly isActive: boolean;
   readonly bad: BadRecords;
+  readonly saver: RecordSaver;
   /** How many records this attempt has skipped because they failed in it. */
   failedCount = 0;
   /** The error of the last skipped record. It is shown if the job has skipped too many. */
@@ -60,6 +64,7 @@ export class RecordGuard implements RecordSink {
     const { spec, reader, sink, context } = parts;
     this.bad = new BadRecords({ phase: spec.kind, task: spec.task });
     this.#tries = parts.triesOnce ? 1 : TRIES;
+    this.saver = new RecordSaver(!parts.triesOnce && !parts.isPure);
     this.#spec = spec;
     this.#reader = reader;
     this.#sink = sink;

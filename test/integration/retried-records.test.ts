@@ -1,0 +1,48 @@
+/** A function that mutates its record and then fails gets the original values when it is retried. */
+
+import { expect, test } from "vitest";
+import { RunFolder } from "./support/run-folder.ts";
+
+const PRELUDE = `import { defineJob, from, identity, int, ndjson } from "sheaf";
+  const input = ndjson({ columns: { price: "number" } });
+  const failed = new Set();
+  function checked(sale) {
+    sale.price /= 100;
+    if (sale.price > 1000) throw new TypeError("implausible");
+    return sale.price;
+  }
+  function flaky(sale) {
+    sale.price /= 100;
+    if (sale.price !== 9000 || failed.has(9000)) return sale.price;
+    failed.add(9000);
+    throw Object.assign(new Error("busy"), { retryAfter: "0" });
+  }
+  const job = (f, more) => defineJob({
+    input, intermediate: { key: int(), value: int() }, reduce: identity, ...more,
+    map: (_, sale, emit) => emit(0, f(sale)),
+  });`;
+
+test.each([
+  ["from(input).map(checked)", 1, "5 7"],
+  ["from(ndjson()).map(checked)", 1, "5 7"],
+  ["from(input).sortBy('price').map(checked)", 1, "5 7"],
+  ["from(input).map(flaky)", 1, "5 9000 7"],
+  ["from(input).mapAsync(flaky)", 0, "5 9000 7"],
+  ["from(input).mapBatches(3, (all) => all.map(flaky))", 0, "5 9000 7"],
+  ["from(input).mapBatches(3, (all) => all.map(checked))", 1, "5 7"],
+  ["from(input).mapBatches(3, (all) => all.map(checked), { otherwise: () => 1 })", 0, "5 1 7"],
+  ["job(checked)", 1, "5 7"],
+  ["job(flaky, { calls: { concurrency: 2 } })", 0, "5 9000 7"],
+])("%s, skipping %i", async (program, skipBadRecords, expected) => {
+  using folder = new RunFolder({
+    "job.ts": `${PRELUDE} export default ${program};`,
+    "in/sales.ndjson": [500, 900_000, 700].map((price) => `{"price":${price}}\n`).join(""),
+  });
+  const { parts } = await folder.run({ skipBadRecords, slots: 1, partitions: 1 });
+  expect(
+    parts
+      .join("")
+      .match(/[\d.]+$/gm)!
+      .join(" "),
+  ).toBe(expected);
+});

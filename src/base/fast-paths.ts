@@ -39,10 +39,12 @@ export type FastPath =
   | "lazy lists"
   | "lines of one shape"
   | "lines of several shapes"
+  | `logged ${"doubles" | "items" | "numbers" | "times" | "longs" | "texts"}`
   | "longs"
   | "map fields"
   | "merged choices"
   | "merged digits"
+  | "merged distinct"
   | "merged lists"
   | "merged states"
   | "ordered table"

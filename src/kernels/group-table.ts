@@ -71,15 +71,13 @@ export class GroupTable {
   }
 
   /**
-   * The table of one of so many channels, whose new groups have these states. Undefined if the
-   * memory is too small for a slice of rows, or has no kernels.
+   * A table whose new groups have these states. Undefined if the area is too small for a slice of
+   * rows, or has no kernels.
    */
   static of(
-    memory: SlotMemory,
-    [channel, channels]: readonly [number, number],
+    { memory, start, end }: MemoryArea,
     initial: readonly number[],
   ): GroupTable | undefined {
-    const { start, end } = shareOfGroupsRoom(memory, channel, channels);
     if (end - start < 2 * sliceBytes(8 * initial.length) || !memory.kernel(code)) return undefined;
     return new GroupTable(memory, start, end, initial);
   }
@@ -172,9 +170,12 @@ function sliceBytes(statesBytes: number): number {
   return SLOTS_BYTES + SLICE_ROWS * (ENTRY_HEAD_BYTES + statesBytes + 8) + 64;
 }
 
-/** One of so many equal parts of the slot's room for groups. */
-export function shareOfGroupsRoom(memory: SlotMemory, share: number, shares: number): MemoryArea {
-  const { start, end } = memory.groupsRoom;
+/** One of so many equal parts of an area. */
+export function shareOf(
+  { memory, start, end }: MemoryArea,
+  share: number,
+  shares: number,
+): MemoryArea {
   const bytes = Math.floor((end - start) / shares / 64) * 64;
   return { memory, start: start + share * bytes, end: start + (share + 1) * bytes };
 }

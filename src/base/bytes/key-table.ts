@@ -11,8 +11,6 @@ import { bytesOf, clearBytes } from "./copy-bytes.ts";
 import { hashView } from "./hash.ts";
 
 const SLOTS_INITIAL = 256;
-/** V8 would drop reads whose values go nowhere. */
-const read = new Int32Array(256);
 
 export class KeyTable {
   /** The number of keys. */
@@ -33,15 +31,6 @@ export class KeyTable {
 
   startOf(number: number): number {
     return this.offsets[number]!;
-  }
-
-  /** Brings up to 256 keys into the processor's caches. `numbers` may also hold what is none. */
-  readAhead(numbers: Int32Array, first: number, count: number, step: number): void {
-    const last = Math.min(count, (numbers.length - first) / step);
-    const [{ offsets }, { bytes }] = [this, this.keys];
-    for (let i = 0; i < last; i++)
-      read[i] = offsets[Math.min(numbers[first + i * step]!, this.count)]!;
-    for (let i = 0; i < last; i++) read[i] = bytes[Math.min(read[i]!, bytes.length - 1)]!;
   }
 
   /** The number of the key bytes[start, end), or -1. */

@@ -8,6 +8,7 @@
  */
 
 import { copyBytes } from "./parts/copy-bytes";
+import { areEqual } from "./parts/key-bytes";
 
 /** As in `key-memory.ts`. */
 const LIST_BYTES: usize = 4 * 2048;
@@ -141,12 +142,6 @@ export function probe(
     store<u32>(at, found - 1, RESULTS);
   }
   return size;
-}
-
-function areEqual(one: usize, other: usize, length: usize): bool {
-  for (; length > 16; length -= 16, one += 16, other += 16)
-    if (v128.any_true(v128.xor(v128.load(one), v128.load(other)))) return false;
-  return (ctz(~i8x16.bitmask(i8x16.eq(v128.load(one), v128.load(other)))) as usize) >= length;
 }
 
 /** Enters the slots [from, end) into others, which are all free. It overwrites the former. */

@@ -6,7 +6,7 @@
  *     sum        [count][the rounded sum][what rounding has lost]        Knuth's two-sum
  *     squares    five doubles, each with what the one before has lost
  *     min, max   [the value, or NaN]
- *     others     see `choices.ts`
+ *     others     see `choices.ts` and `value-log.ts`
  *     rests      [address of a sum, as f64][a value that its doubles cannot hold]...
  */
 
@@ -14,10 +14,12 @@ import { copyBytes } from "./parts/copy-bytes";
 import { ADDEND_MAX, addTo, DIGITS } from "./parts/exact-sum";
 import { writeKey, writeObjectKey } from "./parts/group-keys";
 import { pinned } from "./parts/pinned";
+import { unwritten, writePiece } from "./parts/value-pieces";
 import { DATE, DECIMAL, INT64, powerOfTen, SMALL_NUMBERS, writeNumber } from "./parts/values";
 
 // They stay functions, which keep their variables in registers.
 export { writeKey, writeObjectKey, writeOtherPart } from "./parts/group-keys";
+export { unwritten, writePiece } from "./parts/value-pieces";
 
 const SQUARES_BYTES: usize = 40;
 const SPLITTER: f64 = 134217729; // 2^27 + 1, which splits a double into halves (Dekker, 1971).
@@ -151,6 +153,8 @@ const DIGITS_STEP = 16;
 /** Likewise for a chosen decimal or bigint, and for a sum whose count has a `SCALE_RANK`. */
 const CHOSEN_DIGITS_STEP = 48;
 const MIXED_DIGITS_STEP = 80;
+/** This step, plus the kind of a log, writes its values. The size of a piece follows it. */
+const LOGGED_STEP = 112;
 const SCALE_RANK: f64 = 35184372088832;
 
 function writeChosenDigits(at: usize, digits: f64, scale: i32): usize {
@@ -171,7 +175,8 @@ function writeMixedDigits(at: usize, count: f64, digits: f64, scale: i32): usize
 
 /**
  * Writes the states at `states` as `plan`, a list of i32, says. Returns their end. `written` has
- * `[u32 length][bytes]` for each that is copied. Returns 0 if a double does not hold some digits.
+ * `[u32 length][bytes]` for each that is copied. Returns 0 if a double does not hold some digits,
+ * or a piece not all values.
  */
 export function writeStates(states: usize, plan: usize, written: usize, start: usize): usize {
   let end = start;
@@ -180,6 +185,14 @@ export function writeStates(states: usize, plan: usize, written: usize, start: u
       end = copyBytes(written + 4, load<u32>(written), end);
       written += 4 + load<u32>(written);
       states += 8 * (WRITTEN_STEP - step);
+      continue;
+    }
+    if (step >= LOGGED_STEP) {
+      const last = load<u32>(states, 4) as usize;
+      plan += 4;
+      end = writePiece(step - LOGGED_STEP, load<u32>(states), last, load<u32>(plan), end);
+      if (unwritten < last) return 0;
+      states += 8;
       continue;
     }
     if (step >= CHOSEN_DIGITS_STEP - 1 && step < MIXED_DIGITS_STEP) {

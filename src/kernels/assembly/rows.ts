@@ -218,3 +218,20 @@ export function sizeOf(count: usize, starts: usize, ends: usize): u32 {
     size += load<u32>(ends + i) - load<u32>(starts + i);
   return size;
 }
+
+/** Writes where the texts of these rows begin and end. Returns the sum of their lengths. */
+export function findSpan(count: usize, rows: usize, places: usize, to: usize): f64 {
+  let start = i32.MAX_VALUE;
+  let end = 0;
+  let sum: i64 = 0;
+  for (const last = rows + 4 * count; rows < last; rows += 4) {
+    const place = places + 8 * load<u32>(rows);
+    if (load<i32>(place, 4) < 0) continue;
+    start = min(start, load<i32>(place));
+    end = max(end, load<i32>(place) + load<i32>(place, 4));
+    sum += load<i32>(place, 4);
+  }
+  store<i32>(to, min(start, end));
+  store<i32>(to, end, 4);
+  return sum as f64;
+}

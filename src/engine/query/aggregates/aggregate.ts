@@ -5,7 +5,6 @@
  * What always holds: a result does not depend on how the values were divided among states.
  */
 
-import type { Column } from "../../../api/batch.ts";
 import type { MeasureNode, Site } from "../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../api/defined-in.ts";
 import type { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
@@ -13,7 +12,7 @@ import { SheafError } from "../../../base/error.ts";
 import { show } from "../../../base/wording/show.ts";
 import type { DataType } from "../../../types/data-type.ts";
 import { Decimal } from "../../../types/decimal.ts";
-import type { BestValues, EncodedValues } from "./values/best-values.ts";
+import type { BestValues } from "./values/best-values.ts";
 
 export interface AggregateFunction {
   /**
@@ -63,13 +62,7 @@ export interface Accumulator {
   start(group: number): void;
   /** With `isOwn`, it may keep and change the value without a copy. */
   add(group: number, value: unknown, isOwn?: boolean): void;
-  /** As `add`, for each of these rows and its group. False if it needs them one by one. */
-  addColumn?(groups: Int32Array, column: Column, rows: Int32Array): boolean;
-  /** As `add`, for values that kernels have written as `context.writeValue` would. */
-  addEncoded?(groups: Int32Array, values: EncodedValues): void;
-  /** The same for lists and objects, written as `KEY_MARK` and then by `context.writeKey`. */
-  addKeys?(groups: Int32Array, keys: EncodedValues): void;
-  /** Where it keeps one such value for each group. It then gets no others until group 0 starts. */
+  /** Where it keeps one encoded value for each group. It then gets no others until group 0 starts. */
   readonly best?: BestValues;
   /** For a moving window: takes a value out of group 0 again. False if that would not be exact. */
   remove?(value: unknown): boolean;

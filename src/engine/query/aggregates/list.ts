@@ -13,7 +13,6 @@ import type {
   StateReader,
   StateWriter,
 } from "./aggregate.ts";
-import type { EncodedValues } from "./values/best-values.ts";
 import { GroupedValues } from "./values/grouped-values.ts";
 
 export const list: AggregateFunction = {
@@ -60,15 +59,6 @@ class List implements Accumulator {
     const start = this.#encoded.position;
     this.#context.writeValue(this.#encoded, value);
     this.#places.add(group, start, this.#encoded.position);
-  }
-
-  addEncoded(groups: Int32Array, { bytes, starts, ends }: EncodedValues): void {
-    const encoded = this.#encoded;
-    for (let i = 0; i < starts.length; i++) {
-      const start = encoded.position;
-      encoded.writeBytes(bytes, starts[i]!, ends[i]!);
-      this.#places.add(groups[i]!, start, encoded.position);
-    }
   }
 
   write(group: number, to: StateWriter): void {

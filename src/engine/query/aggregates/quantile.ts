@@ -7,7 +7,6 @@
  * some passes over a file.
  */
 
-import type { Column } from "../../../api/batch.ts";
 import type { MeasureNode } from "../../../api/dataset/nodes.ts";
 import { ByteViews, viewOf } from "../../../base/bytes/byte-views.ts";
 import { grown } from "../../../base/bytes/key-table.ts";
@@ -75,21 +74,9 @@ class Quantile implements Accumulator {
 
   add(group: number, value: unknown): void {
     const number = numberOf(value, this.#measure);
-    if (number !== undefined) this.#push(group, number);
-  }
-
-  addColumn(groups: Int32Array, column: Column, rows: Int32Array): boolean {
-    if (column.kind !== "number") return false;
-    for (let i = 0; i < rows.length; i++) {
-      const value = column.values[rows[i]!]!;
-      if (!Number.isNaN(value)) this.#push(groups[i]!, value);
-    }
-    return true;
-  }
-
-  #push(group: number, value: number): void {
+    if (number === undefined) return;
     // 0 and -0 are one value.
-    double[0] = value + 0;
+    double[0] = number + 0;
     this.#held.add(group, halves[0]!, halves[1]!);
   }
 

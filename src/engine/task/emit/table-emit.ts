@@ -11,7 +11,7 @@ import { FOLD_ROWS_MAX, type TableFold } from "../../../api/aggregates/table-fol
 import type { Emit } from "../../../api/functions.ts";
 import type { ErasedDefinition } from "../../../api/job.ts";
 import { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
-import { ENTRY_HEAD_BYTES, GroupTable } from "../../../kernels/group-table.ts";
+import { ENTRY_HEAD_BYTES, GroupTable, shareOf } from "../../../kernels/group-table.ts";
 import { LIST, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../kernels/row-lists.ts";
 import type { MapOutputCollector } from "../../shuffle/collect/map-output-collector.ts";
 import { RECORD_EXTRA_BYTES } from "../../shuffle/collect/record-buffer.ts";
@@ -94,7 +94,7 @@ export class TableEmit {
     if (!knownStates.has(job)) knownStates.set(job, numberStates(job));
     const fold = job.fold?.(params) ?? knownStates.get(job);
     // A job's records take more of the memory than a dataset's, so it gets half of the room.
-    const table = fold && GroupTable.of(collector.memory, [0, 2], fold.initial);
+    const table = fold && GroupTable.of(shareOf(collector.memory.groupsRoom, 0, 2), fold.initial);
     return table && new TableEmit(job, fold, table, collector);
   }
 

@@ -174,7 +174,7 @@ export class BestValues {
 let keyPlaces: Int32Array | undefined;
 
 /** The keys of these rows. Only their bytes are read. */
-export function asTexts({ bytes, starts, ends }: EncodedValues, rows: Int32Array): TextColumn {
+function asTexts({ bytes, starts, ends }: EncodedValues, rows: Int32Array): TextColumn {
   keyPlaces ??= new Int32Array(2 * BATCH_ROWS_MAX);
   const places = keyPlaces;
   for (let i = 0; i < rows.length; i++) {

@@ -1,5 +1,5 @@
 /**
- * The values that a map task holds for the groups of `quantile`, `countDistinct` or `list`. Each is
+ * The values that the plain path holds for the groups of `quantile`, `countDistinct` or `list`. Each is
  * two 32-bit words. They are appended as they come, and ordered by group once, when the first
  * state is written. Within a group they keep their order.
  */
@@ -12,7 +12,9 @@ import type { WordSet } from "./word-set.ts";
 /** A value and its group, and its place once they are ordered. */
 const VALUE_BYTES = 20;
 /** More values at once would only save the bytes of their groups' keys, and miss the caches. */
-const [HELD_VALUES_USUAL, HELD_VALUES_PER_GROUP] = [510 * 1024, 8];
+export function heldValuesMax(groups: number): number {
+  return Math.max(510 * 1024, 8 * groups);
+}
 
 const LOOP_VALUES_MAX = 32;
 
@@ -33,7 +35,7 @@ export class GroupedValues {
 
   /** Infinite once it is time to send them. */
   get sizeBytes(): number {
-    const most = Math.max(HELD_VALUES_USUAL, HELD_VALUES_PER_GROUP * this.#lastGroup);
+    const most = heldValuesMax(this.#lastGroup);
     return this.#count < most ? VALUE_BYTES * this.#count : Number.POSITIVE_INFINITY;
   }
 
@@ -50,14 +52,6 @@ export class GroupedValues {
     added[at + 1] = low;
     added[at + 2] = high;
     if (group > this.#lastGroup) this.#lastGroup = group;
-  }
-
-  /** As `add`, for the values of these rows. `words` has two for each row. */
-  addAll(groups: Int32Array, words: Int32Array, rows: Int32Array): void {
-    this.#added = grown(this.#added, 3 * (this.#count + rows.length));
-    const last = append(groups, words, rows, this.#added, 3 * this.#count);
-    this.#count += rows.length;
-    this.#lastGroup = Math.max(this.#lastGroup, last);
   }
 
   /** No value may be added afterwards. */
@@ -99,25 +93,6 @@ export class GroupedValues {
 }
 
 const views = new ByteViews();
-
-/** Returns the greatest group. */
-function append(
-  groups: Int32Array,
-  words: Int32Array,
-  rows: Int32Array,
-  to: Int32Array,
-  start: number,
-): number {
-  let last = 0;
-  for (let i = 0, at = start; i < rows.length; i++, at += 3) {
-    const from = rows[i]! << 1;
-    to[at] = groups[i]!;
-    to[at + 1] = words[from]!;
-    to[at + 2] = words[from + 1]!;
-    last = Math.max(last, groups[i]!);
-  }
-  return last;
-}
 
 function countGroups(added: Int32Array, count: number, starts: Int32Array): void {
   for (let at = 0; at < 3 * count; at += 3) starts[added[at]! + 2]!++;

@@ -29,10 +29,12 @@ type Aggregate = OperatorOf<"aggregate">;
 /** No value and no state begins with this byte. */
 export const CONTINUED: number = TAG.chunk;
 
+export type StateRest = Pick<Accumulator, "hasMore" | "writeMore">;
+
 /** Sends the group that `writer` has, and then the values that its states have left out. */
 export function sendGroup(
   writer: ChannelWriter,
-  accumulators: readonly (Accumulator | undefined)[],
+  accumulators: readonly (StateRest | undefined)[],
   states: StateWriter,
 ): void {
   writer.send();

@@ -17,7 +17,9 @@ import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { LIST_BYTES_MAX } from "../../../../base/limits.ts";
 import { asKeys } from "../../../../formats/rows/record-shapes.ts";
 import { code } from "../../../../kernels/generated/merged-states.ts";
+import { code as valueLog } from "../../../../kernels/generated/value-log.ts";
 import { SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
+import { STAGED_ARRAYS_SCRATCH } from "../../../../kernels/scratch.ts";
 import { currentSlotMemory } from "../../../../kernels/slot-memory.ts";
 import type { Accumulator, Kernel, StateReader } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
@@ -83,6 +85,7 @@ export function finalInBatches(
         return merged;
       }
       const column =
+        mergedDistinct(measure, keys.cursors, own, result.numbers) ??
         mergedByKernel(measure, accumulator, keys.cursors, own, result.numbers) ??
         mergedDigits(accumulator, keys.cursors, own, result) ??
         mergedMixed(accumulator, keys.cursors, own, result.numbers) ??
@@ -149,15 +152,18 @@ const [CURSORS, TOTALS, COUNTS] = [SLOTS, SLOTS + SLOTS_BYTES / 4, SLOTS + SLOTS
 
 /** It moves a copy of the cursors. */
 function runKernel(
-  name: Kernel | "digits" | "mixedDigits",
+  name: Kernel | "digits" | "mixedDigits" | "countDistinct",
   cursors: Int32Array,
   starts: Int32Array,
 ) {
   const [memory, count] = [currentSlotMemory()!, starts.length - 1];
   const moved = new Int32Array(memory.buffer, CURSORS, starts[count]);
   moved.set(cursors.subarray(0, moved.length));
-  const merge = memory.kernel<Record<typeof name, (...numbers: number[]) => number>>(code)![name];
-  const found = merge(count, starts.byteOffset, CURSORS, TOTALS, COUNTS);
+  const { [name]: merge } = memory.kernel<Record<typeof name, (...numbers: number[]) => number>>(
+    name === "countDistinct" ? valueLog : code,
+  )!;
+  const room = STAGED_ARRAYS_SCRATCH;
+  const found = merge(count, starts.byteOffset, CURSORS, TOTALS, COUNTS, room.offset, room.bytes);
   const totals = new Float64Array(memory.buffer, TOTALS, count);
   return { found, moved, totals, counts: new Float64Array(memory.buffer, COUNTS, count) };
 }
@@ -181,6 +187,22 @@ function mergedByKernel(
   if (found >= DECIMALS)
     return columnOfDecimals({ kind: "number", values, mayLack }, found - DECIMALS);
   return { kind: found === DATES ? "date" : "number", values, mayLack };
+}
+
+/** As `mergedByKernel`, for `countDistinct`. Undefined if a group has too many values. */
+function mergedDistinct(
+  { kind }: MeasureNode,
+  cursors: Int32Array,
+  starts: Int32Array,
+  values: Float64Array,
+): Column | undefined {
+  if (kind !== "countDistinct") return undefined;
+  const { found, moved, totals } = runKernel(kind, cursors, starts);
+  if (found === REFUSED) return undefined;
+  cursors.set(new Int32Array(moved.buffer, COUNTS, moved.length));
+  values.set(totals);
+  noteFastPath("merged distinct", totals.length);
+  return { kind: "number", values, mayLack: false };
 }
 
 /** As `mergedByKernel`, for sums of decimals or bigints. */

@@ -27,6 +27,7 @@ export class GroupNumbers {
   readonly #keys = new KeyTable();
   readonly #firsts: number[] = [];
   readonly #joined: number[] = [];
+  readonly #entries: number[] = [];
 
   constructor(parts: TableParts, sender: StateSender) {
     this.#parts = parts;
@@ -56,6 +57,14 @@ export class GroupNumbers {
     return groups;
   }
 
+  /** The address of a list with the entries that get the values of those rows. */
+  entriesOfRows(count: number): number {
+    if (!this.joinsEntries) return LIST.entries;
+    const [groups, { words }] = [this.ofRows(count), this.#parts.rows];
+    for (let i = 0; i < count; i++) words[(LIST.chosen >> 2) + i] = this.#entries[groups[i]!]!;
+    return LIST.chosen;
+  }
+
   #start(entry: number): number {
     for (const accumulator of this.#parts.accumulators) accumulator?.start(this.count);
     if (this.joinsEntries) {
@@ -64,6 +73,7 @@ export class GroupNumbers {
       const { count } = this.#keys;
       const number = this.#keys.add(key.bytes, key.position);
       if (number === count) this.#firsts[number] = this.count;
+      this.#entries[this.count] = entry;
       this.#joined[this.count] = this.#firsts[number]!;
     }
     return ++this.count;

@@ -9,8 +9,9 @@ import { type Column, valueAt } from "../../../../api/batch.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
 import { code as choices } from "../../../../kernels/generated/choices.ts";
 import { code } from "../../../../kernels/generated/measures.ts";
-import { GroupTable } from "../../../../kernels/group-table.ts";
+import { GroupTable, shareOf } from "../../../../kernels/group-table.ts";
 import { LIST, RESTS } from "../../../../kernels/row-lists.ts";
+import type { MemoryArea } from "../../../../kernels/slot-memory.ts";
 import { type Decimal, EXACT_POWERS } from "../../../../types/decimal.ts";
 import type { Accumulator, Kernel } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
@@ -31,6 +32,7 @@ import {
   doublesOf,
   exactOf,
   initialOf,
+  type LogKind,
   offsetsOf,
   SCALE_RANK,
   STEP,
@@ -43,6 +45,7 @@ import {
   writeSteps,
 } from "./state-layout.ts";
 import { type SentMeasure, StateSender } from "./state-sender.ts";
+import { type LoggedColumn, logsOf, roomForLogs, type ValueLog } from "./value-log.ts";
 
 type Keys = Column | RowPlan;
 type Functions = Record<Kernel | "encoded", (...numbers: number[]) => number>;
@@ -57,6 +60,8 @@ const RESTS_MAX = 20_000;
 export class GroupStates {
   readonly table: GroupTable;
   readonly codes: KeyCodes;
+  /** For each measure that holds its values, if there is room. */
+  readonly logs: readonly (ValueLog | undefined)[];
   readonly #task: FlowTask;
   readonly #operator: OperatorOf<"aggregate">;
   readonly #sender: StateSender;
@@ -86,7 +91,7 @@ export class GroupStates {
     task: FlowTask,
     operator: OperatorOf<"aggregate">,
     writer: ChannelWriter,
-    [rows, table]: readonly [RowBytes, GroupTable],
+    [rows, table, logsRoom]: readonly [RowBytes, GroupTable, MemoryArea | undefined],
   ) {
     this.table = table;
     this.codes = new KeyCodes(table, rows);
@@ -106,6 +111,7 @@ export class GroupStates {
     const others = operator.measures.filter(({ kind }) => kind !== "first" && accumulates(kind));
     this.#seesOrder = others.some(({ kind }) => AGGREGATES[kind].isOrderSensitive);
     this.#offsets = offsetsOf(operator.measures);
+    this.logs = logsRoom ? logsOf(parts, logsRoom) : [];
   }
 
   /** Undefined if it has no room. */
@@ -117,10 +123,12 @@ export class GroupStates {
   ): GroupStates | undefined {
     const { measures } = operator;
     if (measures.length > MEASURES_MAX) return undefined;
-    const initial = measures.flatMap(({ kind }) => stepsOf(kind).flatMap(initialOf));
+    const initial = measures.flatMap(({ kind }) => initialOf(kind));
     if (measures.some(({ kind }) => accumulates(kind))) initial.push(0);
-    const table = GroupTable.of(rows.memory, [writer.channel, task.work.shuffles.length], initial);
-    return table && new GroupStates(task, operator, writer, [rows, table]);
+    const room = shareOf(rows.memory.groupsRoom, writer.channel, task.work.shuffles.length);
+    const logsRoom = roomForLogs(operator, room);
+    const table = GroupTable.of({ ...room, end: logsRoom?.start ?? room.end }, initial);
+    return table && new GroupStates(task, operator, writer, [rows, table, logsRoom]);
   }
 
   /** Whether the state of a `min` or a `max` in the table takes such values. */
@@ -149,7 +157,9 @@ export class GroupStates {
       (_, at) => forms[at] !== this.#forms[at] || !areMixed[at] !== !this.#areMixed[at],
     );
     const isFull =
-      this.#rests.size > RESTS_MAX || this.#numbers.sizeBytes > tableBytesOf(this.#task);
+      this.#rests.size > RESTS_MAX ||
+      this.logs.some((it) => it?.isFull) ||
+      this.#numbers.sizeBytes > tableBytesOf(this.#task);
     if (this.table.isFull() || this.table.isStale || isFull || hasOtherForms) this.send();
     [this.#forms, this.#areMixed] = [forms, areMixed];
   }
@@ -188,26 +198,9 @@ export class GroupStates {
     this.#functions.most(count, LIST.entries, this.#offsets[measure]!, rows, ranks);
   }
 
-  takesEncoded(measure: number): boolean {
-    return this.#accumulators[measure]?.addEncoded !== undefined;
-  }
-
   /** Adds the values of the rows that were just looked up. */
-  addEncoded(measure: number, first: number, count: number, values: RowPlan): void {
-    const groups = this.#numbers.ofRows(count);
-    this.#accumulators[measure]!.addEncoded!(groups, this.#encoded(values, first, count));
-    this.#fed.add(measure);
-  }
-
-  takesKeys(measure: number): boolean {
-    return this.#accumulators[measure]?.addKeys !== undefined;
-  }
-
-  /** The same for values that are written as keys. */
-  addKeys(measure: number, first: number, count: number, keys: RowPlan): void {
-    const groups = this.#numbers.ofRows(count);
-    this.#accumulators[measure]!.addKeys!(groups, this.#encoded(keys, first, count));
-    this.#fed.add(measure);
+  log(first: number, count: number, values: LoggedColumn): void {
+    values.add(this.#numbers.entriesOfRows(count), first, count);
   }
 
   /** Chooses among those values, if they are short. */
@@ -252,8 +245,8 @@ export class GroupStates {
     const rows = this.#listAt(first, count);
     for (const [index, column] of columns.entries()) {
       const accumulator = this.#accumulators[index];
-      if (column !== undefined) this.#fed.add(index);
-      if (column === undefined || accumulator!.addColumn?.(groups, column, rows)) continue;
+      if (column === undefined) continue;
+      this.#fed.add(index);
       const { callsUser } = AGGREGATES[this.#operator.measures[index]!.kind];
       const isOwn = givesOwnValues(column);
       for (let i = 0; i < count; i++) {
@@ -279,15 +272,18 @@ export class GroupStates {
     counters.COMBINE_INPUT_RECORDS += table.keys;
     counters.COMBINE_OUTPUT_RECORDS += table.count;
     const measures = this.#operator.measures.map(({ kind }, index): SentMeasure => {
+      const [log, rest] = [this.logs[index], this.#accumulators[index]];
+      if (log && this.#forms[index]) return log.sent(this.#forms[index] as LogKind);
       const hasRests = this.#rests.size > 0 && stepsOf(kind).length > 1;
       const isUsual = !this.#fed.has(index) && !hasRests;
       const steps = isUsual
         ? sentStepsOf(kind, this.#forms[index], this.#kinds[index], this.#areMixed[index])
         : undefined;
-      return { steps, doubles: doublesOf(kind), write: this.#writerOf(index) };
+      return { steps, doubles: doublesOf(kind), write: this.#writerOf(index), rest };
     });
     this.#sender.sendAll(measures);
     table.clear();
+    for (const log of this.logs) log?.clear();
     this.#fed.clear();
     this.#rests.clear();
     this.#numbers.clear();

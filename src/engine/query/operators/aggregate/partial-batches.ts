@@ -19,17 +19,9 @@ import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { compiled } from "../../../../base/compiled.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { LIST, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
-import { KEY_MARK } from "../../aggregates/count-distinct.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
-import {
-  asKeyColumn,
-  columnOf,
-  fieldsOf,
-  listOf,
-  nearestOf,
-  pickedColumns,
-} from "../batches/columns.ts";
+import { asKeyColumn, columnOf, listOf, nearestOf, pickedColumns } from "../batches/columns.ts";
 import { ROW_BYTES_MAX, RowBytes } from "../batches/row-bytes.ts";
 import { keyParts, valueParts } from "../batches/row-parts.ts";
 import { RecordCopier } from "../encoding/record-decoder.ts";
@@ -278,27 +270,23 @@ class BatchedAggregate implements Sink {
         choice || exact || needsAccumulator
           ? undefined
           : rivalsOf(measures[index]!, column, batch.rows);
-      if (choice) {
+      const logged = states.logs[index]?.of(kind, column, writer.encoder);
+      if (logged) {
+        forms[index] = logged.kind;
+        rowsMax = Math.min(rowsMax, logged.rowsMax ?? rowsMax);
+        adders.push((first, count) => states.log(first, count, logged));
+      } else if (choice) {
         forms[index] = "encoded";
         adders.push((first, count) => states.choose(index, first, count, choice));
-      } else if (rivals || states.takesEncoded(index)) {
-        const listKey = rivals?.type === "list" ? keyParts(rivals.keys!, batch.rows) : [];
-        const value = valueParts(rivals?.input ?? column, batch.rows, writer.encoder);
+      } else if (rivals) {
+        const listKey = rivals.type === "list" ? keyParts(rivals.keys!, batch.rows) : [];
+        const value = valueParts(rivals.input, batch.rows, writer.encoder);
         const encoded = rows.plan([...value, ...listKey]);
-        const keys = listKey.length > 0 ? rows.plan(listKey) : rivals?.keys;
+        const keys = listKey.length > 0 ? rows.plan(listKey) : rivals.keys;
         if (encoded === undefined || (listKey.length > 0 && !keys)) return false;
-        if (rivals) forms[index] = `by ${rivals.type}`;
+        forms[index] = `by ${rivals.type}`;
         rowsMax = Math.min(rowsMax, encoded.rowsMax);
-        adders.push((first, count) =>
-          rivals
-            ? states.keepBest(index, first, count, encoded, keys)
-            : states.addEncoded(index, first, count, encoded),
-        );
-      } else if (states.takesKeys(index) && fieldsOf(column)) {
-        const keys = rows.plan([Uint8Array.of(KEY_MARK), ...keyParts(column, batch.rows)]);
-        if (keys === undefined) return false;
-        rowsMax = Math.min(rowsMax, keys.rowsMax);
-        adders.push((first, count) => states.addKeys(index, first, count, keys));
+        adders.push((first, count) => states.keepBest(index, first, count, encoded, keys));
       } else if (numbers !== undefined && this.#kernelTakes(index, numbers)) {
         forms[index] = exact?.scale;
         addresses[index] = rows.placeRows(numbers.values);

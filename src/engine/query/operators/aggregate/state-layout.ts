@@ -26,6 +26,8 @@ export const WRITTEN_STEP = -16;
 const DIGITS_STEP = 16;
 /** Likewise for a chosen one, and for a sum of `MixedDecimals`. */
 const [CHOSEN_DIGITS_STEP, MIXED_DIGITS_STEP] = [48, 80];
+/** This step, plus the index of a `LogKind`, writes the values in a log. */
+export const LOGGED_STEP = 112;
 /** What the step `ENCODED` holds after its key and its length. */
 export const ENCODED_BYTES_MAX = 63;
 /** In the place of a scale: the digits are those of bigints. Each step below it adds a zero. */
@@ -40,8 +42,12 @@ export const STEPS: Record<Kernel, readonly number[]> = {
   ...{ sum: [COUNT, SUM], squares: [COUNT, SUM, SQUARES] },
 };
 
-/** What a measure's states hold, if not numbers: digits with this scale, or encoded values. */
-export type StateForm = number | "encoded" | `by ${string}` | undefined;
+/** The values of `quantile`, of `list`, and four kinds of those of `countDistinct`. */
+export const LOG_KINDS = ["doubles", "items", "numbers", "times", "longs", "texts"] as const;
+export type LogKind = (typeof LOG_KINDS)[number];
+
+/** What a measure's states hold, if not numbers: digits with this scale, or values. */
+export type StateForm = number | "encoded" | `by ${string}` | LogKind | undefined;
 
 export function stepsOf(kind: MeasureKind): readonly number[] {
   const { kernel, chooses } = AGGREGATES[kind];
@@ -61,12 +67,15 @@ export function sentStepsOf(
   return [form + (kind !== "sum" ? CHOSEN_DIGITS_STEP : isMixed ? MIXED_DIGITS_STEP : DIGITS_STEP)];
 }
 
-export function initialOf(step: number): number[] {
-  return step === CHOSEN ? [Number.NaN] : new Array<number>(Math.abs(step)).fill(0);
+export function initialOf(kind: MeasureKind): number[] {
+  if (AGGREGATES[kind].holdsValues) return [0];
+  return stepsOf(kind).flatMap((step) =>
+    step === CHOSEN ? [Number.NaN] : new Array<number>(Math.abs(step)).fill(0),
+  );
 }
 
 export function doublesOf(kind: MeasureKind): number {
-  return stepsOf(kind).flatMap(initialOf).length;
+  return initialOf(kind).length;
 }
 
 /** Where the states of each measure begin in an entry. */

@@ -21,6 +21,7 @@ import {
   STAGED_BYTES,
 } from "../../../../kernels/row-lists.ts";
 import type { Accumulator, StateWriter } from "../../aggregates/aggregate.ts";
+import { PIECE_BYTES } from "../../aggregates/values/grouped-values.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import type { RowBytes } from "../batches/row-bytes.ts";
 import { objectKeyOf } from "../encoding/keys.ts";
@@ -28,7 +29,7 @@ import { RecordDecoder } from "../encoding/record-decoder.ts";
 import { SHAPES } from "../encoding/record-format.ts";
 import { writeKeyValue } from "../groups/groups.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
-import { sendGroup, stateWriterOf } from "./accumulators.ts";
+import { type StateRest, sendGroup, stateWriterOf } from "./accumulators.ts";
 import { WRITTEN_STEP } from "./state-layout.ts";
 
 export interface SentMeasure {
@@ -37,6 +38,8 @@ export interface SentMeasure {
   /** How many it has in an entry. */
   readonly doubles: number;
   readonly write: (entry: number, to: StateWriter) => void;
+  /** Has what `write` leaves out. */
+  readonly rest: StateRest | undefined;
 }
 
 export interface TableParts {
@@ -84,7 +87,8 @@ export class StateSender {
     rows.bytes.set(valueHead, HEADS + 16);
     rows.words.set([...steps, 0], PLAN / 4);
     const layout = [table.statesBytes, PLAN, HEADS, keyHead.length, valueHead.length];
-    const room = [SLOTS, SLOTS + SLOTS_BYTES, LIST.starts, SLICE_ROWS];
+    // The kernel does not know the size of logged values before it writes them.
+    const room = [SLOTS, SLOTS + SLOTS_BYTES - PIECE_BYTES, LIST.starts, SLICE_ROWS];
     const object = operator.grouping?.names === undefined ? this.#placeObject() : 0;
     const staged = measures.filter((it) => it.steps === undefined);
     for (let entry = table.first; entry < table.end; ) {
@@ -143,13 +147,17 @@ export class StateSender {
 
   /** Returns the next entry. */
   #sendOne(entry: number, measures: readonly SentMeasure[]): number {
-    const { writer, rows, accumulators } = this.#parts;
+    const { writer, rows } = this.#parts;
     writer.begin();
     this.writeKey(writer.key, entry);
     writer.endGroup();
     writer.value.writeBytes(rows.bytes, this.#keyStart(entry), this.#keyEnd(entry));
     for (const { write } of measures) write(entry, this.#sent);
-    sendGroup(writer, accumulators, this.#sent);
+    sendGroup(
+      writer,
+      measures.map(({ rest }) => rest),
+      this.#sent,
+    );
     return (this.#keyEnd(entry) + 7) & -8;
   }
 

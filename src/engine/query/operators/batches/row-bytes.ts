@@ -47,6 +47,7 @@ interface Functions {
   putLongs(...numbers: number[]): void;
   putTexts(...numbers: number[]): void;
   longest(count: number, rows: number, places: number, codes: number): number;
+  findSpan(count: number, rows: number, places: number, to: number): number;
   endRecords(...numbers: number[]): number;
   sizeOf(count: number, starts: number, ends: number): number;
 }
@@ -162,14 +163,15 @@ export class RowBytes {
     const rows = this.given;
     if (bytes.length <= Math.min(DENSE_ROW_BYTES * rows.length, 2 * SCATTERED_BYTES))
       return [this.#placeOnce(bytes), this.placeRows(places, 2), 0];
-    const span = Int32Array.of(bytes.length, 0);
-    const sum = widenSpan(places, rows, span);
-    const [start, end] = [span[0]!, span[1]!];
+    const [own, span] = [this.placeRows(places, 2), this.#take(8)];
+    if (own === undefined || span === undefined) return [undefined];
+    const sum = this.functions.findSpan(this.count, this.rows, own, span);
+    const [start, end] = [this.words[span >> 2]!, this.words[(span >> 2) + 1]!];
     // Kernels also load from the place of a missing text, which must not be below address 0.
     if (end - start > Math.max(SCATTERED_BYTES, 2 * sum) || start > COLUMNS_SCRATCH.offset)
       return this.#gatherTexts(bytes, places, sum);
-    const at = this.place(bytes.subarray(start, Math.max(start, end)));
-    return [at && at - start, this.placeRows(places, 2), 0];
+    const at = this.place(bytes.subarray(start, end));
+    return [at && at - start, own, 0];
   }
 
   /** A dictionary is copied once, when enough rows have asked for it. Undefined until then. */
@@ -293,20 +295,6 @@ export class RowBytes {
     for (let done = 0; done < all; done += rowsMax)
       take(first + 4 * done, Math.min(rowsMax, all - done));
   }
-}
-
-/** Widens `span` to hold the texts of these rows, and returns the sum of their lengths. */
-function widenSpan(places: Int32Array, rows: Int32Array, span: Int32Array): number {
-  let sum = 0;
-  for (let i = 0; i < rows.length; i++) {
-    const from = places[2 * rows[i]!]!;
-    const length = places[2 * rows[i]! + 1]!;
-    if (length < 0) continue;
-    span[0] = Math.min(span[0]!, from);
-    span[1] = Math.max(span[1]!, from + length);
-    sum += length;
-  }
-  return sum;
 }
 
 /** The places that these texts have after `copyTexts`. */

@@ -7,11 +7,7 @@
 import { GROUP_TOP_RECORDS_MAX, MIB } from "../../../../base/limits.ts";
 import { code } from "../../../../kernels/generated/choices.ts";
 import { code as codes } from "../../../../kernels/generated/codes.ts";
-import {
-  ENTRY_HEAD_BYTES,
-  GroupTable,
-  shareOfGroupsRoom,
-} from "../../../../kernels/group-table.ts";
+import { ENTRY_HEAD_BYTES, GroupTable, shareOf } from "../../../../kernels/group-table.ts";
 import { LIST, SLICE_ROWS } from "../../../../kernels/row-lists.ts";
 import { nearestOfLongs } from "../batches/columns.ts";
 import { KeyCodes } from "../batches/key-codes.ts";
@@ -60,12 +56,15 @@ export class BatchedSends {
       // The table and the candidates have half of the channel's room each.
       const shares = kept > 0 ? 2 : 1;
       const [share, all] = [shares * writer.channel, shares * task.work.shuffles.length];
-      const table = GroupTable.of(rows.memory, [share, all], new Array(kept).fill(-Infinity));
+      const table = GroupTable.of(
+        shareOf(rows.memory.groupsRoom, share, all),
+        new Array(kept).fill(-Infinity),
+      );
       if (table && kept > 0)
         this.#candidates = new Candidates(
           rows,
           writer,
-          shareOfGroupsRoom(rows.memory, share + 1, all),
+          shareOf(rows.memory.groupsRoom, share + 1, all),
         );
       return table;
     };

@@ -84,7 +84,7 @@ export class RecordUnits {
       const { guard, current } = this.#source;
       if (this.isDone) return;
       if (guard === undefined) return push(record);
-      const saved = guard.saver.save(record);
+      const saved = guard.saver.save(record, false);
       for (let tries = 1; ; tries++) {
         this.#context.save();
         try {

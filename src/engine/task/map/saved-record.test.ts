@@ -43,8 +43,17 @@ test("no getter is called, and a table of all records is read once", () => {
   });
   const lazy = Object.defineProperty({}, "body", { enumerable: true, get: () => reads++ });
   const saver = new RecordSaver(true);
-  saver.save({ table });
+  for (let i = 0; i < 5000; i++) saver.save({ table });
   reads = 0;
   saver.save({ table, lazy });
   expect(reads).toBe(0);
+});
+
+test("neither a set of all records nor the holes of a list take time", () => {
+  const [saver, all] = [new RecordSaver(true), new Set(Array(200_000).keys())];
+  for (let id = 0; id < 20_000; id++) saver.save({ all });
+  const byId = Object.assign([], { [2 ** 31]: 1 });
+  const saved = saver.save(byId);
+  Object.assign(byId, { [2 ** 31]: 2 });
+  expect(Object.values(saved()!)).toEqual([1]);
 });

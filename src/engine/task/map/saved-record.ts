@@ -11,10 +11,7 @@ import { copyDate, FineDate } from "../../../base/fine-date.ts";
 
 /** A part with more values is saved only for the first record that holds it. */
 const SHARED_VALUES_MAX = 256;
-/** This also ends a cycle. */
-const DEPTH_MAX = 64;
-/** To look for getters takes longer than all else, so it ends after so many objects without one. */
-const CHECKED_OBJECTS = 1024;
+const DEPTH_MAX = 256;
 
 type Fields = Record<string, unknown>;
 
@@ -26,47 +23,47 @@ export class RecordSaver {
   /** Each record may refer to the same table, which would take long to save again and again. */
   readonly #large = new WeakSet<object>();
   readonly #isNeeded: boolean;
-  #checksLeft = CHECKED_OBJECTS;
+  /** The parts that hold the current one. */
+  readonly #path: object[] = [];
+  #mayHaveGetters = true;
 
   /** It is needed only if a function may change its record, and be called again. */
   constructor(isNeeded: boolean) {
     this.#isNeeded = isNeeded;
   }
 
-  save(record: unknown): SavedRecord {
+  /** To look for getters takes about as long as all else. */
+  save(record: unknown, mayHaveGetters = true): SavedRecord {
     if (!this.#isNeeded || !isObject(record)) return () => record;
     const parts: object[] = [];
-    this.#add(record, parts, 0);
+    this.#mayHaveGetters = mayHaveGetters;
+    this.#add(record, parts);
     return () => restored(parts).get(record) ?? record;
   }
 
   /** Appends each part and its shallow copy. Returns the number of values that it has saved. */
-  #add(part: object, to: object[], depth: number): number {
-    if (depth > 0 && (depth > DEPTH_MAX || this.#large.has(part))) return 0;
+  #add(part: object, to: object[]): number {
     const hasFields = isPlain(part);
-    const copy = hasFields ? this.#fieldsOf(part) : shallowCopy(part);
+    if (hasFields && this.#mayHaveGetters && hasGetter(part)) return 0;
+    const copy = hasFields ? { ...part } : shallowCopy(part);
     if (copy === undefined) return 0;
     to.push(part, copy);
-    let count = ArrayBuffer.isView(copy) ? copy.byteLength >> 3 : 0;
-    if (hasFields)
-      for (const name in copy) count += this.#addValue((copy as Fields)[name], to, depth);
-    else for (const value of valuesOf(copy)) count += this.#addValue(value, to, depth);
-    if (count > SHARED_VALUES_MAX && depth > 0) this.#large.add(part);
+    if (ArrayBuffer.isView(copy)) return copy.byteLength >> 3;
+    if (copy instanceof Set) return copy.size;
+    let count = 0;
+    this.#path.push(part);
+    if (hasFields) for (const name in copy) count += this.#addValue((copy as Fields)[name], to);
+    else for (const value of valuesOf(copy)) count += this.#addValue(value, to);
+    this.#path.pop();
     return count;
   }
 
-  #addValue(value: unknown, to: object[], depth: number): number {
-    return isObject(value) ? 1 + this.#add(value, to, depth + 1) : 1;
-  }
-
-  #fieldsOf(part: object): object | undefined {
-    try {
-      if (this.#checksLeft-- <= 0 || !hasGetter(part)) return { ...part };
-    } catch {
-      // A getter has thrown, which the function may never call.
-    }
-    this.#checksLeft = Number.POSITIVE_INFINITY;
-    return undefined;
+  #addValue(value: unknown, to: object[]): number {
+    if (!isObject(value) || this.#large.has(value)) return 1;
+    if (this.#path.length > DEPTH_MAX || this.#path.includes(value)) return 1;
+    const count = this.#add(value, to);
+    if (count > SHARED_VALUES_MAX) this.#large.add(value);
+    return 1 + count;
   }
 }
 
@@ -80,15 +77,26 @@ function isPlain(part: object): boolean {
   return (Object.getPrototypeOf(part) ?? Object.prototype) === Object.prototype;
 }
 
+/** It is faster than `Object.getOwnPropertyDescriptor`. */
+const getterOf: (name: string) => unknown = Reflect.get(Object.prototype, "__lookupGetter__");
+
 function hasGetter(part: object): boolean {
-  return Object.keys(part).some((name) => Object.getOwnPropertyDescriptor(part, name)!.get);
+  for (const name in part) if (getterOf.call(part, name)) return true;
+  return false;
+}
+
+/** Whether a loop over its indices would mostly find holes. */
+function isSparse(list: readonly unknown[]): boolean {
+  return list.length > SHARED_VALUES_MAX && !(list.length >> 1 in list);
 }
 
 /** Of a list, a date, a map, a set or bytes. */
 function shallowCopy(part: object): object | undefined {
   switch (part.constructor) {
-    case Array:
-      return (part as unknown[]).slice();
+    case Array: {
+      const list = part as unknown[];
+      return isSparse(list) ? Object.assign([], list, { length: list.length }) : list.slice();
+    }
     case Date:
     case FineDate:
       return copyDate(part as Date);
@@ -114,7 +122,7 @@ function earlierOf(part: object, copy: object): object {
 
 /** The keys of maps and sets keep their identity. */
 function valuesOf(part: object): readonly unknown[] {
-  if (Array.isArray(part)) return part;
+  if (Array.isArray(part) && !isSparse(part)) return part;
   if (ArrayBuffer.isView(part) || part instanceof Date) return [];
   return part instanceof Map ? [...part.values()] : Object.values(part);
 }

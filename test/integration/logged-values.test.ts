@@ -80,7 +80,7 @@ const table = from(parquet({ columns }), { path: folder.at("a.parquet") }) as Vi
 beforeAll(() => run(from(visits), { output: folder.at("a.parquet"), slots: 1 }));
 afterAll(() => folder[Symbol.dispose]());
 
-async function expectSame(paths: FastPath[], query: (rows: Visits) => Dataset<unknown>) {
+async function expectSame<T>(paths: FastPath[], query: (rows: Visits) => Dataset<T>) {
   const left = new Set(paths);
   for (const path of paths) onFastPath(path, (rows) => rows > 0 && left.delete(path));
   const lines = (all: readonly unknown[]) => all.map((it) => JSON.stringify(it)).sort();
@@ -111,4 +111,17 @@ test("a log that is full is sent", async () => {
       .aggregate((of) => ({ a: of.countDistinct((it) => `${it.id % 20_000}`.padEnd(250)) })),
   );
   expect(sends).toBeGreaterThan(1);
+});
+
+test("many measures share a small memory", async () => {
+  const many: Measures = (of) =>
+    Object.fromEntries(
+      Array.from({ length: 20 }, (_, at) => [
+        `m${at}`,
+        at % 10 ? of.countDistinct("name") : of.list("name"),
+      ]),
+    );
+  await expectSame(["logged texts", "logged items"], (rows) =>
+    rows.groupBy("user").aggregate(many),
+  );
 });

@@ -62,7 +62,7 @@ export interface Accumulator {
   start(group: number): void;
   /** With `isOwn`, it may keep and change the value without a copy. */
   add(group: number, value: unknown, isOwn?: boolean): void;
-  /** Where it keeps one encoded value for each group. It then gets no others until group 0 starts. */
+  /** Where it keeps one encoded value per group. It then gets no others until group 0 starts. */
   readonly best?: BestValues;
   /** For a moving window: takes a value out of group 0 again. False if that would not be exact. */
   remove?(value: unknown): boolean;

@@ -273,7 +273,7 @@ class BatchedAggregate implements Sink {
       const logged = states.logs[index]?.of(kind, column, writer.encoder);
       if (logged) {
         forms[index] = logged.kind;
-        rowsMax = Math.min(rowsMax, logged.rowsMax ?? rowsMax);
+        rowsMax = Math.min(rowsMax, logged.rowsMax);
         adders.push((first, count) => states.log(first, count, logged));
       } else if (choice) {
         forms[index] = "encoded";

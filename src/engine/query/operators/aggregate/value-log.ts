@@ -18,7 +18,7 @@ import { hashedKey, KEY_MARK } from "../../aggregates/count-distinct.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import { heldValuesMax, PIECE_BYTES } from "../../aggregates/values/grouped-values.ts";
 import { fieldsOf } from "../batches/columns.ts";
-import type { RowBytes } from "../batches/row-bytes.ts";
+import { ROW_BYTES_MAX, type RowBytes } from "../batches/row-bytes.ts";
 import { keyParts, valueParts } from "../batches/row-parts.ts";
 import type { RecordEncoder } from "../encoding/record-encoder.ts";
 import { LOG_KINDS, LOGGED_STEP, type LogKind, offsetsOf } from "./state-layout.ts";
@@ -37,14 +37,14 @@ interface Pieces {
 const [BYTES_END, LATEST] = [0, 1];
 const HEAD_BYTES = 32 + 8 * 4096;
 const [NOTE_BYTES, WORD_BYTES, SLOTS_BYTES_MIN] = [12, 8, 256];
-/** The most that a slice of rows adds. */
-const SLICE_BYTES = SLICE_ROWS * (NOTE_BYTES + WORD_BYTES + 256);
-const LOG_BYTES_MIN = HEAD_BYTES + 1.25 * SLICE_BYTES;
+/** The most that a row adds, unless it is an item. */
+const ROW_BYTES = NOTE_BYTES + WORD_BYTES + 256;
+const LOG_BYTES_MIN = HEAD_BYTES + 4 * ROW_BYTES_MAX;
 
 /** The values of a batch, ready to be added slice by slice. */
 export interface LoggedColumn {
   readonly kind: LogKind;
-  readonly rowsMax?: number;
+  readonly rowsMax: number;
   /** `entries` and `rows` are the addresses of lists. */
   add(entries: number, rows: number, count: number): void;
 }
@@ -80,6 +80,8 @@ export class ValueLog {
   /** Where an entry has the measure's state. */
   readonly #offset: number;
   readonly #pieceBytes: number;
+  /** A slice adds at most the bytes of so many rows. */
+  readonly #rowsMax: number;
 
   constructor({ rows, table, operator }: TableParts, measure: number, { start, end }: MemoryArea) {
     this.#rows = rows;
@@ -90,6 +92,7 @@ export class ValueLog {
     this.#end = end - SLOTS_BYTES_MIN;
     this.#offset = offsetsOf(operator.measures)[measure]!;
     this.#pieceBytes = Math.floor(PIECE_BYTES / holdersOf(operator).length);
+    this.#rowsMax = Math.min(SLICE_ROWS, Math.floor((end - start - HEAD_BYTES) / ROW_BYTES / 3));
     this.clear();
   }
 
@@ -100,7 +103,7 @@ export class ValueLog {
   /** Whether it must be sent before the next slice. */
   get isFull(): boolean {
     const free = this.#head[LATEST]! - this.#head[BYTES_END]! - WORD_BYTES * this.#count;
-    return free < SLICE_BYTES || this.#count >= heldValuesMax(this.#table.count);
+    return free < ROW_BYTES * this.#rowsMax || this.#count >= heldValuesMax(this.#table.count);
   }
 
   clear(): void {
@@ -132,6 +135,7 @@ export class ValueLog {
     const add = this.#functions[kind === "longs" ? "addLongs" : "addNumbers"];
     return {
       kind,
+      rowsMax: this.#rowsMax,
       add: (entries, rows, count) =>
         add(this.#start, count, entries, this.#offset, rows, values, Number(mayLack)),
     };
@@ -139,11 +143,13 @@ export class ValueLog {
 
   #ofItems(column: Column, encoder: RecordEncoder): LoggedColumn | undefined {
     const items = this.#rows.plan(valueParts(column, this.#rows.given, encoder));
+    if (items === undefined) return undefined;
     const add: LoggedColumn["add"] = (entries, rows, count) => {
-      items!.write(rows, count);
+      items.write(rows, count);
       this.#functions.addItems(this.#start, count, entries, this.#offset, LIST.starts, LIST.ends);
     };
-    return items && { kind: "items", rowsMax: items.rowsMax, add };
+    const fitting = (ROW_BYTES * this.#rowsMax) / (NOTE_BYTES + WORD_BYTES + items.stride);
+    return { kind: "items", rowsMax: Math.min(items.rowsMax, Math.floor(fitting)), add };
   }
 
   #ofTexts(column: TextColumn): LoggedColumn | undefined {
@@ -152,7 +158,7 @@ export class ValueLog {
       this.#functions.findTexts(count, rows, LIST.starts, LIST.ends, ...(place as number[]));
       this.#addTexts(entries, count);
     };
-    return place.includes(undefined) ? undefined : { kind: "texts", add };
+    return place.includes(undefined) ? undefined : { kind: "texts", rowsMax: this.#rowsMax, add };
   }
 
   /** For lists and objects. */
@@ -163,7 +169,7 @@ export class ValueLog {
       keys!.write(rows, count);
       this.#addTexts(entries, count);
     };
-    return keys && { kind: "texts", rowsMax: keys.rowsMax, add };
+    return keys && { kind: "texts", rowsMax: Math.min(keys.rowsMax, this.#rowsMax), add };
   }
 
   #addTexts(entries: number, count: number): void {

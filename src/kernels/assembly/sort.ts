@@ -13,6 +13,7 @@
 
 import { copyBytes } from "./parts/copy-bytes";
 import { hashOf } from "./parts/hash";
+import { noteTie, readTiesAhead } from "./parts/tied-keys";
 
 const ENTRY_BYTES: usize = 16;
 const LENGTHS_BYTES: usize = 8;
@@ -158,6 +159,7 @@ function sortWindows(first: usize, end: usize, sharedBytes: u32, scratch: usize)
   let to = end;
   let depth = sharedBytes;
   while (to - from > FEW * ENTRY_BYTES) {
+    inline.always(readTiesAhead(from, to, scratch));
     const difference = differenceOf(from, to);
     if (difference === 0) {
       if ((load<u64>(from) & 255) === KEY_CONTINUES) {
@@ -330,6 +332,7 @@ function sortFew(from: usize, to: usize, depth: u32): void {
     let end = start + ENTRY_BYTES;
     while (end < to && load<u64>(end) === window) end += ENTRY_BYTES;
     if (end - start > ENTRY_BYTES && (window & 255) === KEY_CONTINUES) {
+      noteTie(end - start);
       const shared = sharedBy(start, end, depth + WINDOW_BYTES);
       moveWindows(start, end, shared);
       sortFew(start, end, shared);

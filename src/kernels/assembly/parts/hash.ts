@@ -14,20 +14,23 @@ export function hashOf(key: usize, length: u32): u32 {
 export function hashAll(count: usize, starts: usize, ends: usize, to: usize): void {
   let i: usize = 0;
   for (; i + 16 <= count << 2; i += 16) {
-    let keys = v128.load(starts + i);
-    const lengths = i32x4.sub(v128.load(ends + i), keys);
+    const lengths = i32x4.sub(v128.load(ends + i), v128.load(starts + i));
     const halves = i32x4.min_u(lengths, i32x4.shuffle(lengths, lengths, 2, 3, 0, 1));
     const shortest = min(i32x4.extract_lane(halves, 0), i32x4.extract_lane(halves, 1));
-    let hashes = i32x4.splat(OFFSET);
-    for (let left = shortest; left >= 4; left -= 4, keys = i32x4.add(keys, i32x4.splat(4))) {
-      let words = v128.load32_zero(i32x4.extract_lane(keys, 0));
-      words = v128.load32_lane(i32x4.extract_lane(keys, 1), words, 1);
-      words = v128.load32_lane(i32x4.extract_lane(keys, 2), words, 2);
-      words = v128.load32_lane(i32x4.extract_lane(keys, 3), words, 3);
-      for (let byte = 0; byte < 4; byte++, words = i32x4.shr_u(words, 8))
-        hashes = i32x4.mul(v128.xor(hashes, v128.and(words, i32x4.splat(255))), i32x4.splat(PRIME));
+    let a = OFFSET;
+    let b = OFFSET;
+    let c = OFFSET;
+    let d = OFFSET;
+    for (let done = 0; done + 4 <= shortest; done += 4) {
+      a = inline.always(withWord(a, load<u32>(starts + i) + done));
+      b = inline.always(withWord(b, load<u32>(starts + i, 4) + done));
+      c = inline.always(withWord(c, load<u32>(starts + i, 8) + done));
+      d = inline.always(withWord(d, load<u32>(starts + i, 12) + done));
     }
-    v128.store(to + i, hashes);
+    store<u32>(to + i, a);
+    store<u32>(to + i, b, 4);
+    store<u32>(to + i, c, 8);
+    store<u32>(to + i, d, 12);
     for (let at = i; at < i + 16; at += 4) {
       const rest = load<u32>(starts + at) + (shortest & ~3);
       store<u32>(to + at, inline.always(finished(load<u32>(to + at), rest, load<u32>(ends + at))));
@@ -35,6 +38,11 @@ export function hashAll(count: usize, starts: usize, ends: usize, to: usize): vo
   }
   for (; i < count << 2; i += 4)
     store<u32>(to + i, finished(OFFSET, load<u32>(starts + i), load<u32>(ends + i)));
+}
+
+function withWord(hash: u32, at: usize): u32 {
+  hash = (((hash ^ load<u8>(at)) * PRIME) ^ load<u8>(at, 1)) * PRIME;
+  return (((hash ^ load<u8>(at, 2)) * PRIME) ^ load<u8>(at, 3)) * PRIME;
 }
 
 function finished(hash: u32, at: usize, end: usize): u32 {

@@ -10,6 +10,7 @@ import { noteFastPath } from "../../../../base/fast-paths.ts";
 const SLOT_BITS = 8;
 /** Comparing a longer text costs as much as making it. */
 const TEXT_BYTES_MAX = 40;
+const SHORT_BYTES_MAX = 12;
 const KEY_WORDS = 1 + TEXT_BYTES_MAX / 4;
 const SPREAD = 0x9e3779b1 | 0;
 /** If this many misses come with fewer hits, it rests for so many texts. */
@@ -23,6 +24,7 @@ export class RecentTexts {
   /** For each text: its length in bytes, its last word, and its other words. */
   readonly #keys = new Int32Array(KEY_WORDS << SLOT_BITS);
   readonly #texts: string[] = new Array<string>(1 << SLOT_BITS).fill("");
+  #latest = 0;
   #hits = 0;
   #misses = 0;
   #resting = 0;
@@ -38,26 +40,42 @@ export class RecentTexts {
     let last = 0;
     if (length >= 4) last = view.getInt32(end - 4, true);
     else for (let at = start; at < end; at++) last = (last << 8) | view.getUint8(at);
-    let hash = Math.imul(last, SPREAD);
-    for (let at = start; at < end - 4; at += 4)
-      hash = Math.imul((hash >>> 15) ^ hash ^ view.getInt32(at, true), SPREAD);
-    const slot = hash >>> (32 - SLOT_BITS);
-    const keys = this.#keys;
-    let place = KEY_WORDS * slot;
-    let differs = exchange(keys, place++, length) | exchange(keys, place++, last);
-    for (let at = start; at < end - 4; at += 4)
-      differs |= exchange(keys, place++, view.getInt32(at, true));
-    if (differs !== 0) return this.#made(slot, bytes, start, end);
+    // The key of a group is the same in all its records.
+    const repeats = length > SHORT_BYTES_MAX && this.#isLatest(view, start, end, last);
+    if (!repeats && !this.#enter(view, start, end, last)) return this.#made(bytes, start, end);
     if (++this.#hits === RESTING_READS) {
       noteFastPath("recent texts", this.#hits);
       this.#hits = this.#misses = 0;
     }
-    return this.#texts[slot]!;
+    return this.#texts[this.#latest]!;
   }
 
-  #made(slot: number, bytes: Buffer, start: number, end: number): string {
+  #isLatest(view: DataView, start: number, end: number, last: number): boolean {
+    const keys = this.#keys;
+    let place = KEY_WORDS * this.#latest;
+    if (keys[place++] !== end - start || keys[place++] !== last) return false;
+    for (let at = start; at < end - 4; at += 4)
+      if (keys[place++] !== view.getInt32(at, true)) return false;
+    return true;
+  }
+
+  /** Makes its slot the latest one. Returns whether it was there already. */
+  #enter(view: DataView, start: number, end: number, last: number): boolean {
+    let hash = Math.imul(last, SPREAD);
+    for (let at = start; at < end - 4; at += 4)
+      hash = Math.imul((hash >>> 15) ^ hash ^ view.getInt32(at, true), SPREAD);
+    this.#latest = hash >>> (32 - SLOT_BITS);
+    const keys = this.#keys;
+    let place = KEY_WORDS * this.#latest;
+    let differs = exchange(keys, place++, end - start) | exchange(keys, place++, last);
+    for (let at = start; at < end - 4; at += 4)
+      differs |= exchange(keys, place++, view.getInt32(at, true));
+    return differs === 0;
+  }
+
+  #made(bytes: Buffer, start: number, end: number): string {
     const text = readWtf8(bytes, start, end);
-    this.#texts[slot] = text;
+    this.#texts[this.#latest] = text;
     if (++this.#misses === MISSES_MAX) {
       if (this.#hits < MISSES_MAX) this.#resting = RESTING_READS;
       this.#hits = this.#misses = 0;

@@ -193,3 +193,37 @@ test("explain lists the user's opaque functions in a pivot, and none of its own"
   const { opaque } = JSON.parse((await sheaf(folder.path, "explain", "job.js", "--json")).stdout);
   expect(opaque).toEqual([expect.objectContaining({ reason: expect.stringContaining("random") })]);
 });
+
+test("a window of totals over many string keys needs no shuffle of its rows", async () => {
+  using folder = new RunFolder({
+    "make.js": `import { from } from "sheaf";
+      export default from([1]).flatMap(function* (seed) {
+        for (let id = 0; id < 3e6; id++) yield { user: "u" + ((seed = (seed * 48271) % 2147483647) % 2e5) };
+      });`,
+    "job.js": `import { from, parquet } from "sheaf";
+      export default from(parquet({ columns: { user: "string" } }), { path: "a.parquet" })
+        .groupBy("user").window((of) => ({ visits: of.count() }));`,
+  });
+  await sheaf(folder.path, "run", "make.js", "-o", "a.parquet");
+  const { rules } = JSON.parse((await sheaf(folder.path, "explain", "job.js", "--json")).stdout);
+  expect(rules).toContain("window aggregation");
+});
+
+test("undeclared columns are keys, also where numbers, bigints and missing values mix", async () => {
+  using folder = new RunFolder({
+    "make.js": `import { from } from "sheaf";
+      const ids = [0n, 1n, 2n ** 60n, 2n ** 60n + 1n, undefined];
+      export default from([6e5]).flatMap((length) => Array.from({ length }, (_, n) =>
+        ({ n, id: ids[n % 5], name: "a", at: n % 2 ? new Date(0) : undefined })));`,
+    "job.js": `import { from, parquet } from "sheaf";
+      export default from(parquet(), { path: "a.parquet" })
+        .groupBy("id", "at").window((of) => ({ last: of.max("n") }))
+        .filter((it) => it.n < 10).sortBy("n").map((it) => it.last - it.n).distinct();`,
+  });
+  await sheaf(folder.path, "run", "make.js", "-o", "a.parquet");
+  expect((await sheaf(folder.path, "explain", "job.js")).stdout).toContain("window aggregation");
+  expect((await sheaf(folder.path, "run", "job.js", "-o", "-")).stdout).toBe("value\n599990\n");
+  // Invalid UTF-8 is read as bytes, which a group takes as its key, but a join does not.
+  folder.write("job.js", folder.read("job.js").replace('"at"', '"name"'));
+  expect((await sheaf(folder.path, "explain", "job.js")).stdout).toContain("window max");
+});

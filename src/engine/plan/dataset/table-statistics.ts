@@ -36,6 +36,8 @@ export interface TableStatistics {
 export type ColumnUse = "key" | "values";
 
 const SAMPLE_ROWS = 1024;
+/** Among a million different keys, a smaller sample mostly finds no repeat. */
+const [KEY_SAMPLE_ROWS, LARGE_ROWS_MIN] = [4096, 2_000_000];
 const FOOTERS_MAX = 16;
 const PLACES_MAX = 8;
 const FILLS_MAX = 32;
@@ -83,7 +85,9 @@ async function fromMetadata(
   if (names.length === 0 || counted === 0) return { ...known, sample: [] };
   const seekBytes = Math.max(...found.map((it) => it.seekBytes));
   const narrow = format.only?.(names) ?? format;
-  const { sample } = await sampleOf(narrow, chosen, seekBytes, Math.ceil(SAMPLE_ROWS * rowBytes));
+  const hasTextKey = names.some((it) => columns.get(it) === "key" && !known.ranges.has(it));
+  const rows = hasTextKey && known.rows >= LARGE_ROWS_MIN ? KEY_SAMPLE_ROWS : SAMPLE_ROWS;
+  const { sample } = await sampleOf(narrow, chosen, seekBytes, Math.ceil(rows * rowBytes), rows);
   const valued = names.filter((it) => columns.get(it) === "values");
   const zonesOf = (name: string) => found.flatMap(({ zones }) => zones.get(name) ?? [undefined]);
   return {
@@ -113,6 +117,7 @@ async function sampleOf(
   files: readonly InputFile[],
   costBytes: number,
   lengthBytes: number,
+  rows = SAMPLE_ROWS,
 ) {
   const totalBytes = sizeOf(files);
   const affordable = Math.min(SAMPLE_BYTES / costBytes, totalBytes / lengthBytes, PLACES_MAX);
@@ -130,7 +135,7 @@ async function sampleOf(
     const end = isCut ? Math.min(file.sizeBytes, start + lengthBytes) : file.sizeBytes;
     const segments = [{ file, start, end }];
     const split = { index: 0, segments, sizeBytes: end - start, first: files[0] };
-    const read = await readFirst(format, split, SAMPLE_ROWS / places).catch(passBadInput);
+    const read = await readFirst(format, split, rows / places).catch(passBadInput);
     result.sample.push(...(read?.records ?? []));
     result.spanBytes += read?.spanBytes ?? 0;
   }

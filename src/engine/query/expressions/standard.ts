@@ -19,6 +19,7 @@ import {
   formOf,
   isCoercible,
   isPrimitive,
+  isPrintable,
   NUMBER,
   nullable,
   orNull,
@@ -40,7 +41,7 @@ export interface Signature {
 const always = () => true;
 const never = () => false;
 const coercible = (args: Types) => args.every(isCoercible);
-const printable = (args: Types) => args.every((it) => isCoercible(it) || it.kind === "bigint");
+const printable = (args: Types) => args.every(isPrintable);
 const afterReceiver = (args: Types) => coercible(args.slice(1));
 const afterNeedle = (args: Types) => coercible(args.slice(2));
 const withPattern = (args: Types) => args.length === 2 && formOf(args[1]!) === "regexp";

@@ -18,6 +18,7 @@ import {
   isCoercible,
   isPlain,
   isPrimitive,
+  isPrintable,
   isSureField,
   MISSING,
   mayBeNull,
@@ -264,13 +265,12 @@ export class Inference {
       return BOOLEAN;
     if (!args.every(isPlain)) this.#hidden(e.args);
     const [a, b = a] = args as [ValueType, ValueType?];
-    const converts = (it: ValueType) => isCoercible(it) || it.kind === "bigint";
     if (name === "in") {
-      this.#require(converts(a) && !b.isNullable && /^(object|table|array)$/.test(formOf(b)));
+      this.#require(isPrintable(a) && !b.isNullable && /^(object|table|array)$/.test(formOf(b)));
       return BOOLEAN;
     }
     if (name === "[]") {
-      this.#require(!a.isNullable && converts(b));
+      this.#require(!a.isNullable && isPrintable(b));
       const element = a.kind === "string" ? STRING : elementOf(a);
       if (b.kind === "number" || !isPlain(element)) return nullable(element);
       // A key such as "constructor" gives what the prototype has.
@@ -279,7 +279,7 @@ export class Inference {
     const isText = (it: ValueType) => it.kind === "string" && !it.isNullable;
     const joins = name === "`" || (name === "+" && args.length === 2 && args.some(isText));
     if (joins || /^([<>]=?|[=!]=)$/.test(name)) {
-      this.#require(args.every(converts));
+      this.#require(args.every(isPrintable));
       return joins ? STRING : BOOLEAN;
     }
     if (args.every((it) => it.kind === "bigint" && !it.isNullable)) {

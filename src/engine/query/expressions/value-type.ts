@@ -38,6 +38,8 @@ export type ValueType = {
       readonly isMatch?: boolean;
       /** Set if it converts to a number and to a string without an error. */
       readonly isCoercible?: boolean;
+      /** Set if it has this kind, or rarely is another valid key: a bigint or a string. */
+      readonly usually?: "number" | "date";
     }
   | { readonly kind: "any" }
 );
@@ -73,6 +75,11 @@ export function formOf(type: ValueType): string {
   return type.kind === "tuple" ? "array" : (type.kind === "data" && type.form) || type.kind;
 }
 
+/** The kind that it has as a key. Keys of different kinds can be compared without an error. */
+export function keyKindOf(type: ValueType): string {
+  return (type.kind === "data" && type.usually) || type.kind;
+}
+
 export function isPrimitive(type: ValueType): boolean {
   return /^(number|bigint|string|boolean|missing)$/.test(formOf(type));
 }
@@ -81,6 +88,11 @@ export function isCoercible(type: ValueType): boolean {
   return type.kind === "data"
     ? type.isCoercible === true
     : /^(number|string|boolean|date)$/.test(type.kind);
+}
+
+/** Whether it converts to a string, and can be compared, without an error. */
+export function isPrintable(type: ValueType): boolean {
+  return isCoercible(type) || /^(number|bigint)$/.test(keyKindOf(type));
 }
 
 /** Whether no part of the value can run code of the user's. */

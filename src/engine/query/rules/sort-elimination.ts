@@ -9,7 +9,7 @@ import { AGGREGATES } from "../aggregates/registry.ts";
 import { INPUT } from "../expressions/expression.ts";
 import { field, isMovable } from "../expressions/tree.ts";
 import { typeOf } from "../expressions/typing.ts";
-import { mayBeNull } from "../expressions/value-type.ts";
+import { keyKindOf, mayBeNull } from "../expressions/value-type.ts";
 import type { NodeOf, PlanNode } from "../logical/plan.ts";
 import type { Properties } from "../logical/properties.ts";
 import { SCALAR_KEYS } from "../logical/routes.ts";
@@ -67,7 +67,7 @@ function unordered(
   // Without a measure that compares them, an invalid sort key would not fail.
   const isValid = ({ by }: SortOrder) =>
     SCALAR_KEYS.has(
-      typeOf(properties.picked(by, sorted.parent), properties.typeOf(sorted.parent)).kind,
+      keyKindOf(typeOf(properties.picked(by, sorted.parent), properties.typeOf(sorted.parent))),
     );
   if (!all.some(isOrdered) && !orders.every(isValid)) return undefined;
   const chosen = all.map((it) => (isOrdered(it) ? chosenBy(it, orders[0]!) : it));

@@ -1,20 +1,20 @@
 /**
  * Turns a window whose measures all cover their whole groups into an aggregate and a join. If the
- * groups are few, the records then need no shuffle.
+ * totals can be broadcast, the records then need no shuffle.
  */
 
 import { AGGREGATES } from "../aggregates/registry.ts";
 import { constant, type Expression, INPUT, operator } from "../expressions/expression.ts";
 import { field } from "../expressions/tree.ts";
 import { typeOf } from "../expressions/typing.ts";
-import type { ValueType } from "../expressions/value-type.ts";
+import { keyKindOf, type ValueType } from "../expressions/value-type.ts";
 import type { NodeOf, PlanNode } from "../logical/plan.ts";
 import { SCALAR_KEYS } from "../logical/routes.ts";
 import type { Rule, RuleContext } from "./rule.ts";
 import { rescanOf } from "./separate-scans.ts";
 
 const ROWS_MIN = 500_000;
-const GROUPS_MAX = 100_000;
+const GROUPS_MAX = 1_000_000;
 const GROUP_ROWS_MIN = 8;
 
 export const windowAggregation: Rule = {
@@ -70,7 +70,8 @@ function joinKeyOf(group: Expression, row: ValueType): Expression | undefined {
   if (group.kind !== "object") return undefined;
   const args: Expression[] = [];
   for (const { name, value } of group.parts) {
-    const { kind, isNullable } = typeOf(value, row);
+    const type = typeOf(value, row);
+    const [kind, { isNullable }] = [keyKindOf(type), type];
     if (name === undefined || !SCALAR_KEYS.has(kind)) return undefined;
     const flag = operator("?:", operator("==", value, constant(null)), constant(1), constant(0));
     args.push(

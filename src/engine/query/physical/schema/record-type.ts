@@ -43,5 +43,11 @@ function storedType(type: DataType): ValueType {
     type.kind === "float" ||
     (type.kind === "int" && type.bits <= 32) ||
     (type.kind === "decimal" && type.precision <= EXACT_DIGITS);
-  return { kind: isNumber ? "number" : type.kind === "boolean" ? "boolean" : "data", isNullable };
+  if (isNumber || type.kind === "boolean")
+    return { kind: isNumber ? "number" : "boolean", isNullable };
+  if (type.kind === "int") return { kind: "data", usually: "number", isNullable };
+  if (type.kind === "day" || type.kind === "timestamp")
+    return { kind: "data", usually: "date", isCoercible: true, isNullable };
+  // Bytes are no key of a join or a sort.
+  return { kind: "data", isCoercible: type.kind === "string" && !type.storedAs, isNullable };
 }

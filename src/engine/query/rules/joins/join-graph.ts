@@ -7,7 +7,7 @@
 import { type Expression, INPUT } from "../../expressions/expression.ts";
 import { field, isSame, pathsOf, substitute } from "../../expressions/tree.ts";
 import { mayFail, typeOf } from "../../expressions/typing.ts";
-import type { ValueType } from "../../expressions/value-type.ts";
+import { keyKindOf, type ValueType } from "../../expressions/value-type.ts";
 import type { NodeOf, PlanNode } from "../../logical/plan.ts";
 import { conjunctsOf } from "../../logical/predicates.ts";
 import { isTooLarge, keyPairsOf, SCALAR_KEYS } from "../../logical/routes.ts";
@@ -106,12 +106,12 @@ export class JoinGraph {
       sets[0] !== sets[1] &&
       it.args.every((arg) => !mayFail(arg, this.#type)) &&
       types.some(({ isNullable }) => !isNullable) &&
-      ["number", "string"].some((kind) => types.every((type) => type.kind === kind))
+      ["number", "string"].some((kind) => types.every((type) => keyKindOf(type) === kind))
     );
   }
 
   #equate(pair: readonly Expression[]): void {
-    const isScalar = pair.every((it) => SCALAR_KEYS.has(typeOf(it, this.#type).kind));
+    const isScalar = pair.every((it) => SCALAR_KEYS.has(keyKindOf(typeOf(it, this.#type))));
     const isOwn = ({ expression }: KeyClass["keys"][number]) =>
       pair.some((it) => isSame(it, expression));
     const own = pair.map((expression) => ({ set: setOf(expression), expression }));

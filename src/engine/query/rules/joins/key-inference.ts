@@ -6,6 +6,7 @@
 import { constant, type Expression, operator } from "../../expressions/expression.ts";
 import { isSame } from "../../expressions/tree.ts";
 import { typeOf } from "../../expressions/typing.ts";
+import { keyKindOf } from "../../expressions/value-type.ts";
 import { inputsOf, type NodeOf } from "../../logical/plan.ts";
 import { keyPairsOf, routesOf, SCALAR_KEYS } from "../../logical/routes.ts";
 import { withChangedInput } from "../filtered-input.ts";
@@ -34,7 +35,9 @@ function withKeys(
   const typesOf = (pair: Expression[]) =>
     pair.map((it, port) => typeOf(it, properties.typeOf(inputs[port]!)));
   const areKeys = (pair: Expression[]) =>
-    typesOf(pair).every(({ kind }, _, [first]) => SCALAR_KEYS.has(kind) && kind === first!.kind) &&
+    typesOf(pair)
+      .map(keyKindOf)
+      .every((kind, _, [first]) => SCALAR_KEYS.has(kind) && kind === first) &&
     pair.every((it, port) => properties.isTotal(it, inputs[port]!));
   const known = keyPairsOf(join, properties);
   const added = conjuncts.flatMap((test) => {
@@ -46,7 +49,7 @@ function withKeys(
     // Two missing values are equal, but would not match.
     const types = typesOf(pair);
     const present = (it: Expression) =>
-      operator("??", it, constant(SCALAR_KEYS.get(types[0]!.kind)));
+      operator("??", it, constant(SCALAR_KEYS.get(keyKindOf(types[0]!))));
     return [types.every((it) => it.isNullable) ? pair.map(present) : pair];
   });
   if (added.length === 0 || !known.every(areKeys)) return undefined;

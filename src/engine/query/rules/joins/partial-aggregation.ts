@@ -10,6 +10,7 @@ import { BROADCAST_RECORDS_MAX } from "../../../../base/limits.ts";
 import { constant, type Expression, INPUT, operator } from "../../expressions/expression.ts";
 import { field, pathsOf } from "../../expressions/tree.ts";
 import { typeOf } from "../../expressions/typing.ts";
+import { keyKindOf } from "../../expressions/value-type.ts";
 import { inputsOf, type NodeOf, type PlanNode } from "../../logical/plan.ts";
 import { isPadded, SCALAR_KEYS } from "../../logical/routes.ts";
 import type { Rule, RuleContext } from "../rule.ts";
@@ -59,7 +60,7 @@ function isSplittable(
     properties.isTransparent(node) &&
     properties.isTransparent(join, port) &&
     // A record with an invalid key can be skipped only before it is in a group.
-    (skipsNoRecord || SCALAR_KEYS.has(typeOf(key, properties.typeOf(input)).kind)) &&
+    (skipsNoRecord || SCALAR_KEYS.has(keyKindOf(typeOf(key, properties.typeOf(input))))) &&
     reads(properties.keyOf(node.key?.by ?? [], join), 1 - port)
   );
 }

@@ -8,6 +8,7 @@ import { BROADCAST_RECORDS_MAX } from "../../../../base/limits.ts";
 import type { Expression } from "../../expressions/expression.ts";
 import { pathOf } from "../../expressions/tree.ts";
 import { typeOf } from "../../expressions/typing.ts";
+import { keyKindOf } from "../../expressions/value-type.ts";
 import { commonKeys } from "../../logical/cardinality.ts";
 import {
   inputsOf,
@@ -117,7 +118,7 @@ function candidatesOf(join: Join, context: RuleContext): Candidate[] {
     cost: 0,
   }));
   const kinds = pairs.map((it) =>
-    it.map((key, at) => typeOf(key, properties.typeOf(inputs[at]!)).kind),
+    it.map((key, at) => keyKindOf(typeOf(key, properties.typeOf(inputs[at]!)))),
   );
   // Items of different types must reach the join, which warns of them.
   const areAlike = kinds.every(([left, right]) => left === right && SCALAR_KEYS.has(left!));
@@ -133,7 +134,7 @@ function candidatesOf(join: Join, context: RuleContext): Candidate[] {
 
 /** Other keys may get casts, which depend on both sides of their join. */
 function isScalar(key: Expression, input: PlanNode, { properties }: RuleContext): boolean {
-  return SCALAR_KEYS.has(typeOf(key, properties.typeOf(input)).kind);
+  return SCALAR_KEYS.has(keyKindOf(typeOf(key, properties.typeOf(input))));
 }
 
 /** How many rows of an input a node stores or shuffles. A probe side only streams through. */

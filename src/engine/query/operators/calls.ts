@@ -208,11 +208,9 @@ export class Calls implements Sink {
     }
     if (records.length === 1) return units.skip(origin, error);
     // Only the bad records of the batch are skipped. A call for each finds them.
-    for (const record of records) {
-      const single: Call = {
-        records: [{ ...record, record: record.saved?.() ?? record.record }],
-        tries: 0,
-      };
+    for (const waiting of records) {
+      const record = waiting.saved?.() ?? waiting.record;
+      const single: Call = { records: [{ ...waiting, record }], tries: 0 };
       await this.#run(single);
       await this.#handOn(single);
     }

@@ -32,7 +32,7 @@ export class RecordSaver {
     this.#isNeeded = isNeeded;
   }
 
-  /** To look for getters takes about as long as all else. */
+  /** The rows of a batch have no getters, which spares a search of each object. */
   save(record: unknown, mayHaveGetters = true): SavedRecord {
     if (!this.#isNeeded || !isObject(record)) return () => record;
     const parts: object[] = [];

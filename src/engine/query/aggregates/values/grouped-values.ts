@@ -1,5 +1,5 @@
 /**
- * The values that the plain path holds for the groups of `quantile`, `countDistinct` or `list`. Each is
+ * The values that the plain path holds for `quantile`, `countDistinct` or `list`. Each is
  * two 32-bit words. They are appended as they come, and ordered by group once, when the first
  * state is written. Within a group they keep their order.
  */

@@ -34,16 +34,16 @@ export type StateRest = Pick<Accumulator, "hasMore" | "writeMore">;
 /** Sends the group that `writer` has, and then the values that its states have left out. */
 export function sendGroup(
   writer: ChannelWriter,
-  accumulators: readonly (StateRest | undefined)[],
+  rests: readonly (StateRest | undefined)[],
   states: StateWriter,
 ): void {
   writer.send();
-  for (let index = 0; index < accumulators.length; index++) {
-    while (accumulators[index]?.hasMore) {
+  for (let index = 0; index < rests.length; index++) {
+    while (rests[index]?.hasMore) {
       writer.beginInGroup();
       writer.value.writeByte(CONTINUED);
       states.number(index);
-      accumulators[index]!.writeMore!(states);
+      rests[index]!.writeMore!(states);
       writer.send();
     }
   }

@@ -273,7 +273,7 @@ export class GroupStates {
     counters.COMBINE_OUTPUT_RECORDS += table.count;
     const measures = this.#operator.measures.map(({ kind }, index): SentMeasure => {
       const [log, rest] = [this.logs[index], this.#accumulators[index]];
-      if (log && this.#forms[index]) return log.sent(this.#forms[index] as LogKind);
+      if (log && this.#forms[index]) return log.orderByGroup(this.#forms[index] as LogKind);
       const hasRests = this.#rests.size > 0 && stepsOf(kind).length > 1;
       const isUsual = !this.#fed.has(index) && !hasRests;
       const steps = isUsual

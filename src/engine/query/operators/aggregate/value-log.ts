@@ -183,8 +183,8 @@ export class ValueLog {
     }
   }
 
-  /** Orders the values by group. None may be added before the next `clear`. */
-  sent(name: LogKind): SentMeasure {
+  /** No value may be added before the next `clear`. */
+  orderByGroup(name: LogKind): SentMeasure {
     const [{ bytes, words, memory }, { first, end, statesBytes }] = [this.#rows, this.#table];
     const [kind, pieces] = [LOG_KINDS.indexOf(name), memory.kernel<Pieces>(sending)!];
     this.#functions.order(this.#start, this.#end, kind, first, end, this.#offset, statesBytes);

@@ -10,6 +10,7 @@ import { noteFastPath } from "../../../../base/fast-paths.ts";
 const SLOT_BITS = 8;
 /** Comparing a longer text costs as much as making it. */
 const TEXT_BYTES_MAX = 40;
+/** A longer text is first compared with the latest one, which may spare its hash. */
 const SHORT_BYTES_MAX = 12;
 const KEY_WORDS = 1 + TEXT_BYTES_MAX / 4;
 const SPREAD = 0x9e3779b1 | 0;

@@ -79,7 +79,7 @@ export class Sums {
 }
 
 /** What rounding has lost in `sum`, which is `a + b`. */
-function lostIn(sum: number, a: number, b: number): number {
+export function lostIn(sum: number, a: number, b: number): number {
   const taken = sum - a;
   return a - (sum - taken) + (b - taken);
 }

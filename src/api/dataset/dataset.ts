@@ -152,14 +152,14 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
   flatMap<U>(f: (record: T, scope: Scope<Used>) => Iterable<U>): Dataset<U, Used>;
   /** The records for which `f` is true. */
   filter<U extends T>(f: (record: T, scope: Scope<Used>) => record is U): Dataset<U, Used>;
-  filter(f: (record: T, scope: Scope<Used>) => boolean): Dataset<T, Used>;
+  filter(f: (record: T, scope: Scope<Used>) => boolean | Missing): Dataset<T, Used>;
   /**
    * Filters by one field. If that is a partition column, as in `day=2026-01-31/`, folders that `f`
    * rejects are not read, so `f` must depend on the value alone.
    */
   filter<Name extends keyof T & string>(
     name: Name,
-    f: (value: T[Name], scope: Scope<Used>) => boolean,
+    f: (value: T[Name], scope: Scope<Used>) => boolean | Missing,
   ): Dataset<T, Used>;
   /** Records with only these fields. */
   select<Names extends keyof T & string>(...names: Names[]): Dataset<Flat<Pick<T, Names>>, Used>;

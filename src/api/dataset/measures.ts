@@ -36,7 +36,7 @@ type Present<V> = OrMissing<V, Exclude<V, Missing>>;
  */
 export interface Measures<T, None = never> {
   /** The number of records, or of those for which `where` is true. */
-  count(where?: (record: T) => boolean): Measure<number>;
+  count(where?: (record: T) => boolean | Missing): Measure<number>;
   /** The exact number of distinct values. They need not fit in memory. */
   countDistinct(by: By<T, Key>): Measure<number>;
   /** The sum as in SQL: `undefined` instead of 0 if there are no values. */

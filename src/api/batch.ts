@@ -92,6 +92,11 @@ export interface ValueColumn {
   readonly inner?: InnerColumns | undefined;
   /** Set if the values are lists whose items are the rows of another column. */
   readonly items?: Items | undefined;
+  /**
+   * Finds `items` on request, since that takes a pass over the input. `areRead` is false if only
+   * the lengths of the lists are needed.
+   */
+  readonly findItems?: ((areRead: boolean) => Items | undefined) | undefined;
   /** For Maps: the lists of their entries, as `items` with `inner`; undefined if a key repeats. */
   readonly pairs?: (() => Column | undefined) | undefined;
   /** Set if the values are booleans: the index of each in `FLAGS`. */
@@ -278,11 +283,6 @@ export function valueAt(column: Column, row: number): unknown {
 
 /** The fields that are read of records. For one with a map, only these inner fields are. */
 export type LookedAt = ReadonlyMap<string, LookedAt | string>;
-
-/** Marks a value in `LookedAt` that is needed whole, and over whose items a loop may go. */
-export const ITEMS = "items";
-/** The same for one that is only asked for its length. */
-export const LENGTH = "length";
 
 /** In place of a field's name: each item of a list. Any other value is then needed whole. */
 export const EACH_ITEM = "\0[*]";

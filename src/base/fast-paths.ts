@@ -30,6 +30,7 @@ export type FastPath =
   | "indexed lists"
   | "joined items"
   | "json fields"
+  | "found lines"
   | "json lists"
   | "key codes"
   | "key hashes"
@@ -77,6 +78,7 @@ export type FastPath =
   | "staged texts"
   | "stored shapes"
   | "stored lists"
+  | "stored parts"
   | "matched bytes"
   | "substrings"
   | "tied rows"
@@ -92,6 +94,7 @@ export type FastPath =
   | "split pickers"
   | "listed fields"
   | "listed rows"
+  | "window columns"
   | "window rows"
   | "written shapes";
 

@@ -37,9 +37,11 @@ export const CHECKSUM_COPY_SCRATCH: Scratch = area(128);
 export const MERGE_SCRATCH: Scratch = area(512);
 export const FOLD_SCRATCH: Scratch = area(64);
 export const SEARCH_SCRATCH: Scratch = area(256);
-export const CSV_SCRATCH: Scratch = area(192);
+export const CSV_SCRATCH: Scratch = area(320);
 /** The columns of a batch of CSV. */
-export const CSV_COLUMNS_SCRATCH: Scratch = area(768);
+export const CSV_COLUMNS_SCRATCH: Scratch = area(1536);
+/** The places of a batch of lines. */
+export const LINE_PLACES_SCRATCH: Scratch = area(64);
 /** The texts of a column, while they are decoded. */
 export const GATHERED_TEXTS_SCRATCH: Scratch = area(128);
 /** The short texts of which single records have had the strings. */
@@ -58,9 +60,9 @@ export const PACKS_SCRATCH: Scratch = area(8192 + 192);
 export const WHOLE_GROUPS_SCRATCH: Scratch = area(3 * 36);
 /** The lines of CSV or NDJSON that are written from a batch. */
 export const WRITTEN_LINES_SCRATCH: Scratch = area(512);
-export const JSON_SCRATCH: Scratch = area(384);
+export const JSON_SCRATCH: Scratch = area(1152);
 /** The columns of a batch of NDJSON. */
-export const JSON_COLUMNS_SCRATCH: Scratch = area(1024);
+export const JSON_COLUMNS_SCRATCH: Scratch = area(8192);
 /** The texts that a function gives to `JSON.parse`, their cells, and the columns of these. */
 export const PARSED_TEXTS_SCRATCH: Scratch = area(10_240);
 /** What is read from a script's pipe, after the rest of its last line. */

@@ -1,9 +1,19 @@
 /** Windows, as-of and range joins, samples and failures as records, against the array model. */
 
 import fc from "fast-check";
-import { csv, type Dataset, type Distance, type FrameMeasures, from, run, sinkOutput } from "sheaf";
+import {
+  csv,
+  type Dataset,
+  Decimal,
+  type Distance,
+  type FrameMeasures,
+  from,
+  run,
+  sinkOutput,
+} from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, expectTypeOf, test } from "vitest";
+import { onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const columns = { id: "int", k: "int?", t: "int?", v: "number?" } as const;
@@ -71,6 +81,41 @@ test("each window function over each frame equals the model", async () => {
     ),
     { numRuns: 12 },
   );
+});
+
+test.each([1, 3, 40])("groups of about %i rows are computed as columns", async (size) => {
+  let taken = 0;
+  onFastPath("window columns", (rows) => {
+    taken += rows;
+  });
+  const drawn = fc.tuple(fc.nat(Math.floor(1500 / size)), fc.nat(20), maybe(fc.nat(98)));
+  const all = fc
+    .sample(fc.noBias(drawn), 1500)
+    .map(([k, t, v], id): Row => ({ id, k, t, v: v && (v - 50) / 10 }));
+  const money = ({ v }: Row) => (v === undefined ? v : new Decimal(BigInt(Math.round(10 * v)), 2));
+  const over = (of: FrameMeasures<Row>) => ({
+    ...{ rows: of.count(), count: of.count((row) => row.v! > 0), sum: of.sum("v") },
+    ...{ average: of.average(({ v }) => v ?? null), money: of.sum(money), mean: of.average(money) },
+  });
+  for (const frame of range(5)) {
+    taken = 0;
+    await expectModel(all, (rows) =>
+      rows
+        .groupBy("k")
+        .sortBy(size === 3 ? { descending: "t" } : "t")
+        .window((of) => {
+          const moving = [of.preceding({ rows: 2 }), of.preceding({ range: 4 })];
+          return {
+            ...over([of, of.running(), of.running({ ties: true }), ...moving][frame]!),
+            ...{ rank: of.rank(), dense: of.denseRank() },
+            ...{ lag: of.lag(({ id }) => `#${id}`), lead: of.lead(money, 2) },
+            // It has no batch form, and its results end a batch within a group.
+            large: of.max(({ id }) => "x".repeat(id % 40 ? 1 : 6000)),
+          };
+        }),
+    );
+    expect(taken).toBeGreaterThan(2 * 7 * all.length);
+  }
 });
 
 test("asOfJoin equals the model, with and without equal parts", async () => {

@@ -149,6 +149,10 @@ const BRANCHES: Record<string, string> = {
     { const d = new Date(<D>); for (let v = 0; v < r.n % 3; v++) { if (<B>) d.setUTCMonth(d.getUTCMonth() + 1); x += d.getDay(); } y = d; } §
     { const d = new Date(<D>), end = new Date(+d + 3e8); while (d <= end) { y = dayOf(d); d.setHours(d.getHours() + 30); } } §
     y = (() => { const out = []; if (<B>) out.push(<A>); r.ns.forEach((v) => out.push(<N>)); return <B> ? out.length : [out, out]; })(); §
+    { const made = <A>; y = r.ns.map((v) => (<B> ? made : [made, <A>])); } § { const made = <L>; y = made.map((it, v) => [made[v] === it, made.length, made]); } §
+    { const made = { n: <N>, d: <D>, in: [] }; return r.ns.map((v) => ({ ...made, v })); } § { const made = r.os.slice(1); for (const v of r.ns) { x += y === made; y = made; } } §
+    { const made = r.ns.map((v) => <N>), top = Math.max(...made); return made.map((v) => ({ v: v / top, n: made.length })); } §
+    { const [a, , b] = <S>.split("a").map((t, v) => t.trim() + v); y = [a, b]; } § return { parts: <S>.split(" "), n: <N> }; § return r.s.split("a").filter(Boolean); §
     for (const k in RATES) { if (<B>) break; x += RATES[k]; y = r[k]; } §
     { const unused = <A>; } § { const [a, b = <S>] = r.pair; y = b; } § { const { n: x } = r.o ?? {}; y = x; } §
     switch (<S>) { case "a": <T> default: <T> break; case <S>: <T> } § for (let i = 0; i < 2; i++) { if (<B>) continue; <T> } §

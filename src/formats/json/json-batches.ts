@@ -127,6 +127,7 @@ export class JsonBatches {
     const cells = this.#names && JsonCells.on(bytes);
     if (cells === undefined || !isUtf8(bytes)) return 0;
     this.#scratch = cells;
+    if (this.#batched) this.#batched.isCrowded = false;
     this.#rowsEnd = 0;
     const from = bytes.byteOffset;
     const to = from + bytes.lastIndexOf(NEWLINE) + 1;
@@ -134,6 +135,11 @@ export class JsonBatches {
     this.#hasOthers = this.#parser.whole?.seen === undefined || cells.hasOthers();
     this.#areInOrder = !this.#hasOthers && cells.areInOrder();
     return cells.starts[this.count]! - from;
+  }
+
+  /** Whether a batch of the last `take` had too many lines for its columns. */
+  get isCrowded(): boolean {
+    return this.#batched?.isCrowded === true;
   }
 
   /** Where a line begins in the slot's memory. */

@@ -27,18 +27,22 @@ export const ESCAPED = 7;
 export const OTHER = 8;
 export const OBJECT = 9;
 
+/** A result of `readItems`. */
+export const NO_ROOM = -2;
+
 const NAME_BYTES = 32;
 /** Added to the length of a name that may be spelled in other ways. */
 const IS_LOOSE = 0x80;
 export const NAMES_MAX = 128;
 const GAPS_BYTES = 128 * 64;
 export const CELL_BYTES = 16;
-export const CELLS_MAX = 16 * 1024;
+export const CELLS_MAX = 64 * 1024;
+const LINES_MAX = 16 * 1024;
 
 const NAMES = JSON_SCRATCH.offset;
 const GAPS = NAMES + NAMES_MAX * NAME_BYTES;
 const STARTS = GAPS + GAPS_BYTES;
-const CELLS = STARTS + (CELLS_MAX + 16) * 4;
+const CELLS = STARTS + (LINES_MAX + 16) * 4;
 
 /** The addresses for what the kernel writes, if not the usual ones. */
 type Room = Readonly<Record<"starts" | "cells" | "linesMax", number>>;
@@ -60,7 +64,7 @@ export class JsonCells {
     this.bytes = Buffer.from(buffer);
     this.all = new Int32Array(buffer);
     this.doubles = new Float64Array(buffer);
-    this.starts = new Int32Array(buffer, STARTS, CELLS_MAX + 1);
+    this.starts = new Int32Array(buffer, STARTS, LINES_MAX + 1);
     this.words = new Int32Array(buffer, CELLS, CELLS_MAX * 4);
     this.#functions = functions;
   }
@@ -78,7 +82,8 @@ export class JsonCells {
   /** Reads the first lines in [from, to), and returns their number. */
   readLines(from: number, to: number, lineBytesMax: number, names: Buffer, room?: Room): number {
     const width = names.length / NAME_BYTES;
-    const { starts = STARTS, cells = CELLS, linesMax = Math.floor(CELLS_MAX / width) } = room ?? {};
+    const most = Math.min(LINES_MAX, Math.floor(CELLS_MAX / width));
+    const { starts = STARTS, cells = CELLS, linesMax = most } = room ?? {};
     this.bytes.set(names, NAMES);
     return this.#functions.readLines(
       from,

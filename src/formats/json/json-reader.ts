@@ -28,7 +28,7 @@ import { anyColumns, NameFinder } from "./seen-names.ts";
 
 const SPACE = 0x20;
 /** Each batch has a fixed cost, and lines of JSON are long. */
-const BATCH_PIECE_BYTES = 256 * 1024;
+const BATCH_PIECE_BYTES = 1024 * 1024;
 const LONG_DIGITS = /\d{16}/;
 const BIG_ADVICE = " Integers beyond 2^53 - 1 come as bigint: see ndjson({ bigIntegers }).";
 
@@ -61,6 +61,9 @@ export class JsonReader implements RecordReader<Position, unknown> {
   #batchLine = 0;
   /** Grows with each line that needs no parsing, and shrinks with each other one. */
   #credit: number;
+  /** Whether lines become columns. Pieces then double, until their lists have too many items. */
+  #grows = false;
+  #pieceBytesMax = BATCH_PIECE_BYTES;
   /** Whether the current lines may have integers that a number would round; found on first use. */
   #mayRound: boolean | undefined;
   /** An error at the end of a file. `next` throws it after the last record of the file. */
@@ -125,7 +128,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
       this.#lines.moveToTaken(known.startOf(line));
       const value = this.#hasColumns ? known.valueOf(line) : undefined;
       if (value !== undefined) {
-        this.#lines.pieceBytesMax = BATCH_PIECE_BYTES;
+        this.#grows = true;
         this.value = value;
         return true;
       }
@@ -155,7 +158,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
     if (!this.#looksAtColumns && !this.#finder?.names) return undefined;
     const batch = this.#joined ? undefined : this.#batches.batchFrom(this.#line, rowsMax);
     this.#earn(batch?.rows.length ?? (this.#looksAtColumns ? -1 : 0));
-    this.#lines.pieceBytesMax = this.#credit > 0 ? BATCH_PIECE_BYTES : PIECE_BYTES;
+    this.#grows = this.#credit > 0;
     if (batch === undefined) return undefined;
     this.#batchLine = this.#line;
     this.#line += batch.rows.length;
@@ -204,6 +207,9 @@ export class JsonReader implements RecordReader<Position, unknown> {
   }
 
   fill(): boolean | Promise<boolean> {
+    const size = this.#lines.pieceBytesMax;
+    if (this.#batches.isCrowded) this.#pieceBytesMax = Math.max(PIECE_BYTES, size / 2);
+    this.#lines.pieceBytesMax = this.#grows ? Math.min(this.#pieceBytesMax, 2 * size) : PIECE_BYTES;
     if (this.#finder?.revise(this.#batches.count))
       this.#lines.taker = this.#batches = this.#newBatches();
     this.#leavePiece();

@@ -1,7 +1,7 @@
 /**
  * Makes the columns of a batch from the cells that a kernel has found in lines of NDJSON. A list or
  * an object is parsed only when somebody asks for it. The properties of an object that are read are
- * columns too, and so are the items of a list over which a loop goes.
+ * columns too, and so are the items of a list, once somebody asks for them.
  *
  *     scratch   [a mask of kinds for each column][columns, decoded texts, cells of inner objects]
  */
@@ -10,10 +10,8 @@ import {
   BATCH_ROWS_MAX,
   type Column,
   columnOfBigints,
-  ITEMS,
   type Items,
   type JsonValues,
-  LENGTH,
   type LookedAt,
   type RecordShapes,
   type SomeFields,
@@ -28,7 +26,7 @@ import { textColumn } from "../rows/column-texts.ts";
 import { exactColumn, plainKindOf } from "../rows/exact-columns.ts";
 import { type MakeRow, rowMaker } from "../rows/make-row.ts";
 import { plainNumber } from "../rows/plain-cells.ts";
-import { asKeys } from "../rows/record-shapes.ts";
+import { asKeys, FIRST_SHAPES } from "../rows/record-shapes.ts";
 import { type CellRange, cellsAt, flagsIn, objectsIn } from "./cell-range.ts";
 import { CellShapes } from "./cell-shapes.ts";
 import {
@@ -40,6 +38,7 @@ import {
   FALSE,
   type JsonCells,
   NAMES_MAX,
+  NO_ROOM,
   NULL,
   NUMBER,
   OBJECT,
@@ -65,11 +64,11 @@ interface InnerNames {
 
 const [MINUS, POINT, ZERO, NINE, LETTER_E] = [0x2d, 0x2e, 0x30, 0x39, 0x65];
 const SAMPLED_ITEMS = 8;
-/** An object may have a field of this name. */
-const ONLY_LENGTH: LookedAt = new Map([["length", "whole"]]);
 const MISSING = (1 << ABSENT) | (1 << NULL);
 
 export class LineColumns {
+  /** Set when a batch has no room for the items of a list. Its reader resets it. */
+  isCrowded = false;
   readonly #cells: JsonCells;
   readonly #functions: Functions;
   readonly #parse: (text: string) => unknown;
@@ -205,47 +204,58 @@ export class LineColumns {
       return textColumn(bytes, new Int32Array(bytes.buffer, start, 2 * rows));
     }
     const [values, others] = [this.valuesOf(range, keepsNull), kinds & ~MISSING];
-    const inner = lookedAt === LENGTH ? ONLY_LENGTH : lookedAt;
-    const hasFields = others === 1 << OBJECT && typeof inner === "object";
-    const fields = hasFields && this.#fieldsOf(range, inner, values, kinds !== others);
+    const hasFields = others === 1 << OBJECT && typeof lookedAt === "object";
+    const fields = hasFields && this.#fieldsOf(range, lookedAt, values, kinds !== others);
     if (fields) return fields;
-    const hasItems = others === 1 << OTHER && (lookedAt === ITEMS || lookedAt === LENGTH);
-    const found = hasItems ? this.#itemsOf(range, name, lookedAt === ITEMS) : undefined;
-    const items = found && { ...found, mayLack: kinds !== others, mayBeNull: present !== others };
+    const gaps = { mayLack: kinds !== others, mayBeNull: present !== others };
+    const findItems = others === 1 << OTHER ? this.#itemFinder(range, name, gaps) : undefined;
     const isPrimitive = (kinds & ((1 << OBJECT) | (1 << OTHER))) === 0;
     const areFlags = (present & ~((1 << FALSE) | (1 << TRUE))) === 0;
     const flags = areFlags ? flagsIn(this.#cells.all, range) : undefined;
     const hasNull = isPrimitive && present !== others;
     const nonNull = hasNull ? this.columnOf(range, name, undefined, false) : undefined;
     const at = nonNull?.kind === "text" ? textsOr(nonNull, values) : values;
-    return { kind: "values", at, isPrimitive, items, flags, nonNull };
+    return { kind: "values", at, isPrimitive, findItems, flags, nonNull };
   }
 
-  /** Undefined unless the items that are read are plain values, or objects. */
-  #itemsOf(
-    { first, stride, rows }: CellRange,
-    name: string,
-    areRead: boolean,
-  ): Omit<Items, "mayLack"> | undefined {
-    const start = this.#end;
-    const cells = start + 8 * rows;
+  /** It does each part of its work once. */
+  #itemFinder(lists: CellRange, name: string, gaps: Omit<Items, "places" | "column">) {
+    let found: readonly [places: Int32Array, items: CellRange] | false | undefined;
+    let read: Column | false | undefined;
+    return (areRead: boolean): Items | undefined => {
+      found ??= this.#itemCells(lists);
+      if (!found) return undefined;
+      if (areRead) read ??= this.#itemColumn(found[1], name);
+      const column = areRead
+        ? read
+        : { kind: "values" as const, at: this.valuesOf(found[1], true) };
+      return column ? { places: found[0], column, ...gaps } : undefined;
+    };
+  }
+
+  #itemCells({ first, stride, rows }: CellRange): [Int32Array, CellRange] | false {
+    const [start, cells] = [this.#end, this.#end + 8 * rows];
     const room = Math.min(BATCH_ROWS_MAX, Math.floor((this.#limit - cells) / CELL_BYTES));
-    const count = room > 0 ? this.#cells.readItems(first, stride, rows, [start, cells], room) : -1;
-    if (count < 0) return undefined;
+    const count =
+      room > 0 ? this.#cells.readItems(first, stride, rows, [start, cells], room) : NO_ROOM;
+    this.isCrowded ||= count === NO_ROOM;
+    if (count < 0) return false;
     noteFastPath("json lists", rows);
     this.#end = cells + CELL_BYTES * count;
-    const range = { first: cells, stride: CELL_BYTES, rows: count };
-    const itemAt = this.valuesOf(range, true);
     const places = new Int32Array(this.#cells.bytes.buffer, start, 2 * rows);
-    if (!areRead) return { places, column: { kind: "values", at: itemAt } };
+    return [places, { first: cells, stride: CELL_BYTES, rows: count }];
+  }
+
+  /** False if each item would have to be parsed. */
+  #itemColumn(range: CellRange, name: string): Column | false {
+    const [{ rows }, itemAt] = [range, this.valuesOf(range, true)];
     const seen = this.#itemNames.get(name) ?? new SeenNames();
     this.#itemNames.set(name, seen);
-    for (let at = 0; at < count; at += Math.ceil(count / SAMPLED_ITEMS)) seen.note(itemAt(at));
+    for (let at = 0; at < rows; at += Math.ceil(rows / SAMPLED_ITEMS)) seen.note(itemAt(at));
     const column = this.columnOf(range, "", seen.all, true);
-    if (column.kind !== "values" || column.inner || column.at.some || column.isPrimitive)
-      return { places, column };
-    this.#end = start;
-    return undefined;
+    const isKnown =
+      column.kind !== "values" || column.inner || column.at.some || column.isPrimitive;
+    return isKnown ? column : false;
   }
 
   valuesOf({ first, stride }: CellRange, keepsNull: boolean = this.#keepsNull): JsonValues {
@@ -312,7 +322,10 @@ export class LineColumns {
     const { names, shapes: finder } = this.#innerOf(lookedAt);
     let found: RecordShapes | undefined;
     const shapes = () => {
-      found ??= finder.of(this.#cells.all, cells);
+      found ??=
+        hasOthers && !names.some((_, at) => this.hasAbsent(cellsAt(cells, at)))
+          ? { all: [names], codes: FIRST_SHAPES }
+          : finder.of(this.#cells.all, cells);
       return found;
     };
     return { names, columns, areAll: !hasOthers && shapes() !== undefined, shapes };

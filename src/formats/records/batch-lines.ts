@@ -6,6 +6,7 @@
 import {
   BATCH_ROWS_MAX,
   type Column,
+  FLAGS,
   type TextColumn,
   type ValueColumn,
   valueAt,
@@ -187,7 +188,8 @@ export class BatchLines {
     const column = withoutNull(cell);
     if (column.kind === "text") return [KINDS.text, ...placed.placeTexts(column)];
     if (column.kind !== "values") return [KINDS[column.kind], placed.placeRows(column.values)];
-    const { decimals, longs, days } = column;
+    const { decimals, longs, days, flags } = column;
+    if (flags) return [KINDS.boolean, placed.placeRows(flags)];
     if (days) return [KINDS.day, placed.placeRows(days)];
     if (longs)
       return [
@@ -201,7 +203,7 @@ export class BatchLines {
     for (let i = 0; i < rows.length && column.isPrimitive; i++) {
       const value = column.at(rows[i]!);
       if (typeof value !== "boolean" && value !== undefined && value !== null) break;
-      truths[rows[i]!] = value === true ? 1 : value === false ? 0 : Number.NaN;
+      truths[rows[i]!] = FLAGS.indexOf(value ?? undefined);
       if (i === rows.length - 1) return [KINDS.boolean, placed.placeRows(truths)];
     }
     return [KINDS.values];
@@ -212,7 +214,7 @@ function copyText({ bytes, places }: TextColumn, row: number, to: ByteWriter): v
   to.writeBytes(bytes, places[2 * row]!, places[2 * row]! + places[2 * row + 1]!);
 }
 
-const truths = new Float64Array(BATCH_ROWS_MAX);
+const truths = new Int32Array(BATCH_ROWS_MAX);
 
 function isData(column: Column, rows: Int32Array): boolean {
   if (column.kind === "values" && column.nonNull && isData(column.nonNull, rows)) return true;

@@ -30,10 +30,11 @@ export class JsonLeaves {
   }
 
   addFields({ names, columns, isList }: Fields): void {
+    const byName = new Map(names.map((name, at) => [name, columns[at]!]));
     this.#write(isList ? "[" : "{");
     for (const [index, name] of asKeys(names).entries()) {
       this.#write(`${index === 0 ? "" : ","}${isList ? "" : `${JSON.stringify(name)}:`}`);
-      this.add(columns[names.lastIndexOf(name)]!);
+      this.add(byName.get(name)!);
     }
     this.#write(isList ? "]" : "}");
   }

@@ -11,16 +11,18 @@ import {
   type TextColumn,
   withoutNull,
 } from "../../api/batch.ts";
+import { viewOf } from "../../base/bytes/byte-views.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
+import { ByteCopier } from "../../base/bytes/copy-bytes.ts";
 import { noteFastPath } from "../../base/fast-paths.ts";
-import { ENCODED_BYTES_MAX, encodedColumn, NOT_READ } from "../rows/encoded-column.ts";
+import { ENCODED_BYTES_MAX, NOT_READ } from "../rows/encoded-column.ts";
 import { isAscending, placeItems } from "../rows/list-items.ts";
 import { allFieldsOf } from "../rows/record-shapes.ts";
 import { BatchLines, type LineCell, type LineStyle } from "./batch-lines.ts";
 import { JsonLeaves } from "./json-leaves.ts";
 import type { BatchRoom } from "./record-encoder.ts";
 
-const [NEWLINE, COMMA, OPEN, CLOSE] = [0x0a, 0x2c, 0x5b, 0x5d];
+const [COMMA, OPEN, CLOSE] = [0x2c, 0x5b, 0x5d];
 const NULL = "null";
 
 export class JsonLines {
@@ -106,23 +108,46 @@ export class JsonLines {
     if (count < rows.length || !isAscending(itemRows)) return undefined;
     const leaves = new JsonLeaves(itemRows);
     leaves.add(column);
-    const bytes = this.#linesOf(leaves, itemRows, room)?.bytes;
-    if (bytes === undefined) return undefined;
+    const lines = this.#linesOf(leaves, itemRows, room);
+    if (lines === undefined) return undefined;
     noteFastPath("written lists", rows.length);
-    let from = 0;
-    return encodedColumn(rows, (to, row) => {
-      const length = places[2 * row + 1]!;
-      if (length <= 0) return to.writeText(length < 0 ? NULL : "[]");
-      let end = from;
-      for (let left = length; left > 0; left--) {
-        while (bytes[end] !== NEWLINE) end++;
-        bytes[end++] = left === 1 ? CLOSE : COMMA;
-      }
-      to.writeByte(OPEN);
-      to.writeBytes(bytes, from, end);
-      from = end;
-    });
+    lines.writeText(NULL);
+    return joinLines(lines.written(), places, rows);
   }
+}
+
+/** The place of the next line feed. Three more bytes must follow it. */
+function lineEnd(lines: DataView, start: number): number {
+  for (let at = start; ; at += 4) {
+    const word = lines.getInt32(at, true) ^ 0x0a0a0a0a;
+    const zeros = (word - 0x01010101) & ~word & 0x80808080;
+    if (zeros !== 0) return at + ((31 - Math.clz32(zeros ^ (zeros - 1))) >> 3);
+  }
+}
+
+/** `lines` has one for each item of these lists, and then `NULL`. It is overwritten. */
+function joinLines(lines: Uint8Array, lists: Int32Array, rows: Int32Array): TextColumn {
+  const bytes = Buffer.allocUnsafe(lines.length + NULL.length * rows.length);
+  const [view, copier] = [viewOf(lines), new ByteCopier(bytes)];
+  const places = new Int32Array(2 * ((rows.at(-1) ?? 0) + 1));
+  for (let i = 0, from = 0, to = 0; i < rows.length; i++) {
+    const at = 2 * rows[i]!;
+    const length = lists[at + 1]!;
+    places[at] = to;
+    if (length < 0) to = copier.copy(lines, lines.length - NULL.length, lines.length, to);
+    else {
+      const start = from;
+      for (let left = length; left > 0; left--) {
+        from = lineEnd(view, from);
+        lines[from++] = COMMA;
+      }
+      bytes[to++] = OPEN;
+      if (length > 0) to = copier.copy(lines, start, from - 1, to);
+      bytes[to++] = CLOSE;
+    }
+    places[at + 1] = to - places[at]!;
+  }
+  return { kind: "text", bytes, places, at: NOT_READ };
 }
 
 /** Returns how many rows it has written. */
@@ -135,10 +160,11 @@ function listPresent(present: Int32Array, rows: Int32Array, to: Int32Array): num
 /** `bytes` has a line for each row that is present, and then the `NULL` of the others. */
 function placeLines(bytes: Uint8Array, present: Int32Array, rows: Int32Array): Int32Array {
   const places = new Int32Array(2 * ((rows.at(-1) ?? 0) + 1));
+  const view = viewOf(bytes);
   for (let i = 0, at = 0; i < rows.length; i++) {
     const isPresent = present[rows[i]!]! >= 0;
     const start = isPresent ? at : bytes.length - NULL.length;
-    if (isPresent) while (bytes[at++] !== NEWLINE);
+    if (isPresent) at = lineEnd(view, at) + 1;
     places[2 * rows[i]!] = start;
     places[2 * rows[i]! + 1] = isPresent ? at - 1 - start : NULL.length;
   }

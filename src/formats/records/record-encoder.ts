@@ -40,7 +40,7 @@ export interface PlacedColumns {
   readonly rows: number;
   enter(rows: Int32Array): void;
   place(view: ArrayBufferView): number | undefined;
-  placeRows(values: Float64Array | BigInt64Array): number | undefined;
+  placeRows(values: Float64Array | BigInt64Array | Int32Array): number | undefined;
   placeColumn(codes: Int32Array): number | undefined;
   /** The addresses of the bytes, the places and the codes. */
   placeTexts(column: TextColumn): (number | undefined)[];

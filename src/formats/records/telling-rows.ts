@@ -3,20 +3,31 @@
  * tests whether a planned type holds them.
  */
 
-import { type Column, type InnerColumns, type RecordShapes, withoutNull } from "../../api/batch.ts";
+import {
+  BATCH_ROWS_MAX,
+  type Column,
+  type InnerColumns,
+  type Items,
+  itemsOf,
+  type RecordShapes,
+  withoutNull,
+} from "../../api/batch.ts";
 import type { DataType } from "../../types/data-type.ts";
 import { DAY_MS } from "../../types/times.ts";
+import { isAscending, placeItems, withItems } from "../rows/list-items.ts";
 import { allFieldsOf } from "../rows/record-shapes.ts";
 
 /** In ascending order, with the first value of each kind. With `type`, they also decide its test. */
 export function tellingRows(column: Column, rows: Int32Array, type?: DataType): Iterable<number> {
   if (type && !isDecidedByBounds(column, type)) return rows;
   if (column.kind === "bigint") return rows.subarray(0, 1);
-  if (column.kind === "text") return ofTexts(column.places, column.codes, rows);
+  if (column.kind === "text") return ofPlaces(column.places, column.codes, rows);
   if (column.kind !== "values")
     return ofNumbers(column.values, rows, type?.kind === "day" ? DAY_MS : 1);
   const fields = allFieldsOf(column);
   if (fields) return ofRecords(fields, column.at.some?.shapes(), rows);
+  const items = type ? undefined : itemsOf(withItems(column, rows));
+  if (items) return ofLists(items, rows);
   if (column.flags) return ofFlags(column.flags, rows);
   return column.decimals ? ofNumbers(column.decimals.unscaled.values, rows, 1) : rows;
 }
@@ -63,6 +74,25 @@ function ofRecords(
   return inOrder([...found]);
 }
 
+/** The first list, and those that hold a telling item. */
+function ofLists({ places, column }: Items, rows: Int32Array): Iterable<number> {
+  const [count, itemRows] = placeItems(places, rows, new Int32Array(BATCH_ROWS_MAX));
+  if (count < rows.length || !isAscending(itemRows)) return rows;
+  const items = tellingRows(withoutNull(column), itemRows);
+  if (!Array.isArray(items) && column.kind === "values") return rows;
+  const found = new Set(ofPlaces(places, undefined, rows));
+  let at = 0;
+  for (const item of items) {
+    while (!holds(places, rows[at]!, item)) at++;
+    found.add(rows[at]!);
+  }
+  return inOrder([...found]);
+}
+
+function holds(places: Int32Array, row: number, item: number): boolean {
+  return item >= places[2 * row]! && item < places[2 * row]! + places[2 * row + 1]!;
+}
+
 function inOrder(found: readonly number[]): number[] {
   return found.filter((row) => row >= 0).sort((a, b) => a - b);
 }
@@ -96,7 +126,8 @@ function isMultiple(value: number, step: number): boolean {
   );
 }
 
-function ofTexts(places: Int32Array, codes: Int32Array | undefined, rows: Int32Array): number[] {
+/** For texts or lists: the first that is there, and the first that is missing. */
+function ofPlaces(places: Int32Array, codes: Int32Array | undefined, rows: Int32Array): number[] {
   const lacks = (row: number) => places[2 * (codes === undefined ? row : codes[row]!) + 1]! < 0;
   const lacksFirst = rows.length > 0 && lacks(rows[0]!);
   for (let i = 1; i < rows.length; i++)

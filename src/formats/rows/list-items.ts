@@ -1,6 +1,16 @@
 /** Works on lists whose items are the rows of another column (`Items`). */
 
-import { type Items, type ValueColumn, valueAt } from "../../api/batch.ts";
+import { type Column, type Items, type ValueColumn, valueAt } from "../../api/batch.ts";
+
+/** Items are found for all rows, also for those that a filter has dropped. */
+const SPAN_PER_ROW_MAX = 4;
+
+/** The same values, with the `items` that it has yet to find, if that pays for these rows. */
+export function withItems(column: Column, rows: Int32Array, areRead = true): Column {
+  if (column.kind !== "values" || column.findItems === undefined) return column;
+  const items = rows.at(-1)! < SPAN_PER_ROW_MAX * rows.length && column.findItems(areRead);
+  return items ? { ...column, items } : column;
+}
 
 /** `reader` may be an `ownCopy` of the usual one. */
 export function columnOfLists(items: Items, reader: typeof listReader = listReader): ValueColumn {

@@ -28,7 +28,7 @@ const DATE = 3;
 const BIGINT = 4;
 /** `values` is the address of the first row's address, and `places` the distance to the next. */
 const JSON_TEXT = 5;
-/** Its values are the doubles 1, 0 and NaN. */
+/** Its values are u32: 0 for false, 1 for true, 2 for none. */
 const BOOLEAN = 6;
 /** Its values are the digits as doubles, and `places` is the scale. */
 const DECIMAL = 7;
@@ -145,9 +145,9 @@ export function write(
     } else if (kind === BIGINT) {
       end = writeInteger(at, load<i64>(values + (row << 3)));
     } else if (kind === BOOLEAN) {
-      const truth = load<f64>(values + (row << 3));
-      store<u64>(at, Number.isNaN(truth) ? (missing as u64) : truth === 1 ? TRUE : FALSE);
-      end = at + (Number.isNaN(truth) ? missingBytes : 5 - u32(truth === 1));
+      const truth = load<u32>(values + (row << 2));
+      store<u64>(at, truth === 2 ? (missing as u64) : truth === 1 ? TRUE : FALSE);
+      end = at + (truth === 2 ? missingBytes : 5 - truth);
     } else if (kind === DECIMAL) {
       const digits = load<f64>(values + (row << 3));
       store<u32>(at, missing);

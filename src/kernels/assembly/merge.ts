@@ -109,10 +109,10 @@ export function resume(hasEnded: bool): void {
   replay(run, codeAfter(lastKey, lastKeyEnd, run));
 }
 
-/** Merges until the batch is full or a run needs a block; returns the number of places. */
-export function merge(): u32 {
-  let place = places;
-  keys = 0;
+/** Adds to `count` places until the batch is full or a run needs a block; returns their number. */
+export function merge(count: usize): u32 {
+  let place = places + count * PLACE_BYTES;
+  if (count === 0) keys = 0;
   while (place < placesEnd && winnerCode !== ENDED) {
     const run = winner;
     const key = load<u32>(run, KEY) as usize;

@@ -15,9 +15,12 @@ import { deltaTypesByFile } from "../../../formats/tables/current-files.ts";
 import { type DataType, memberOf, structOf, UNKNOWN } from "../../../types/data-type.ts";
 import { typeName } from "../../../types/type-names.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
+import { liftAll } from "../../query/expressions/lift.ts";
+import { nodesOf as expressionNodesOf, isStrictNullTest } from "../../query/expressions/walk.ts";
 import type { Cardinality } from "../../query/logical/cardinality.ts";
 import {
   countsAllValues,
+  functionsOf,
   isScan,
   joinedNodes,
   type LogicalPlan,
@@ -53,6 +56,8 @@ export interface BoundGraph {
   readonly encoded?: EncodedPlan;
   readonly optimizer?: Optimizer;
   readonly revising?: Revising;
+  /** About the written program. */
+  readonly warnings?: readonly (readonly [Site, string])[];
 }
 
 /** What it takes to replace an optimized plan. */
@@ -78,7 +83,6 @@ export async function bindTables(
   files: readonly (readonly InputFile[])[],
   settings: Settings,
 ): Promise<BoundGraph> {
-  const { plan, bundle } = written;
   const tables = new Map<Site, Table>();
   const needsArrow = written.outputs.destinations.some(({ format }) => isTyped(format));
   for (const [index, source] of written.graph.sources.entries())
@@ -87,6 +91,27 @@ export async function bindTables(
       files: files[index]!,
       schema: await tableOf(source, files[index]!, needsArrow),
     });
+  const bound = await bindOptimized(written, tables, settings);
+  return { ...bound, warnings: await warningsOf(written, tables) };
+}
+
+async function warningsOf(
+  { plan, graph, bundle }: WrittenProgram,
+  tables: ReadonlyMap<Site, Table>,
+) {
+  const all = [...graph.expressions.values()].flatMap(expressionNodesOf);
+  if (!all.some(isStrictNullTest) || nodesOf(plan).length > OPTIMIZED_NODES_MAX) return [];
+  const { nullWarnings } = await import("../report/null-warnings.ts");
+  const expressions = await liftAll(functionsOf(nodesOf(plan)), { remember: remembered, bundle });
+  return nullWarnings(plan, expressions, (scan) => tables.get(scan)!.schema);
+}
+
+async function bindOptimized(
+  written: WrittenProgram,
+  tables: ReadonlyMap<Site, Table>,
+  settings: Settings,
+): Promise<BoundGraph> {
+  const { plan, bundle } = written;
   const isOptimized = settingOf(settings, "optimize");
   const stated = await bind(written, tables, { ...written.graph, isOptimized });
   if (!isOptimized || !mayGain(nodesOf(plan))) return stated;

@@ -78,13 +78,13 @@ export class GraphRun {
   async runAll(): Promise<void> {
     const { options, committer } = this.#run;
     let waves = await this.#begin();
-    const inputs = this.#inputs;
+    const [inputs, { graph, schemas, warnings = [] }] = [this.#inputs, this.#bound];
     await this.#runner.start({
       inputs: inputs.filter(({ records }) => records === undefined),
       partitions: options.partitions ?? 0,
       steps: this.#steps,
       namesSteps: true,
-      warnings: mixedScales(this.#bound.graph, this.#bound.schemas).map(([site, message]) =>
+      warnings: [...mixedScales(graph, schemas), ...warnings].map(([site, message]) =>
         [userLineOf(site, this.#run.bundle).place, message].filter(Boolean).join(": "),
       ),
     });

@@ -11,6 +11,7 @@ import {
   exitOf,
   invariantsOf,
   isEndless,
+  isLengthOfLoop,
   type Loop,
   methodOf,
   nextStatesOf,
@@ -69,7 +70,7 @@ export class CodeWriter {
 
   /** Whether it is a primitive that a loop should not compute in each turn. */
   protected isCostly(e: Expression): boolean {
-    return e.kind === "call" && givesPrimitive(e.name);
+    return (e.kind === "call" && givesPrimitive(e.name)) || isLengthOfLoop(e);
   }
 
   constant(value: unknown): string {

@@ -301,7 +301,7 @@ test.each([
   ["(r) => r.all.slice(1).map((it, _, all) => all[it])", "opaque(all)"],
   ["(r) => [r.n, ...r.all]", "[n].concat([...all])"],
   ["(r) => { let { n } = r; while (n > r.m) n /= 2; return n; }", "loop(n, m)[0]"],
-  ["(r) => { const o = {}; return r.all.map(() => o); }", "opaque(all)"],
+  ["(r) => { const o = {}; return r.all.map(() => o); }", "all.map(it => {  })"],
   [
     "(r) => { let n; for (const it of r.all) { n = it; break; } return n; }",
     "all.for((state, it) => [it, 1], undefined, 0)[0]",

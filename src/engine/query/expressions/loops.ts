@@ -3,7 +3,7 @@
  * its body, and for each state its variable and its first value.
  *
  * What always holds: a body is evaluated anew for each item, but for what was evaluated before the
- * loop. It has no opaque part, and only reads the new objects from outside the loop.
+ * loop. It has no opaque part, and a step has made each new object that it has from outside.
  */
 
 import {
@@ -14,7 +14,7 @@ import {
   sequence,
   stepsOf,
 } from "./expression.ts";
-import { childrenOf, nodesOf } from "./walk.ts";
+import { childrenOf, makesList, nodesInBody, nodesOf } from "./walk.ts";
 
 export type Loop = ExpressionOf<"loop">;
 export type Variable = ExpressionOf<"variable">;
@@ -57,6 +57,11 @@ export function lengthOf(list: Expression): Expression | undefined {
   const [items, more] = list.kind === "call" && list.name === "Array.from" ? list.args : [];
   const [only, other] = items?.kind === "object" && !more ? items.parts : [];
   return only?.name === "length" && !other ? only.value : undefined;
+}
+
+/** Such as `items.filter(test).length`, for which no list needs to be made. */
+export function isLengthOfLoop(e: Expression): boolean {
+  return e.kind === "field" && e.name === "length" && makesList(e.of);
 }
 
 /** Whether a record's values may keep it busy for ever, or nearly so. */
@@ -118,18 +123,16 @@ export function addedBy(e: Loop): Expression {
   return states.length === 0 ? body : sequence(stepsOf(body), childrenOf(resultOf(body)).at(-1)!);
 }
 
-/** The nodes of a body, without those that only the lists of its items have. */
-export function nodesInBody(body: Expression): Set<Expression> {
-  const all = new Set([body]);
-  for (const e of all) if (e.kind !== "variable") for (const it of childrenOf(e)) all.add(it);
-  return all;
-}
-
 /** Whether it has a variable of a loop around it. */
 export function isOpen(e: Expression): boolean {
+  return freeNodesOf(e).some((it) => it.kind === "variable");
+}
+
+/** Its nodes, without the variables of its own loops. */
+function freeNodesOf(e: Expression): Expression[] {
   const nodes = [...nodesInBody(e)];
   const bound = new Set(nodes.filter((it) => it.kind === "loop").flatMap(variablesOf));
-  return nodes.some((it) => it.kind === "variable" && !bound.has(it));
+  return nodes.filter((it) => !bound.has(it));
 }
 
 /** The largest parts of its body that are wanted, and have the same value in each turn. */
@@ -140,7 +143,7 @@ export function invariantsOf(e: Loop, isWanted: (part: Expression) => boolean): 
   const varies = (it: Expression) => own.has(it) || it.kind === "count" || it.kind === "throw";
   const [parts, found] = [new Set([body]), [] as Expression[]];
   for (const part of parts) {
-    if (isWanted(part) && ![...nodesInBody(part)].some(varies)) found.push(part);
+    if (isWanted(part) && !freeNodesOf(part).some(varies)) found.push(part);
     else if (part.kind !== "variable") for (const it of childrenOf(part)) parts.add(it);
   }
   return found;

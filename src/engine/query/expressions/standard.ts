@@ -225,7 +225,7 @@ define("string", "replace", STRING, (args) =>
 define(
   "string",
   "split",
-  arrayOf(nullable(STRING)),
+  (_, by) => arrayOf(by?.kind === "string" ? STRING : nullable(STRING)),
   (args) => coercible(args) || withPattern(args),
 );
 define("string", "match", MATCH, withPattern);

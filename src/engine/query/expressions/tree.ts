@@ -11,16 +11,18 @@ import {
   sequence,
   UNDEFINED,
 } from "./expression.ts";
-import { mayNotEnd } from "./loops.ts";
+import { isLengthOfLoop, mayNotEnd } from "./loops.ts";
 import { SELECTS } from "./standard.ts";
 import { type Inference, infer, typeOf } from "./typing.ts";
 import { ANY, isPrimitive, isSureField, type ValueType } from "./value-type.ts";
 import {
   childrenOf,
+  earlierValues,
   field,
   has,
   isConstant as is,
   isMissing,
+  isNewObject,
   isSame,
   isVarying,
   nodesOf,
@@ -52,7 +54,7 @@ export function substitute(e: Expression, input: Expression, inputType: ValueTyp
 }
 
 function withoutSteps(e: Expression): Expression {
-  return e.kind === "sequence" && !has(e, "opaque", "count", "throw")
+  return e.kind === "sequence" && !has(e, "opaque", "count", "throw") && !loopsNeedSteps(e)
     ? withoutSteps(e.args.at(-1)!)
     : e;
 }
@@ -112,7 +114,7 @@ function chosenPartOf(of: Expression, name: string, inputType: ValueType): Expre
 export function simplify(root: Expression, inputType: ValueType, scopeType = ANY): Expression {
   if (isPlainPath(root)) return root;
   const { failing, types } = infer(root, inputType, scopeType);
-  const shared = sharedObjects(root);
+  const kept = keptValues(root, types);
   const hasOpaque = has(root, "opaque");
   const isBoolean: IsBoolean = (e) => {
     const type = types.get(e) ?? typeOf(e, hasOpaque ? ANY : inputType);
@@ -140,10 +142,30 @@ export function simplify(root: Expression, inputType: ValueType, scopeType = ANY
     if (e.kind !== "sequence") return e;
     const value = e.args.at(-1)!;
     const isNeeded = (step: Expression, at: number) =>
-      nodesOf(before[at]!).some((it) => shared.has(it)) ||
+      nodesOf(before[at]!).some((it) => kept.has(it)) ||
       (failing.has(before[at]!) && (has(step, "opaque", "count") || !evaluates(value, step)));
     return sequence(e.args.slice(0, -1).filter(isNeeded), value);
   });
+}
+
+/** Whether a loop uses a list or an object that it would make in each turn without the steps. */
+export function loopsNeedSteps(root: Expression): boolean {
+  return earlierValues(root).some(
+    ({ value }) =>
+      value.kind === "loop" ||
+      isNewObject(value) ||
+      (value.kind === "call" && value.name === "slice"),
+  );
+}
+
+/** What its step must make: a shared object, or what a later loop would compute in each turn. */
+export function keptValues(root: Expression, types: Inference["types"]): Set<Expression> {
+  const kept = sharedObjects(root);
+  for (const { user, value } of earlierValues(root)) {
+    const isMade = value.kind === "call" && !isPrimitive(types.get(value) ?? ANY);
+    if ((isMade || value.kind === "loop") && !isLengthOfLoop(user)) kept.add(value);
+  }
+  return kept;
 }
 
 /** For `typeof field === "name"` and `instanceof Date`, if a present field has one type. */

@@ -134,6 +134,12 @@ export function isMissing(e: Expression): boolean {
   return isConstant(e, undefined) || isConstant(e, null);
 }
 
+export function isStrictNullTest(e: Expression): boolean {
+  return (
+    e.kind === "operator" && /^[=!]==$/.test(e.name) && e.args.some((it) => isConstant(it, null))
+  );
+}
+
 /** Whether it has this value in every thread. */
 export function isConstant(e: Expression, value: unknown): boolean {
   return e.kind === "constant" && e.value === value && !e.source;
@@ -156,7 +162,53 @@ export function sharedObjects(root: Expression): Set<Expression> {
     }
     if (comparesIdentity(e)) for (const it of commonObjects(childrenOf(e))) shared.add(it);
   }
+  for (const { user, at, value } of earlierValues(root))
+    if (isNewObject(value) && !keepsNothing(user, at)) shared.add(value);
   return shared;
+}
+
+/** The operand `at` of a node in the body of a loop, or that body itself. */
+interface LoopOperand {
+  readonly user: Expression;
+  readonly at: number;
+  readonly value: Expression;
+}
+
+/** What the bodies of loops use of the steps before them, at any depth. */
+export function earlierValues(root: Expression): LoopOperand[] {
+  const found: LoopOperand[] = [];
+  for (const e of has(root, "loop") ? nodesOf(root) : []) {
+    const earlier = new Set<Expression>();
+    for (const step of e.kind === "sequence" ? e.args : []) {
+      const loops = nodesOf(step).filter((it) => it.kind === "loop" && !earlier.has(it));
+      found.push(...loops.flatMap(operandsInBody).filter(({ value }) => earlier.has(value)));
+      addNodes(earlier, step);
+    }
+  }
+  return found;
+}
+
+function operandsInBody(loop: Expression): LoopOperand[] {
+  const body = childrenOf(loop)[3]!;
+  const inner = [...nodesInBody(body)].flatMap((user) =>
+    user.kind === "variable" ? [] : childrenOf(user).map((value, at) => ({ user, at, value })),
+  );
+  return [{ user: loop, at: 3, value: body }, ...inner];
+}
+
+/** The nodes of a body, without those that only the lists of its items have. */
+export function nodesInBody(body: Expression): Set<Expression> {
+  const all = new Set([body]);
+  for (const e of all) if (e.kind !== "variable") for (const it of childrenOf(e)) all.add(it);
+  return all;
+}
+
+/** Whether `user` neither compares this operand nor has it in its value. Its parts may be there. */
+function keepsNothing(user: Expression, at: number): boolean {
+  if (user.kind === "object") return user.parts[at]!.name === undefined;
+  const copies =
+    user.kind === "loop" || (user.kind === "call" && /^(spread|slice)$/.test(user.name));
+  return (copies && at === 0) || user.kind === "check" || onlyReads(user, at);
 }
 
 /** The new objects of which both operands of a comparison may be parts. */

@@ -199,7 +199,9 @@ export async function runFlowReduce(
         take(batch, base);
       });
     }
-    merged = mergeRuns(regions, { memoryBytes, directory, fileName, area: memory.forMerge });
+    const readsAhead = !work.isHashed && channels.some(({ reducer }) => reducer.reduceBatch);
+    const area = memory.forMerge;
+    merged = mergeRuns(regions, { memoryBytes, directory, fileName, area, readsAhead });
     sums.SPILLED_RECORDS += merged.spilledRecords;
     hashed = work.isHashed ? new HashedRecords(merged, task) : undefined;
     const grouped = hashed && { records: hashed, batches: merged.batches && hashed };

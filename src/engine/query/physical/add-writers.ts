@@ -18,7 +18,6 @@ import {
   useAt,
 } from "../expressions/uses.ts";
 import { GraphBuilder, PASSES, READS_ALL } from "./graph-builder.ts";
-import { withLoopedLists } from "./looped-lists.ts";
 import type { Graph, Operator, Source } from "./operators.ts";
 import { usedFields } from "./used-fields.ts";
 
@@ -64,7 +63,6 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
   });
   const { operators } = builder;
   const used = usedFields(operators, graph, written);
-  const whole = { ...graph, operators };
   const sources = operators.flatMap((operator): ReadSource[] => {
     if (operator.kind !== "source") return [];
     const source = graph.sources[operator.source]!;
@@ -83,15 +81,12 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
         withKeys || !format.lookingAt
           ? undefined
           : fieldsLookedAt(operator, used[operator.id]!, graph);
-      const looking = looked ? format.lookingAt!(withLoopedLists(looked, operator, whole)) : format;
-      return [{ ...source, operator, fields, format: looking }];
+      return [{ ...source, operator, fields, format: looked ? format.lookingAt!(looked) : format }];
     }
     const read = lookedAtOf(use as FieldUses, format.prunesItems);
-    // Such a format has a column for the items of every list.
-    const inner = format.prunesItems ? read : withLoopedLists(read, operator, whole);
-    return [{ ...source, operator, fields, format: format.only!(fields, inner) }];
+    return [{ ...source, operator, fields, format: format.only!(fields, read) }];
   });
-  return { ...whole, sources, writers, used };
+  return { ...graph, operators, sources, writers, used };
 }
 
 /**

@@ -45,23 +45,41 @@ describe.runIf(process.env.SHEAF_KERNELS !== "off")("merging in batches", () => 
   it("returns the same as a merge record by record", () => {
     const runs = fc.array(anyRecords, { maxLength: 20 });
     fc.assert(
-      fc.property(runs, fc.constantFrom(20, 300, 65536), (lists, blockBytes) => {
-        const all = lists.filter((records) => records.length > 0).map(sorted);
-        const regions = all.map((records, i) => writeRun(records, `run-${i}`, blockBytes));
-        const merged = BatchedMerge.of(regions, area)!;
-        const keys = new Set(all.flat().map(({ key }) => key.toString("latin1")));
-        expect(shown(readAll(merged))).toEqual(shown(sorted(all.flat())));
-        expect(merged.next()).toBe(false);
-        expect(merged.bytesRead).toBe(regions.reduce((sum, region) => sum + region.lengthBytes, 0));
-        merged.close();
-        const again = BatchedMerge.of(regions, area)!;
-        let count = 0;
-        while (again.nextBatch() > 0) count += again.keys;
-        expect(count).toBe(keys.size);
-        again.close();
-      }),
+      fc.property(
+        runs,
+        fc.constantFrom(20, 300, 65536),
+        fc.boolean(),
+        (lists, blockBytes, readsAhead) => {
+          const all = lists.filter((records) => records.length > 0).map(sorted);
+          const regions = all.map((records, i) => writeRun(records, `run-${i}`, blockBytes));
+          const merged = BatchedMerge.of(regions, area, { readsAhead })!;
+          const keys = new Set(all.flat().map(({ key }) => key.toString("latin1")));
+          expect(shown(readAll(merged))).toEqual(shown(sorted(all.flat())));
+          expect(merged.next()).toBe(false);
+          expect(merged.bytesRead).toBe(
+            regions.reduce((sum, region) => sum + region.lengthBytes, 0),
+          );
+          merged.close();
+          const again = BatchedMerge.of(regions, area, { readsAhead })!;
+          let count = 0;
+          while (again.nextBatch() > 0) count += again.keys;
+          expect(count).toBe(keys.size);
+          again.close();
+        },
+      ),
       { numRuns: 60 },
     );
+  });
+
+  it("fills a batch from many blocks if it reads ahead", () => {
+    const records = Array.from({ length: 9000 }, (_, i) => encoded(`${10_000 + i}`, `value ${i}`));
+    const regions = [0, 1].map((i) => writeRun(records, `ahead-${i}`, 300));
+    const merged = BatchedMerge.of(regions, area, { readsAhead: true })!;
+    expect(shown(readAll(merged))).toEqual(shown(records.flatMap((it) => [it, it])));
+    merged.close();
+    const again = BatchedMerge.of(regions, area, { readsAhead: true })!;
+    expect(again.nextBatch()).toBeGreaterThan(2000);
+    again.close();
   });
 
   it("recognizes keys that are longer than a block, and those in several blocks", () => {
@@ -95,7 +113,7 @@ describe.runIf(process.env.SHEAF_KERNELS !== "off")("merging in batches", () => 
       fc.boolean(),
     );
     fc.assert(
-      fc.property(damaged, ([at, bits, isChecked]) => {
+      fc.property(damaged, fc.boolean(), ([at, bits, isChecked], readsAhead) => {
         const bytes = Buffer.from(intact);
         bytes[at]! ^= bits;
         if (isChecked) writeChecksums(bytes);
@@ -104,7 +122,7 @@ describe.runIf(process.env.SHEAF_KERNELS !== "off")("merging in batches", () => 
         const plain = mergeSources(regions.map((each) => new RunReader(each.path, each)));
         const expected = errorOf(() => readAll(plain));
         plain.close();
-        const merged = BatchedMerge.of(regions, area)!;
+        const merged = BatchedMerge.of(regions, area, { readsAhead })!;
         const error = errorOf(() => readAll(merged));
         merged.close();
         expect(String(error)).toBe(String(expected));

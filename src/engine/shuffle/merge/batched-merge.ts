@@ -10,7 +10,7 @@
  */
 
 import { attemptUse } from "../../../base/attempt-use.ts";
-import { KEY_BYTES_MAX, MERGE_RUNS_MAX } from "../../../base/limits.ts";
+import { KEY_BYTES_MAX, MERGE_RUNS_MAX, MIB } from "../../../base/limits.ts";
 import type { RunRegion } from "../../../files/commit/region.ts";
 import { code } from "../../../kernels/generated/merge.ts";
 import { MERGE_SCRATCH } from "../../../kernels/scratch.ts";
@@ -20,9 +20,22 @@ import type { RecordSource } from "../record-source.ts";
 import { RegionBlocks } from "../run-file/region-blocks.ts";
 import { RunFiles } from "../run-file/run-files.ts";
 import { RunReader } from "../run-file/run-reader.ts";
+import { MERGE_MEMORY_SHARE } from "./merge-plan.ts";
 
-/** The maximum number of records in a batch. */
+/** The maximum number of records in a batch, unless the merge reads ahead. */
 export const BATCH_RECORDS = 1024;
+/** If it does, a batch is meant to have this size, and each region may buffer as much. */
+const [LARGE_BATCH_RECORDS, LARGE_BATCH_BYTES] = [8192, MIB];
+
+export interface MergeOptions {
+  /** Several merges may use the same files, one after another; closing any merge closes them. */
+  readonly files?: RunFiles;
+  /**
+   * A batch ends when a region's buffer is refilled. With this, a buffer holds several blocks,
+   * which pays where each batch passes many operators.
+   */
+  readonly readsAhead?: boolean | undefined;
+}
 
 interface MergeKernel {
   readonly stoppedAt: { readonly value: number };
@@ -33,7 +46,7 @@ interface MergeKernel {
   setBlock(run: number, start: number, end: number): number;
   start(): void;
   resume(hasEnded: boolean): void;
-  merge(): number;
+  merge(count: number): number;
 }
 
 export class BatchedMerge implements RecordSource, RecordBatches {
@@ -71,7 +84,7 @@ export class BatchedMerge implements RecordSource, RecordBatches {
     kernel: MergeKernel,
     regions: readonly RunRegion[],
     area: MemoryArea,
-    files: RunFiles,
+    { files = new RunFiles(), readsAhead }: MergeOptions,
   ) {
     this.#files = files;
     this.memory = area.memory;
@@ -85,12 +98,16 @@ export class BatchedMerge implements RecordSource, RecordBatches {
     this.keyBytes = this.bytes;
     this.valueBytes = this.bytes;
     this.places = new Int32Array(buffer);
-    kernel.open(MERGE_SCRATCH.offset, regions.length, BATCH_RECORDS, area.start);
+    const fitting = (LARGE_BATCH_BYTES * this.#recordsTotal) / this.#lengthBytes;
+    const records = readsAhead ? Math.min(LARGE_BATCH_RECORDS, Math.ceil(fitting)) : BATCH_RECORDS;
+    const share = (MERGE_MEMORY_SHARE * spareBytes(regions, area)) / regions.length;
+    const aheadBytes = readsAhead ? Math.min(LARGE_BATCH_BYTES, Math.floor(share)) : 0;
+    kernel.open(MERGE_SCRATCH.offset, regions.length, records, area.start);
     this.first = kernel.firstPlace() / 4;
     this.keyRoom = area.start + keyBytesMax(regions);
     let start = this.keyRoom + keyBytesMax(regions);
     for (const region of regions) {
-      const end = start + region.blockBytesMax;
+      const end = start + Math.max(region.blockBytesMax, Math.min(region.lengthBytes, aheadBytes));
       const room = { bytes: this.bytes, start, end };
       this.#blocks.push(new RegionBlocks(files, region.path, region, room));
       start = end;
@@ -98,20 +115,15 @@ export class BatchedMerge implements RecordSource, RecordBatches {
     attemptUse.noteMemory(start - area.start);
   }
 
-  /**
-   * Undefined if the blocks do not fit into the area, or if there are no kernels. Several merges
-   * may use the same files, one after another; closing any merge closes the files.
-   */
+  /** Undefined if the blocks do not fit into the area, or if there are no kernels. */
   static of(
     regions: readonly RunRegion[],
     area: MemoryArea,
-    files: RunFiles = new RunFiles(),
+    options: MergeOptions = {},
   ): BatchedMerge | undefined {
-    if (regions.length > MERGE_RUNS_MAX) return undefined;
-    const bytes = regions.reduce((sum, { blockBytesMax }) => sum + blockBytesMax, 0);
-    if (2 * keyBytesMax(regions) + bytes > area.end - area.start) return undefined;
+    if (regions.length > MERGE_RUNS_MAX || spareBytes(regions, area) < 0) return undefined;
     const kernel = area.memory.kernel<MergeKernel>(code);
-    return kernel && new BatchedMerge(kernel, regions, area, files);
+    return kernel && new BatchedMerge(kernel, regions, area, options);
   }
 
   /** An estimate, as if all records were of the same size. */
@@ -150,7 +162,11 @@ export class BatchedMerge implements RecordSource, RecordBatches {
     const kernel = this.#kernel;
     if (this.#hasBegun) this.#resume(kernel.stoppedAt.value);
     else this.#begin();
-    const count = kernel.merge();
+    let count = kernel.merge(0);
+    while (this.#mayGoOn(kernel.stoppedAt.value)) {
+      this.#resume(kernel.stoppedAt.value);
+      count = kernel.merge(count);
+    }
     this.#next = this.first;
     this.#end = this.first + count * PLACE_WORDS;
     this.records += count;
@@ -164,6 +180,11 @@ export class BatchedMerge implements RecordSource, RecordBatches {
   close(): void {
     this.#files.close();
     for (const blocks of this.#blocks) blocks.removeCopy();
+  }
+
+  /** Whether the batch can go on past the block at whose end the kernel has stopped. */
+  #mayGoOn(run: number): boolean {
+    return run >= 0 && this.#kernel.isDamaged.value === 0 && this.#blocks[run]!.isNextBuffered;
   }
 
   #begin(): void {
@@ -210,6 +231,12 @@ export class BatchedMerge implements RecordSource, RecordBatches {
     }
     throw this.#blocks[run]!.corrupt(region.offset, "its index is wrong");
   }
+}
+
+/** What is left of the area beside the keys and one block of each region. */
+function spareBytes(regions: readonly RunRegion[], { start, end }: MemoryArea): number {
+  const blocks = regions.reduce((sum, { blockBytesMax }) => sum + blockBytesMax, 0);
+  return end - start - 2 * keyBytesMax(regions) - blocks;
 }
 
 /** The room for the longest key, which may be as long as its block. */

@@ -125,7 +125,7 @@ class RunSources {
     const regions = this.#runs
       .map((run) => ({ path: run.path, ...run.regions[partition]! }))
       .filter(({ records }) => records > 0);
-    const merged = this.#room && BatchedMerge.of(regions, this.#room, this.#files);
+    const merged = this.#room && BatchedMerge.of(regions, this.#room, { files: this.#files });
     return merged ?? mergeSources(this.#read(partition));
   }
 

@@ -6,7 +6,7 @@
 import { MERGE_FAN_IN_MAX } from "../../../base/limits.ts";
 
 /** The share of a slot's memory that is used to read runs. */
-const MERGE_MEMORY_SHARE = 1 / 8;
+export const MERGE_MEMORY_SHARE: number = 1 / 8;
 
 const FAN_IN_MIN = 2;
 

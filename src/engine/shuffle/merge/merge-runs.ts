@@ -9,12 +9,12 @@ import type { MemoryArea } from "../../../kernels/slot-memory.ts";
 import type { RecordSource } from "../record-source.ts";
 import { RunFiller } from "../run-file/run-filler.ts";
 import { RunReader, sharedBuffers } from "../run-file/run-reader.ts";
-import { BatchedMerge } from "./batched-merge.ts";
+import { BatchedMerge, type MergeOptions } from "./batched-merge.ts";
 import { mergeSources } from "./merge.ts";
 import { MergePasses } from "./merge-passes.ts";
 
 /** The memory and folder of a merge. */
-export interface MergeRunsOptions {
+export interface MergeRunsOptions extends Pick<MergeOptions, "readsAhead"> {
   readonly memoryBytes: number;
   /**
    * The part of the slot's memory that the WebAssembly merge kernel may use. The kernel has the
@@ -46,12 +46,12 @@ export interface MergedRuns {
  * once, neighbours are merged before this returns.
  */
 export function mergeRuns(regions: readonly RunRegion[], options: MergeRunsOptions): MergedRuns {
-  const { area } = options;
+  const { area, readsAhead } = options;
   const passes = new MergePasses({ ...options, filler: new RunFiller(undefined), isPlain: !area });
   const filled = regions.filter(({ records }) => records > 0);
   try {
     const byKernel = (runs: readonly RunRegion[]) => {
-      const batches = area && BatchedMerge.of(runs, area);
+      const batches = area && BatchedMerge.of(runs, area, { readsAhead });
       return batches && merged(batches, batches, () => batches.bytesRead, passes);
     };
     const direct = byKernel(filled);

@@ -63,6 +63,13 @@ export class RegionBlocks {
     return this.#next - this.#region.offset;
   }
 
+  /** Whether `next` leaves the bytes of the earlier blocks as they are. */
+  get isNextBuffered(): boolean {
+    if (this.bytesRead === this.#region.lengthBytes) return true;
+    const left = this.#bufferedFrom + this.#bufferedBytes - this.#next - BLOCK_HEADER_BYTES;
+    return left > 0 && this.bytes.readUInt32LE(this.end) <= left;
+  }
+
   /** Reads and verifies the next block; false at the end of the region. */
   next(): boolean {
     const offset = this.#next;

@@ -32,7 +32,7 @@ export interface CellPlaces {
 /**
  * The length of the row table. The table and the bytes of its rows fit into the L2 cache together.
  */
-export const ROWS_NUMBERS = 32 * 1024;
+export const ROWS_NUMBERS = 64 * 1024;
 
 const FOUND = CSV_SCRATCH.offset;
 const TABLE = FOUND + 64;

@@ -27,7 +27,7 @@ import { type BadRow, invalidRow, unclosedQuote } from "./row-errors.ts";
 import { RowFinder } from "./row-finder.ts";
 
 /** Each piece has a fixed cost. A larger one would not fit the second-level cache. */
-const COLUMNS_PIECE_BYTES = 192 * 1024;
+const COLUMNS_PIECE_BYTES = 512 * 1024;
 /** Without columns, a piece is decoded as one string, which should fit V8's young generation. */
 const PIECE_BYTES = 64 * 1024;
 

@@ -18,7 +18,7 @@ import {
 import { type PageMemory, Room } from "../../../kernels/page-memory.ts";
 import { type DataType, isScalar, required } from "../../../types/data-type.ts";
 import type { WrittenColumn } from "../../records/column-types.ts";
-import { isAscending, placeItems } from "../../rows/list-items.ts";
+import { isAscending, placeItems, withItems } from "../../rows/list-items.ts";
 import { allFieldsOf } from "../../rows/record-shapes.ts";
 import type { Feeding } from "./cell-groups.ts";
 import { ColumnFeed, type Sizes } from "./column-feed.ts";
@@ -202,7 +202,7 @@ const NO_STRUCTS: InnerColumns = {
 function listNode(room: Room, item: Prepare, absent: number, inner: Levels): Prepare {
   const empty = inner.definition - 1;
   return (source, rows, cellsMax) => {
-    const lists = withoutNull(source);
+    const lists = withItems(withoutNull(source), rows);
     if (lists.kind !== "values" || lists.items === undefined) return undefined;
     const { places, column } = lists.items;
     const [count, itemRows] = placeItems(places, rows, room.int32s(BATCH_ROWS_MAX));

@@ -1,77 +1,104 @@
 /**
- * Gives the lines of a decoded piece as batches with one column. Their bytes stay in the block, and
- * their strings are slices of the piece, as `text-reader.ts` makes them for single lines.
+ * Gives the lines of a piece as batches with one column. A kernel finds them, their bytes stay in
+ * the block, and strings are made only of those that a function asks for.
  */
 
-import { BATCH_ROWS_USUAL, type Batch, rowRange } from "../../../api/batch.ts";
-import { NEWLINE } from "./text-bytes.ts";
+import { isAscii, isUtf8 } from "node:buffer";
+import { BATCH_ROWS_USUAL, type Batch, rowRange, type TextColumn } from "../../../api/batch.ts";
+import { type KnownText, noteLine } from "../../../api/words/known-text.ts";
+import { noteFastPath } from "../../../base/fast-paths.ts";
+import { code } from "../../../kernels/generated/gather-texts.ts";
+import { LINE_PLACES_SCRATCH as SCRATCH } from "../../../kernels/scratch.ts";
+import { memoryOf } from "../../../kernels/slot-memory.ts";
+import { textColumn } from "../../rows/column-texts.ts";
+import { PIECE_BYTES } from "./line-texts.ts";
+import type { LineTaker } from "./text-settings.ts";
 
 const NAMES = ["line"];
+/** Each batch has a fixed cost. A larger piece would not fit the second-level cache. */
+const PIECE_BYTES_MAX = 512 * 1024;
 
-/** A piece of valid UTF-8, and its text. */
-export interface Piece {
-  readonly text: string;
-  readonly bytes: Buffer;
-  /** The character that is removed before a "\n"; -1 for none. */
-  readonly dropped: number;
-  /** A longer line needs checks, and so ends a batch. */
-  readonly unitsMax: number;
+interface Functions {
+  findLines(from: number, to: number, dropped: number, places: number, most: number): number;
+  readonly linesEnd: { readonly value: number };
+  readonly longestLine: { readonly value: number };
 }
 
-export class LineBatches {
-  /** For each row of the latest batch: its start and its length in the text. */
-  readonly units: Int32Array = new Int32Array(2 * BATCH_ROWS_USUAL);
-  /** Where the line after the latest batch begins in the text. */
+export class LineBatches implements LineTaker, KnownText {
+  /** The size of the next piece. */
+  pieceBytes: number = PIECE_BYTES;
+  /** The line that was last asked for, and its place in the block, so that `words` finds its bytes. */
+  value: string | undefined;
+  bytes: Buffer = Buffer.alloc(0);
+  start = 0;
   end = 0;
-  readonly #places = new Int32Array(2 * BATCH_ROWS_USUAL);
-  readonly #at: (row: number) => string;
-  /** The start of one line of this piece, in its text and in its bytes. */
-  #known = { bytes: undefined as Buffer | undefined, unit: 0, byte: 0 };
+  readonly #dropped: number;
+  readonly #isUtf8: boolean;
+  #lines: TextColumn | undefined;
+  #next = 0;
+  #count = 0;
+  #longest = 0;
+  /** How many strings were made of the latest piece. */
+  #strings = 0;
 
-  constructor(at: (row: number) => string) {
-    this.#at = at;
+  /** `dropped` is the character that is removed before a "\n"; -1 for none. */
+  constructor(dropped: number, isUtf8Text: boolean) {
+    this.#dropped = dropped;
+    this.#isUtf8 = isUtf8Text;
   }
 
-  /** The lines from the index `from` of the text on. The last line of a file may be left. */
-  take(piece: Piece, from: number, rowsMax: number): Batch | undefined {
-    const count = this.#findLines(piece, from, Math.min(rowsMax, BATCH_ROWS_USUAL));
-    if (count === 0) return undefined;
-    const { text, bytes } = piece;
-    const places = text.length === bytes.length ? this.units : this.#findBytes(piece, count);
-    const lines = { kind: "text", bytes, places, codes: undefined, at: this.#at } as const;
-    return { names: NAMES, columns: [lines], rows: rowRange(0, count) };
+  take(bytes: Buffer): number {
+    const [memory, isPlain, size] = [memoryOf(bytes), isAscii(bytes), this.pieceBytes];
+    const kernel = memory?.kernel<Functions>(code);
+    this.pieceBytes = PIECE_BYTES;
+    if (!memory || !kernel || !(isPlain || (this.#isUtf8 && isUtf8(bytes)))) return 0;
+    const [from, to] = [bytes.byteOffset, bytes.byteOffset + bytes.length];
+    // The strings of a large piece would outlive V8's young generation.
+    const mayGrow = 2 * this.#strings < this.#count;
+    this.#count = kernel.findLines(from, to, this.#dropped, SCRATCH.offset, BATCH_ROWS_USUAL);
+    this.#longest = kernel.longestLine.value;
+    this.#next = this.#strings = 0;
+    this.bytes = memory.block;
+    this.value = undefined;
+    this.#lines = this.#columnOf(new Int32Array(memory.buffer, SCRATCH.offset, 2 * this.#count));
+    if (isPlain) noteLine(this);
+    const taken = kernel.linesEnd.value - from;
+    if (mayGrow)
+      this.pieceBytes =
+        this.#count < BATCH_ROWS_USUAL ? Math.min(PIECE_BYTES_MAX, 2 * size) : taken;
+    noteFastPath("found lines", this.#count);
+    return taken;
   }
 
-  #findLines({ text, dropped, unitsMax }: Piece, from: number, rowsMax: number): number {
-    const { units } = this;
-    let start = from;
-    let count = 0;
-    for (; count < rowsMax; count++) {
-      const newline = text.indexOf("\n", start);
-      if (newline === -1 || newline - start > unitsMax) break;
-      const drops = newline > start && text.charCodeAt(newline - 1) === dropped;
-      units[2 * count] = start;
-      units[2 * count + 1] = newline - start - Number(drops);
-      start = newline + 1;
-    }
-    this.end = start;
-    return count;
+  #columnOf(places: Int32Array): TextColumn {
+    const { bytes, at: textAt } = textColumn(Buffer.from(places.buffer), places);
+    const block = this.bytes.byteOffset;
+    const at = (row: number) => {
+      this.#strings++;
+      this.start = places[2 * row]! - block;
+      this.end = this.start + places[2 * row + 1]!;
+      this.value = textAt(row);
+      return this.value;
+    };
+    return { kind: "text", bytes, places, at };
   }
 
-  /** The text and its bytes have the same lines. */
-  #findBytes({ text, bytes, dropped }: Piece, count: number): Int32Array {
-    const places = this.#places;
-    let { unit, byte } = this.#known.bytes === bytes ? this.#known : { unit: 0, byte: 0 };
-    for (; unit < this.units[0]!; unit = text.indexOf("\n", unit) + 1)
-      byte = bytes.indexOf(NEWLINE, byte) + 1;
-    for (let row = 0; row < count; row++) {
-      const newline = bytes.indexOf(NEWLINE, byte);
-      places[2 * row] = byte;
-      places[2 * row + 1] =
-        newline - byte - Number(newline > byte && bytes[newline - 1] === dropped);
-      byte = newline + 1;
-    }
-    this.#known = { bytes, unit: this.end, byte };
-    return places;
+  /** The address of a line. */
+  startOf(row: number): number {
+    return this.#lines!.places[2 * row]!;
+  }
+
+  /** Moves past one line, and returns its row; -1 after the last. */
+  nextRow(): number {
+    return this.#next < this.#count ? this.#next++ : -1;
+  }
+
+  /** A line of more than `bytesMax` needs checks, and so ends a batch. */
+  nextBatch(rowsMax: number, bytesMax: number): Batch | undefined {
+    const [first, limit] = [this.#next, Math.min(this.#count, this.#next + rowsMax)];
+    if (this.#longest <= bytesMax) this.#next = limit;
+    while (this.#next < limit && this.#lines!.places[2 * this.#next + 1]! <= bytesMax) this.#next++;
+    if (this.#next === first) return undefined;
+    return { names: NAMES, columns: [this.#lines!], rows: rowRange(first, this.#next) };
   }
 }

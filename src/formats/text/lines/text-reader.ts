@@ -53,8 +53,6 @@ export class TextReader implements RecordReader<Position, string>, BatchReader, 
   #next = 0;
   /** The start of the piece in the block. */
   #pieceStart = 0;
-  /** Whether `pieceBytes` are the UTF-8 of `#text`. */
-  #isUtf8 = false;
   #batches: LineBatches | undefined;
   /** A line of at most this many UTF-16 units cannot be above the limit. */
   #safeUnits = 0;
@@ -115,7 +113,7 @@ export class TextReader implements RecordReader<Position, string>, BatchReader, 
   #nextLine(): boolean {
     const text = this.#text;
     const from = this.#next;
-    if (from >= text.length) return this.#endPiece();
+    if (from >= text.length) return this.#nextTaken() || this.#endPiece();
     const newline = text.indexOf("\n", from);
     let to = newline;
     if (newline === -1) {
@@ -134,31 +132,32 @@ export class TextReader implements RecordReader<Position, string>, BatchReader, 
     return true;
   }
 
+  #nextTaken(): boolean {
+    const row = this.#takenStart === -1 ? -1 : (this.#batches?.nextRow() ?? -1);
+    if (row === -1) return false;
+    this.showRow(row);
+    this.value = this.decodeTaken();
+    return true;
+  }
+
   nextBatch(rowsMax: number): Batch | undefined {
-    if (!this.#isUtf8 || this.#filter !== undefined) return undefined;
-    const [text, bytes] = [this.#text, this.pieceBytes];
-    const piece = { text, bytes, dropped: this.#dropped, unitsMax: this.#uncheckedUnits };
-    this.#batches ??= new LineBatches((row) => this.#lineAt(row));
-    const batch = this.#batches.take(piece, this.#next, rowsMax);
-    this.#next = this.#batches.end;
-    if (batch !== undefined) this.showRow(batch.rows.length - 1);
+    if (this.#filter !== undefined) return undefined;
+    if (this.#batches === undefined) this.#beginBatches();
+    if (this.#takenStart === -1) return undefined;
+    const batch = this.#batches!.nextBatch(rowsMax, this.#uncheckedUnits);
+    if (batch !== undefined) this.showRow(batch.rows.at(-1)!);
     return batch;
   }
 
-  showRow(row: number): void {
-    this.key.at = this.#batches!.units[2 * row]!;
-    this.#lineAt(row);
+  /** From here on, pieces are taken as bytes; also the current one, if it is still unread. */
+  #beginBatches(): void {
+    const isUtf8 = this.#decoder === UTF8 && this.#loading === undefined;
+    this.taker = this.#batches = new LineBatches(this.#dropped, isUtf8);
+    if (this.#text !== "" && this.#next === 0) this.#takePiece(this.#pieceStart);
   }
 
-  /** It becomes the known text, so that `words` finds its bytes. */
-  #lineAt(row: number): string {
-    const { units } = this.#batches!;
-    const from = units[2 * row]!;
-    const to = from + units[2 * row + 1]!;
-    this.value = this.#text.slice(from, to);
-    this.start = this.#pieceStart + from;
-    this.end = this.#pieceStart + to;
-    return this.value;
+  showRow(row: number): void {
+    this.moveToTaken(this.#batches!.startOf(row));
   }
 
   /** Moves to the taken line that begins at this offset in the memory of the block. */
@@ -180,7 +179,6 @@ export class TextReader implements RecordReader<Position, string>, BatchReader, 
   fill(): boolean | Promise<boolean> {
     forgetTexts();
     this.#takenStart = -1;
-    this.#isUtf8 = false;
     if (this.#loading !== undefined) {
       return this.#loading.then((decoder) => {
         this.#decoder = decoder;
@@ -249,22 +247,20 @@ export class TextReader implements RecordReader<Position, string>, BatchReader, 
     const from = filter === undefined ? this.#undecoded : filter.nextLine(this.#undecoded);
     if (from === end) return this.#skipBlock();
     const isMixed = from < this.#mixedUntil;
-    let to = this.#blocks.pieceEnd(from, isMixed ? 1 : (filter?.pieceBytes ?? this.pieceBytesMax));
+    const wanted = (filter ?? this.#batches)?.pieceBytes ?? this.pieceBytesMax;
+    const to = this.#blocks.pieceEnd(from, isMixed ? 1 : wanted);
     const bytes = buffer.subarray(from, to);
     this.pieceBytes = bytes;
-    const takenBytes = tooLong ? 0 : (this.taker?.take(bytes) ?? 0);
-    if (takenBytes > 0) {
-      this.#setPiece(from, "", Math.floor(lineBytesMax / 4));
-      this.#takenStart = bytes.byteOffset;
-      to = from + takenBytes;
-    } else if (tooLong) {
+    this.#undecoded = to;
+    if (tooLong) {
       this.#setBadLine(from, to, () => this.#faults.tooLarge(this.#blocks.lineOffset(from)));
+    } else if (!isMixed && this.#takePiece(from)) {
+      return true;
     } else if (isAscii(bytes)) {
       this.#setPiece(from, bytes.toString("latin1"), lineBytesMax);
       this.#noteAsciiPiece(buffer, from);
-      this.#isUtf8 = true;
     } else if (this.#setDecodedPiece(from, bytes)) {
-      this.#isUtf8 = this.#decoder === UTF8;
+      return true;
     } else if (!isMixed) {
       this.#undecoded = from;
       this.#mixedUntil = to;
@@ -275,10 +271,18 @@ export class TextReader implements RecordReader<Position, string>, BatchReader, 
       this.#setPiece(from, this.#decoder.replace(bytes), Number.POSITIVE_INFINITY);
     } else {
       this.#setBadLine(from, to, () => this.#faults.invalid(from, bytes, this.#decoder.name));
-      this.#undecoded = to;
       return this.#faults.findAdvice(buffer.subarray(from, end));
     }
-    this.#undecoded = to;
+    return true;
+  }
+
+  /** False if `taker` takes none of `pieceBytes`, which begin here. */
+  #takePiece(from: number): boolean {
+    const taken = this.taker?.take(this.pieceBytes) ?? 0;
+    if (taken === 0) return false;
+    this.#setPiece(from, "", Math.floor(this.#settings.lineBytesMax / 4));
+    this.#takenStart = this.pieceBytes.byteOffset;
+    this.#undecoded = from + taken;
     return true;
   }
 

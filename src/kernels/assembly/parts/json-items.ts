@@ -17,7 +17,7 @@ const CELL_BYTES: usize = 16;
 
 /**
  * `places` gets the index of each list's first item, and its length; -1 if it is absent or null.
- * Returns the number of items; -1 if a value is no list, or there are more than `itemsMax`.
+ * Returns the number of items; -1 if a value is no list, and -2 if there are more than `itemsMax`.
  */
 export function findItems(
   outer: usize,
@@ -38,7 +38,7 @@ export function findItems(
     if (kind !== OTHER || load<u8>(start) !== OPEN_ARRAY) return -1;
     let at = skipSpace(start + 1);
     while (load<u8>(at) !== CLOSE_ARRAY) {
-      if (items === itemsMax) return -1;
+      if (items === itemsMax) return -2;
       at = inline.always(skipSpace(inline.always(readItem(at, cells + CELL_BYTES * items++))));
       if (load<u8>(at) !== CLOSE_ARRAY) at = inline.always(skipSpace(at + 1));
     }

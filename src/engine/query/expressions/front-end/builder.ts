@@ -40,6 +40,8 @@ const FINDS = /^(has|get|includes|indexOf|lastIndexOf)$/;
 export class Builder {
   readonly #escaping: Set<Node>;
   #steps: Expression[] = [];
+  /** Those of the regions around the current one. */
+  readonly #outerSteps: Expression[][] = [];
   /** The syntax that has made each new object. */
   readonly #makers = new Map<Expression, Node>();
   /** New objects that do not depend on the record. */
@@ -65,12 +67,12 @@ export class Builder {
 
   /** Keeps the steps of `evaluate` apart from those around it. */
   apart<T>(evaluate: () => T): [steps: Expression[], result: T] {
-    const outer = this.#steps;
+    this.#outerSteps.push(this.#steps);
     this.#steps = [];
     try {
       return [this.#steps, evaluate()];
     } finally {
-      this.#steps = outer;
+      this.#steps = this.#outerSteps.pop()!;
     }
   }
 
@@ -132,9 +134,10 @@ export class Builder {
     this.#escaping.add(maker);
   }
 
-  /** Those that have been made so far. */
-  newObjects(): ReadonlySet<Expression> {
-    return new Set(this.#makers.keys());
+  /** The objects that have been made so far, but by no step on the way here. */
+  looseObjects(): ReadonlySet<Expression> {
+    const made = new Set([...this.#outerSteps, this.#steps].flat().flatMap(nodesOf));
+    return new Set([...this.#makers.keys()].filter((it) => !made.has(it)));
   }
 
   owned(e: Expression): Expression {

@@ -5,8 +5,8 @@
 
 import type { ForStatement, Node } from "@babel/types";
 import { call, constant, type Expression, operator } from "../expression.ts";
-import { nodesInBody, rangeOf, type Turn, turnOf, variable } from "../loops.ts";
-import { childrenOf, has, isSame } from "../walk.ts";
+import { rangeOf, type Turn, turnOf, variable } from "../loops.ts";
+import { childrenOf, has, isSame, nodesInBody } from "../walk.ts";
 import { isNumber } from "./list-loops.ts";
 import { type Frame, Inexact, isExpression, LOOP, type Machine, UNROLLED_MAX } from "./machine.ts";
 import type { Name } from "./parsed.ts";

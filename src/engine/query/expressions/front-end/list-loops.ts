@@ -9,7 +9,6 @@ import {
   type Loop,
   loop,
   nextStatesOf,
-  nodesInBody,
   partsOf,
   type Turn,
   turnOf,
@@ -26,6 +25,7 @@ import {
   field,
   has,
   isNewObject,
+  nodesInBody,
   onlyReads,
   pathOf,
   sizeOf,
@@ -56,13 +56,13 @@ export function isOwnList({ isSpeculative }: Machine, list: Expression): boolean
 }
 
 function bodyOf({ build }: Machine, evaluate: () => Expression): Expression | undefined {
-  const outer = build.newObjects();
+  const loose = build.looseObjects();
   const body = build.region(evaluate);
   const nodes = new Set([body]);
   for (const e of nodes)
     for (const [at, it] of (e.kind === "variable" ? [] : childrenOf(e)).entries())
-      if (!outer.has(it) || !isDateOrSplit(it) || !onlyReads(e, at)) nodes.add(it);
-  return has(body, "opaque") || [...nodes].some((it) => outer.has(it)) ? undefined : body;
+      if (!loose.has(it) || !isDateOrSplit(it) || !onlyReads(e, at)) nodes.add(it);
+  return has(body, "opaque") || [...nodes].some((it) => loose.has(it)) ? undefined : body;
 }
 
 function isDateOrSplit(e: Expression): boolean {

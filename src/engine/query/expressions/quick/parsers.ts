@@ -2,7 +2,7 @@
 
 import { DAY_MS, epochDay } from "../../../../types/times.ts";
 
-const [MINUS, POINT, ZERO, COLON, T, Z] = [45, 46, 48, 58, 84, 90] as const;
+const [SPACE, PLUS, MINUS, POINT, ZERO, COLON, T, Z] = [32, 43, 45, 46, 48, 58, 84, 90] as const;
 /** So many digits and their power of ten are exact, so one division rounds correctly. */
 const CHARS_MAX = 15;
 const CLOCK_UNITS_MS = [3_600_000, 60_000, 1000, 1];
@@ -49,9 +49,9 @@ function leadingInteger(text: string): number {
   return i === 0 || i > CHARS_MAX || (number === 0 && i < text.length) ? -1 : number;
 }
 
-/** `Date.parse`, which is quick for a day, and for a time in UTC as `toISOString` writes it. */
-export function quickTime(value: unknown): number {
-  const time = typeof value === "string" ? isoTime(value) : Number.NaN;
+/** `Date.parse`, which is quick for what `timeAt` reads. */
+export function quickTime(value: unknown, clock?: Clock): number {
+  const time = typeof value === "string" ? timeOfText(value, clock) : Number.NaN;
   return Number.isNaN(time) ? Date.parse(value as string) : time;
 }
 
@@ -73,34 +73,72 @@ function smallInteger(value: unknown, most: number): number {
   return typeof value === "number" && value >>> 0 === value && value <= most ? value : Number.NaN;
 }
 
-function isoTime(text: string): number {
-  const { length } = text;
-  if (length !== 10 && length !== 20 && length !== 24) return Number.NaN;
-  if (text.charCodeAt(4) !== MINUS || text.charCodeAt(7) !== MINUS) return Number.NaN;
-  const year = 100 * pairAt(text, 0, 99) + pairAt(text, 2, 99);
-  const day = dayNumber(year, pairAt(text, 5, 12), pairAt(text, 8, 31));
-  if (length === 10) return day * DAY_MS;
-  const isSpelt =
-    text.charCodeAt(10) === T &&
-    text.charCodeAt(13) === COLON &&
-    text.charCodeAt(16) === COLON &&
-    (length === 20 || text.charCodeAt(19) === POINT) &&
-    text.charCodeAt(length - 1) === Z;
-  if (!isSpelt) return Number.NaN;
-  const seconds = 60 * (60 * pairAt(text, 11, 23) + pairAt(text, 14, 59)) + pairAt(text, 17, 59);
-  const ms = length === 20 ? 0 : 10 * pairAt(text, 20, 99) + (pairAt(text, 21, 99) % 10);
-  return day * DAY_MS + 1000 * seconds + ms;
+/** Gives the instant at which local clocks show a time, or NaN. */
+interface Clock {
+  timeAt(wall: number): number;
 }
 
-/** The number in two digits; NaN if there is none, or it is above `most`. */
-function pairAt(text: string, at: number, most: number): number {
-  const tens = text.charCodeAt(at) - ZERO;
-  const ones = text.charCodeAt(at + 1) - ZERO;
-  return tens >>> 0 <= 9 && ones >>> 0 <= 9 && 10 * tens + ones <= most ? 10 * tens + ones : NaN;
+/** Has room for the longest time. */
+const spelt = new Uint8Array(36);
+
+function timeOfText(text: string, clock: Clock | undefined): number {
+  if (text.length > spelt.length || text.charCodeAt(4) !== MINUS) return Number.NaN;
+  for (let i = 0; i < text.length; i++) spelt[i] = Math.min(0xff, text.charCodeAt(i));
+  return timeAt(spelt, 0, text.length, clock);
+}
+
+/** Stands for no number, and makes any sum with it negative. Unlike NaN, it is a small integer. */
+const NO_PAIR = -100_000;
+
+/**
+ * `Date.parse` of a day, or of a time with seconds, as ISO 8601 and SQL write them. Otherwise NaN.
+ * A time without an offset is that of `clock`.
+ */
+export function timeAt(bytes: Uint8Array, start: number, length: number, clock?: Clock): number {
+  if (length < 10 || bytes[start + 4] !== MINUS || bytes[start + 7] !== MINUS) return Number.NaN;
+  const year = 100 * pairAt(bytes, start, 99) + pairAt(bytes, start + 2, 99);
+  const day = dayNumber(year, pairAt(bytes, start + 5, 12), pairAt(bytes, start + 8, 31));
+  if (length === 10) return day * DAY_MS;
+  // With a space, a small year may count as a month, or as one of two digits.
+  const isSql = bytes[start + 10] === SPACE && year >= 1000;
+  if (length < 19 || !(isSql || bytes[start + 10] === T) || bytes[start + 16] !== COLON)
+    return Number.NaN;
+  const end = start + length;
+  const seconds = 60 * minutesAt(bytes, start + 11) + pairAt(bytes, start + 17, 59);
+  if (seconds < 0 || Number.isNaN(day)) return Number.NaN;
+  let at = start + 19;
+  let ms = 0;
+  if (at + 1 < end && bytes[at] === POINT && isDigit(bytes[at + 1]!))
+    for (let unit = 100; ++at < Math.min(end, start + 29) && isDigit(bytes[at]!); ) {
+      ms += unit * (bytes[at]! - ZERO);
+      unit = (unit / 10) | 0;
+    }
+  const time = day * DAY_MS + 1000 * seconds + ms;
+  if (at + 1 === end && bytes[at] === Z) return time;
+  if (at === end) return clock ? clock.timeAt(time) : Number.NaN;
+  const hours = isSql && at + 3 === end ? pairAt(bytes, at + 1, 23) : NO_PAIR;
+  const minutes = at + 6 === end ? minutesAt(bytes, at + 1) : 60 * hours;
+  if (minutes < 0 || (bytes[at] !== PLUS && bytes[at] !== MINUS)) return Number.NaN;
+  return time + (bytes[at] === PLUS ? -60_000 : 60_000) * minutes;
+}
+
+/** Those of `12:34`. */
+function minutesAt(bytes: Uint8Array, at: number): number {
+  return bytes[at + 2] === COLON ? 60 * pairAt(bytes, at, 23) + pairAt(bytes, at + 3, 59) : NO_PAIR;
+}
+
+function pairAt(bytes: Uint8Array, at: number, most: number): number {
+  const tens = bytes[at]! - ZERO;
+  const ones = bytes[at + 1]! - ZERO;
+  return tens >= 0 && ones >>> 0 <= 9 && 10 * tens + ones <= most ? 10 * tens + ones : NO_PAIR;
+}
+
+function isDigit(byte: number): boolean {
+  return (byte - ZERO) >>> 0 <= 9;
 }
 
 /** NaN for a day that a month may lack, on which engines differ. */
-export function dayNumber(year: number, month: number, day: number): number {
+function dayNumber(year: number, month: number, day: number): number {
   if (!(year >= 1 && month >= 1 && day >= 1)) return Number.NaN;
   if (day > (month === 2 ? 28 : 30 + ((month + (month >> 3)) & 1))) return Number.NaN;
   return epochDay(year, month, day);

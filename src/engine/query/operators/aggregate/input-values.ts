@@ -80,7 +80,7 @@ export function ranksMissing({ end }: MeasureNode, column: Column, rows: Int32Ar
 }
 
 /** What `BestValues` gets for a batch. */
-interface Rivals {
+export interface Rivals {
   readonly input: Column;
   /** Undefined if the order of the rows decides. */
   readonly keys?: Column;

@@ -7,46 +7,27 @@
  * batch.
  */
 
-import {
-  BATCH_ROWS_MAX,
-  type Batch,
-  type Column,
-  columnOfDecimals,
-  type NumberColumn,
-  rowRange,
-} from "../../../../api/batch.ts";
+import { type Batch, type Column, rowRange } from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { compiled } from "../../../../base/compiled.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { LIST, SLICE_ROWS, SLOTS, SLOTS_BYTES } from "../../../../kernels/row-lists.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
-import { asKeyColumn, columnOf, listOf, nearestOf, pickedColumns } from "../batches/columns.ts";
+import { columnOf, listOf, pickedColumns } from "../batches/columns.ts";
 import { ROW_BYTES_MAX, RowBytes } from "../batches/row-bytes.ts";
-import { keyParts, valueParts } from "../batches/row-parts.ts";
+import { valueParts } from "../batches/row-parts.ts";
 import { RecordCopier } from "../encoding/record-decoder.ts";
 import type { FlowTask, Push, Sink } from "../flow-task.ts";
 import { checkGroupKey, keyColumns } from "../groups/groups.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { inputGettersOf, inputsOf, keyLengthOf } from "./accumulators.ts";
-import { EncodedChoices, keyTypesOf } from "./encoded-choices.ts";
+import { BatchInputs, MeasureInput } from "./batch-inputs.ts";
+import { keyTypesOf } from "./encoded-choices.ts";
 import { GroupStates } from "./group-states.ts";
-import {
-  accumulatorTakes,
-  decimalsOf,
-  heldPair,
-  heldRecord,
-  heldValue,
-  mixedOf,
-  nullsAsMissing,
-  ranksMissing,
-  ranksOfScales,
-  rivalsOf,
-  truthsOf,
-  UNHELD,
-} from "./input-values.ts";
+import { heldPair, heldRecord, heldValue, UNHELD } from "./input-values.ts";
 import { AggregateSink } from "./partial-rows.ts";
-import { accumulates, type StateForm } from "./state-layout.ts";
+import { accumulates } from "./state-layout.ts";
 
 const HELD_BYTES_MAX = SLOTS_BYTES - ROW_BYTES_MAX;
 
@@ -105,10 +86,7 @@ class BatchedAggregate implements Sink {
   readonly #numbers: readonly (Float64Array | undefined)[];
   /** For each measure whose accumulator may get values that are no numbers. */
   readonly #others: readonly (unknown[] | undefined)[];
-  readonly #choices: readonly EncodedChoices[];
-  /** For each measure whose batches have had nulls. */
-  readonly #nullable: Float64Array[] = [];
-  readonly #scales: (number | undefined)[] = [];
+  readonly #inputs: readonly MeasureInput[];
 
   constructor(parts: Parts) {
     const { measures } = parts.operator;
@@ -123,7 +101,8 @@ class BatchedAggregate implements Sink {
         ? new Array(SLICE_ROWS).fill(undefined)
         : undefined,
     );
-    this.#choices = measures.map((it) => new EncodedChoices(it, parts.rows, parts.writer.encoder));
+    const shared = { bytes: parts.rows, states: parts.states, encoder: parts.writer.encoder };
+    this.#inputs = measures.map((it, index) => new MeasureInput(it, index, shared));
     this.push = this.#generated();
   }
 
@@ -231,73 +210,14 @@ class BatchedAggregate implements Sink {
     const groups = values && (grouping ? keyColumns(grouping, values) : []);
     if (groups === undefined) return false;
     this.#foldHeld();
-    const [addresses, others]: [(number | undefined)[], (Column | undefined)[]] = [[], []];
-    /** For the measures that take encoded values: what adds those of a slice. */
-    const adders: ((first: number, count: number) => void)[] = [];
-    const [forms, areMixed]: [StateForm[], boolean[]] = [[], []];
     const parts = groups.flatMap((it) => valueParts(it, batch.rows, writer.encoder));
-    const inputs = inputsOf(operator, values!, (a, b) => columnOf(listOf([a, b])));
+    const columns = inputsOf(operator, values!, (a, b) => columnOf(listOf([a, b])));
     const seesOrder = measures.some(({ kind }) => AGGREGATES[kind].isOrderSensitive);
     const keyTypes = seesOrder ? keyTypesOf(parts, batch.rows) : undefined;
-    let rowsMax = SLICE_ROWS;
+    const inputs = new BatchInputs(batch.rows, keyTypes);
     rows.enter(batch.rows);
-    for (const [index, { kind, by }] of measures.entries()) {
-      const { takes, keepsDecimals } = AGGREGATES[kind];
-      let column = inputs[index]!;
-      const mixed = kind === "sum" ? mixedOf(column, batch.rows, this.#scales[index]) : undefined;
-      this.#scales[index] = mixed?.scale;
-      if (mixed) column = columnOfDecimals(mixed.unscaled, mixed.scale);
-      else if (takes === "numbers" || takes === "keys")
-        column = nullsAsMissing(
-          column,
-          batch.rows,
-          () => (this.#nullable[index] ??= new Float64Array(BATCH_ROWS_MAX)),
-        );
-      const mayBeDecimal = keepsDecimals || takes === "numbers";
-      const decimals = mayBeDecimal ? decimalsOf(column, batch.rows) : undefined;
-      const exact = keepsDecimals ? decimals : undefined;
-      if (decimals && !exact) column = nearestOf(decimals, batch.rows);
-      else if (takes === "keys" && !keepsDecimals) column = asKeyColumn(column, batch.rows);
-      const isCondition = takes === "conditions" && by !== undefined;
-      const numbers = isCondition ? truthsOf(column, batch.rows) : (exact?.unscaled ?? column);
-      const needsAccumulator = ranksMissing(measures[index]!, column, batch.rows);
-      const choice = this.#choices[index]!.of(
-        column,
-        needsAccumulator ? undefined : keyTypes,
-        batch.rows,
-      );
-      const rivals =
-        choice || exact || needsAccumulator
-          ? undefined
-          : rivalsOf(measures[index]!, column, batch.rows);
-      const logged = states.logs[index]?.of(kind, column, writer.encoder);
-      if (logged) {
-        forms[index] = logged.kind;
-        rowsMax = Math.min(rowsMax, logged.rowsMax);
-        adders.push((first, count) => states.log(first, count, logged));
-      } else if (choice) {
-        forms[index] = "encoded";
-        adders.push((first, count) => states.choose(index, first, count, choice));
-      } else if (rivals) {
-        const listKey = rivals.type === "list" ? keyParts(rivals.keys!, batch.rows) : [];
-        const value = valueParts(rivals.input, batch.rows, writer.encoder);
-        const encoded = rows.plan([...value, ...listKey]);
-        const keys = listKey.length > 0 ? rows.plan(listKey) : rivals.keys;
-        if (encoded === undefined || (listKey.length > 0 && !keys)) return false;
-        forms[index] = `by ${rivals.type}`;
-        rowsMax = Math.min(rowsMax, encoded.rowsMax);
-        adders.push((first, count) => states.keepBest(index, first, count, encoded, keys));
-      } else if (numbers !== undefined && this.#kernelTakes(index, numbers)) {
-        forms[index] = exact?.scale;
-        addresses[index] = rows.placeRows(numbers.values);
-        const ranks = mixed ? rows.placeRows(ranksOfScales(mixed, batch.rows)) : 0;
-        if (addresses[index] === undefined || ranks === undefined) return false;
-        areMixed[index] = mixed !== undefined;
-        if (mixed) adders.push((first, count) => states.foldScales(index, first, count, ranks));
-      } else if (by === undefined) addresses[index] = 0;
-      else if (accumulatorTakes(measures[index]!, column)) others[index] = column;
-      else return false;
-    }
+    if (!this.#inputs.every((it, index) => it.addTo(inputs, columns[index]!))) return false;
+    const { forms, areMixed, addresses, others, adders, rowsMax } = inputs;
     const keys = states.codes.finder(parts);
     if (keys === undefined) return false;
     this.#parts.plain.finish();
@@ -310,13 +230,6 @@ class BatchedAggregate implements Sink {
       for (const add of adders) add(first, count);
     });
     return true;
-  }
-
-  #kernelTakes(index: number, column: Column): column is NumberColumn {
-    const { kernel, takes } = AGGREGATES[this.#parts.operator.measures[index]!.kind];
-    if (!kernel || (column.kind !== "number" && column.kind !== "date")) return false;
-    if (takes === "keys") return this.#parts.states.takes(index, column.kind);
-    return column.kind === "number";
   }
 
   #send(): void {

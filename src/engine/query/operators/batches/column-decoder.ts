@@ -56,6 +56,8 @@ interface Room {
 export class ColumnDecoder {
   /** For each index of `rows`, the place of the next value. The caller sets them after `begin`. */
   cursors: Int32Array;
+  /** Set if the items of a list have exceeded a batch since `begin`. */
+  isCrowded = false;
   /** Where they will be if a column turns out to have one kind. */
   #moved: Int32Array;
   readonly #rooms: Room[] = [];
@@ -79,6 +81,7 @@ export class ColumnDecoder {
     this.#reader.reset(bytes, 0, bytes.length);
     this.#rows = rows;
     this.#taken = 0;
+    this.isCrowded = false;
   }
 
   /** The column of the next value of each record. It is valid for as long as the bytes are. */
@@ -186,10 +189,12 @@ export class ColumnDecoder {
       places,
       inner.cursors,
     );
-    if (found === undefined) return undefined;
+    this.isCrowded ||= found === "crowded";
+    if (typeof found !== "object") return undefined;
     noteFastPath("decoded lists", rows.length);
     inner.begin(this.#reader.bytes, rowRange(0, found.count));
     const column = inner.read(found.decoders, false);
+    this.isCrowded ||= inner.isCrowded;
     return columnOfLists({ places, mayLack: found.mayLack, column });
   }
 

@@ -24,6 +24,7 @@ import {
 import { readWtf8 } from "../../../../api/codec/wtf8.ts";
 import { lacksLong, nearestLong, timeOfNanos, wordsOf } from "../../../../base/longs.ts";
 import type { NodeBuffer } from "../../../../base/platform-types.ts";
+import { columnOfLists, withItems } from "../../../../formats/rows/list-items.ts";
 import { type MakeRow, rowMaker } from "../../../../formats/rows/make-row.ts";
 import { allFieldsOf, asKeys, FIRST_SHAPES } from "../../../../formats/rows/record-shapes.ts";
 import { EXACT_POWERS } from "../../../../types/decimal.ts";
@@ -111,6 +112,17 @@ export function withNullsAt(values: Column, nulls: Column, rows: Int32Array): Co
   return { kind: "values", at, isPrimitive, isData: true, nonNull: values, items };
 }
 
+/** The same values, for what stores them: lists have their `items`, and nulls are set apart. */
+export function takenApart(given: Column, rows: Int32Array): Column {
+  const column = withItems(given, rows);
+  if (column.kind !== "values" || column.nonNull) return column;
+  const { items, at } = column;
+  if (items?.mayBeNull)
+    return { ...column, nonNull: columnOfLists({ ...items, mayBeNull: false }) };
+  const shapes = at.json && at.some?.present && at.some.areAll && at.some.shapes();
+  return shapes ? columnOfShapes(at.some!, shapes, at) : column;
+}
+
 /** The text that has this place; see `TextColumn`. */
 export function textAt(bytes: NodeBuffer, places: Int32Array, index: number): string | undefined {
   const start = places[2 * index]!;
@@ -180,7 +192,7 @@ export function asColumn(batch: Batch): Column {
   return plainColumns.get(batch.recordAt!) ?? { kind: "values", at: batch.recordAt! };
 }
 
-/** By the `recordAt` of a batch whose records are scalars, or may be missing. */
+/** By the `recordAt` of a batch whose records are scalars or lists, or may be missing. */
 const plainColumns = new WeakMap<object, Column>();
 
 const NO_FIELDS: InnerColumns = { names: [], columns: [] };
@@ -192,7 +204,8 @@ export function asBatch(column: Column, rows: Int32Array): Batch {
     return { names: some.names, columns: some.columns, rows, recordAt: (column as ValueColumn).at };
   const { names, columns, isList }: Fields = fields ?? NO_FIELDS;
   const recordAt = fields && !isList ? undefined : (row: number) => valueAt(column, row);
-  if (hasScalarKeys(column) || knownFieldsOf(column)?.present) plainColumns.set(recordAt!, column);
+  if (hasScalarKeys(column) || itemsOf(column) || knownFieldsOf(column)?.present)
+    plainColumns.set(recordAt!, column);
   return { names, columns, isList, rows, recordAt };
 }
 

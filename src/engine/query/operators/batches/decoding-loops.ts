@@ -39,7 +39,7 @@ export function findItems(
   rows: Int32Array,
   places: Int32Array,
   starts: Int32Array,
-): { count: number; mayLack: boolean; decoders: Decoders } | undefined {
+): { count: number; mayLack: boolean; decoders: Decoders } | "crowded" | undefined {
   const own: RecordDecoder[] | undefined = "shapes" in decoders ? undefined : [];
   let [count, mayLack] = [0, false];
   for (let i = 0; i < rows.length; i++) {
@@ -48,7 +48,7 @@ export function findItems(
     if (tag !== TAG.array && tag !== TAG.undefined) return undefined;
     reader.position = cursors[i]! + 1;
     const length = tag === TAG.array ? readNumber(reader) : -1;
-    if (count + length > starts.length) return undefined;
+    if (count + length > starts.length) return "crowded";
     const decoder = decoderAt(decoders, row);
     places[2 * row] = count;
     places[2 * row + 1] = length;
@@ -147,6 +147,8 @@ export function readShapes(
   const [codes, table] = [new Int32Array(rows.at(-1)! + 1), new ShapeTable()];
   const known = new Map<Shape, number>();
   let present: Int32Array | undefined;
+  let latest: Shape | undefined;
+  let code = 0;
   for (let i = 0; i < rows.length; i++) {
     const at = cursors[i]!;
     if (bytes[at] === TAG.undefined) {
@@ -157,7 +159,9 @@ export function readShapes(
     if (bytes[at]! < SHAPES || table.all.length > SHAPES_MAX) return undefined;
     const { shapes } = decoderAt(decoders, rows[i]!);
     const shape = shapes[((bytes[at]! - SHAPES) << 8) | bytes[at + 1]!]!;
-    codes[rows[i]!] = known.get(shape) ?? known.set(shape, table.add(shape)).get(shape)!;
+    if (shape !== latest) code = known.get(shape) ?? known.set(shape, table.add(shape)).get(shape)!;
+    latest = shape;
+    codes[rows[i]!] = code;
   }
   return { all: table.all, codes, present };
 }

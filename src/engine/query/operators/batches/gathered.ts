@@ -6,6 +6,7 @@ import {
   columnOfFlags,
   columnOfLongs,
   type InnerColumns,
+  type Items,
   longsOf,
   NO_COLUMN,
   type NumberColumn,
@@ -47,13 +48,16 @@ export function gathered(column: Column, from: Int32Array, buffers: Buffers = NE
       );
     if (flags !== undefined) return columnOfFlags(intsAt(flags, from, buffers));
     if (inner) return columnOf(gatheredFields(inner, from, buffers));
-    const [{ items }, some] = [column, someOf(column)];
+    const some = someOf(column);
     const at = Object.assign((i: number) => column.at(from[i]!), {
       some: some && gatheredSome(some, from, buffers),
     });
-    const lists = items && { ...items, places: pairsAt(items.places, from, buffers) };
+    const moved = (all: Items | undefined) =>
+      all && { ...all, places: pairsAt(all.places, from, buffers) };
+    const items = moved(column.items);
+    const findItems = column.findItems && ((areRead: boolean) => moved(column.findItems!(areRead)));
     const nonNull = column.nonNull && gathered(column.nonNull, from, buffers);
-    return { kind: "values", at, isPrimitive, isData: isData(column), items: lists, nonNull };
+    return { kind: "values", at, isPrimitive, isData: isData(column), items, findItems, nonNull };
   }
   if (column.kind === "text") {
     const { bytes, places, codes } = column;

@@ -32,7 +32,15 @@ import { cellEncoder } from "../encoding/cell-encoder.ts";
 import { LIST_KEY, objectKeyOf, writeKey, writeRecordKey, writeSortKey } from "../encoding/keys.ts";
 import type { RecordEncoder } from "../encoding/record-encoder.ts";
 import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
-import { asKeyColumn, columnNamed, fieldsOf, hasScalarKeys, innerOf, someOf } from "./columns.ts";
+import {
+  asKeyColumn,
+  columnNamed,
+  fieldsOf,
+  hasScalarKeys,
+  innerOf,
+  someOf,
+  takenApart,
+} from "./columns.ts";
 import { nullsIn, presentRows } from "./missing-rows.ts";
 import { FORM, type Form, type RowPart } from "./row-bytes.ts";
 
@@ -45,7 +53,8 @@ const GAPPY_FIELDS_MAX = 32;
 const DECIMAL_BYTES = 11;
 
 /** As this encoder would write the values of these rows. */
-export function valueParts(column: Column, rows: Int32Array, encoder: RecordEncoder): RowPart[] {
+export function valueParts(given: Column, rows: Int32Array, encoder: RecordEncoder): RowPart[] {
+  const column = takenApart(given, rows);
   if (column === NO_COLUMN) return [Uint8Array.of(TAG.undefined)];
   if (column.kind === "values" && column.decimals) return decimalParts(column.decimals, rows);
   if (column !== withoutNull(column))

@@ -11,6 +11,7 @@ import { childrenOf, has } from "../../expressions/walk.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
 import { narrowedTo } from "../batches/columns.ts";
 import { isOfRow, Layout, type Plans, type Slot, slotOf } from "./layout.ts";
+import { loopedLists } from "./looped-lists.ts";
 import { bind, type LoopHost, RowLoop, uncut } from "./row-loop.ts";
 import type { Bound } from "./writers/cell-writer.ts";
 import { ColumnWriter } from "./writers/column-writer.ts";
@@ -24,8 +25,9 @@ export function compiledFilter(e: Expression, host: LoopHost): ChangeBatch {
   const plans = plansByExpression.get(e) ?? [];
   plansByExpression.set(e, plans);
   const passed = new Int32Array(BATCH_ROWS_MAX);
+  const lists = loopedLists(e);
   return (batch, base) => {
-    const layout = new Layout(batch, uncut.has(e));
+    const layout = new Layout(batch, lists, uncut.has(e));
     const loops = layout.planIn(plans, (input) => loopsOf(e, input));
     let { rows } = batch;
     for (const loop of loops ?? []) {

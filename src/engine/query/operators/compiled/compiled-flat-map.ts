@@ -31,6 +31,7 @@ export function compiledFlatMap(
   if (!known.has(e)) known.set(e, flatMapParts(e));
   const parts = known.get(e);
   if (parts === undefined || (parts.gives === "listed" && !arePure)) return undefined;
+  if (parts.copies && !mayCopy) return undefined;
   const map = compiledMap(parts.e, host, { mayCopy, used, gives: parts.gives });
   if (parts.gives === "guarded") return map;
   return (batch, base) => {

@@ -17,9 +17,12 @@ import { type HeldResults, ResultColumn } from "../batches/result-column.ts";
 import { ResultDictionary } from "../batches/result-dictionary.ts";
 import { ReusingBudget } from "../vectors/store.ts";
 import { Layout, type Plans } from "./layout.ts";
+import { loopedLists } from "./looped-lists.ts";
 import { MapPlan, type Results } from "./map-plan.ts";
 import { fusedFilter } from "./rewrites/fused-filter.ts";
+import { withStoredSplits } from "./rewrites/split-lists.ts";
 import { bind, type LoopHost, uncut } from "./row-loop.ts";
+import { ResultParts } from "./runtime/result-parts.ts";
 import { ResultTexts } from "./runtime/result-texts.ts";
 import { ResultDecimals } from "./writers/decimal-writer.ts";
 import { ENCODINGS, type Encoding } from "./writers/encodings.ts";
@@ -27,6 +30,7 @@ import { ENCODINGS, type Encoding } from "./writers/encodings.ts";
 type Result =
   | Int32Array
   | Float64Array
+  | ResultParts
   | ResultTexts
   | ResultDictionary
   | ResultDecimals
@@ -64,10 +68,11 @@ export function compiledMap(e: Expression, host: LoopHost, options: MapOptions):
     if (!buffers.has(key)) buffers.set(key, resultFor(encoding, held));
     return buffers.get(key)!;
   };
-  const usedAsText = JSON.stringify(used);
+  const [usedAsText, lists] = [JSON.stringify(used), loopedLists(e)];
   const change: ChangeBatch = (batch, base) => {
     const layout = new Layout(
       batch,
+      lists,
       gives,
       mayCopy,
       varied.length,
@@ -76,7 +81,8 @@ export function compiledMap(e: Expression, host: LoopHost, options: MapOptions):
       ...(predicates ?? []),
     );
     const plan = layout.planIn(plans, (input) => {
-      const whole = predicates ? fusedFilter(e, predicates, input.type) : e;
+      const own = gives === "one" && !uncut.has(e) ? withStoredSplits(e) : e;
+      const whole = predicates ? fusedFilter(e, predicates, input.type) : own;
       const bound = whole && bind(whole, input, e);
       return bound && new MapPlan(bound, { mayCopy, gives, varied, used });
     });
@@ -160,11 +166,13 @@ export function filteringMap(
 
 function forgetRows(result: Result): void {
   if (result instanceof ResultColumn) result.begin();
+  else if (result instanceof ResultParts) result.count = 0;
   else if (result instanceof ResultTexts) result.to.position = 0;
 }
 
 function resultFor(encoding: Encoding, held: HeldResults): Result {
   if (encoding === "flags" || encoding === "integers") return new Int32Array(BATCH_ROWS_MAX);
+  if (encoding === "parts") return new ResultParts();
   if (encoding === "texts") return new ResultTexts();
   if (encoding === "decimals" || encoding === "fractions") return new ResultDecimals();
   if (encoding === "times") return new Float64Array(BATCH_ROWS_MAX);

@@ -3,7 +3,14 @@
  * one layout, and serves all batches that have it, in all tasks of a thread.
  */
 
-import { type Batch, type Column, itemsOf, type ValueColumn } from "../../../../api/batch.ts";
+import {
+  type Batch,
+  type Column,
+  EACH_ITEM,
+  itemsOf,
+  type ValueColumn,
+} from "../../../../api/batch.ts";
+import { withItems } from "../../../../formats/rows/list-items.ts";
 import type { Expression, ExpressionOf } from "../../expressions/expression.ts";
 import { withoutDefault } from "../../expressions/loops.ts";
 import {
@@ -19,6 +26,7 @@ import {
 } from "../../expressions/value-type.ts";
 import { childrenOf, has } from "../../expressions/walk.ts";
 import { asColumn, isData, knownFieldsOf, origins } from "../batches/columns.ts";
+import type { LoopedLists } from "./looped-lists.ts";
 
 export interface Slot {
   /** Its place among the flattened columns. */
@@ -72,9 +80,9 @@ export class Layout {
   readonly #signature: unknown[];
 
   /** `variant` has the primitives that also decide a plan. */
-  constructor(batch: Batch, ...variant: unknown[]) {
+  constructor(batch: Batch, lists?: LoopedLists, ...variant: unknown[]) {
     this.#signature = variant;
-    this.#add(asColumn(batch));
+    this.#add(asColumn(batch), batch.rows, lists);
   }
 
   /** What `make` has given for an equal layout. */
@@ -88,7 +96,8 @@ export class Layout {
     return plan;
   }
 
-  #add(column: Column): void {
+  #add(given: Column, rows: Int32Array, lists: LoopedLists | undefined): void {
+    const column = lists?.reads ? withItems(given, rows, lists.reads === "items") : given;
     const fields = knownFieldsOf(column);
     this.columns.push(column);
     const signature = this.#signature;
@@ -109,13 +118,13 @@ export class Layout {
     else if (column.kind === "text") signature.push(dictionaryOf(column));
     else if (column.kind !== "bigint") signature.push(column.mayLack);
     const inner = itemsOf(column)?.column ?? scalarsOf(column);
-    if (inner) this.#add(inner);
+    if (inner) this.#add(inner, rows, lists?.inner.get(EACH_ITEM));
     if (fields === undefined) return;
     const { names, columns } = fields;
     signature.push(columns.length, fields.isList === true);
     for (let i = 0; i < columns.length; i++) {
       signature.push(names[i]);
-      this.#add(columns[i]!);
+      this.#add(columns[i]!, rows, lists?.inner.get(names[i]!));
     }
   }
 

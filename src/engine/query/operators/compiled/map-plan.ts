@@ -99,6 +99,7 @@ export class MapPlan {
       // Whole records gain nothing from waiting in a column.
       if (
         this.#computed.includes(resultOf(value)) &&
+        this.encodings[0] !== "parts" &&
         !isPrimitive(bound.inference.types.get(value)!)
       )
         this.isPossible = false;
@@ -117,6 +118,8 @@ export class MapPlan {
     writer.line("kept++;");
     if (this.#mayHoldMuch) writer.line(`if (held.bytes > ${HELD_BYTES_MAX}) break;`);
     if (gives === "listed") writer.line(`if (passed.count > ${LISTED_MAX}) break;`);
+    for (const [at, it] of this.encodings.entries())
+      if (it === "parts") writer.line(`if (result${at}.count > ${LISTED_MAX}) break;`);
     const names = ["result", "out"].flatMap((stem) => this.encodings.map((_, at) => stem + at));
     this.loop = new RowLoop(writer, ["held", "passed", ...names]);
   }

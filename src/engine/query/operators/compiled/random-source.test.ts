@@ -378,6 +378,8 @@ test.each([
   "[[r.s, r.m, r.c].filter(Boolean).join(', '), [r.c, r.n ? 'n' : null].filter((it) => it).join('')]",
   "[[r.c, r.m].sort().join(), String(r.m).padStart(r.n % 4, '0'), r.n.toString(2).toUpperCase()]",
   "[r.s + new Date(r.n * 123456789).toISOString(), r.s + (r.m / -7).toFixed(r.n % 5), r.s + String(r.paid)]",
+  "[new Date('2024-03-1' + (r.n % 9) + ' 10:00:00' + r.s.slice(9)), r.is ? null : new Date('2024-03-01' + r.s)]",
+  "[new Date(('2024-03-10 0' + (r.n % 9) + ':30:00' + r.s.slice(9)).replace(' ', 'T')).getUTCHours()]",
   "new Tree(r).size()",
   "new Tree(r).depth()",
   "new Tree(r).push(...r.ns)",

@@ -24,6 +24,7 @@ import { withTimeStates } from "./rewrites/date-states.ts";
 import { fusedLoops } from "./rewrites/fused-loops.ts";
 import { withIgnoredNulls } from "./rewrites/ignored-nulls.ts";
 import { withIndexedSearches } from "./rewrites/indexed-searches.ts";
+import { withoutMappedSplits } from "./rewrites/split-lists.ts";
 import { BLAME, type Bound } from "./writers/cell-writer.ts";
 import type { ColumnWriter } from "./writers/column-writer.ts";
 
@@ -41,7 +42,8 @@ export const uncut: WeakSet<Expression> = new WeakSet();
  * `uncut`.
  */
 export function bind(given: Expression, input: Slot, key: Expression = given): Bound | undefined {
-  const simple = withoutChosenRecords(simplify(given, input.type, DATA), input.type);
+  const direct = withoutMappedSplits(simplify(given, input.type, DATA), input.type);
+  const simple = withoutChosenRecords(direct, input.type);
   const fused = fusedLoops(withIndexedSearches(withoutChosenOwners(simple, input)), input);
   const e = withIgnoredNulls(withIndices(withTimeStates(fused, input), input), input);
   const inference = infer(e, input.type, DATA);

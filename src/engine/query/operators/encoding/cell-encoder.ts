@@ -9,6 +9,7 @@ type EncodeCell = (to: ByteWriter, row: number) => void;
 
 /** No error with this place is shown. */
 const NO_SITE = {};
+const FLAG_TAGS = [TAG.false, TAG.true, TAG.undefined];
 
 /** The function throws if a value is unfit. */
 export function cellEncoder(column: Column, encoder: RecordEncoder): EncodeCell {
@@ -32,8 +33,9 @@ export function cellEncoder(column: Column, encoder: RecordEncoder): EncodeCell 
       to.writeBytes(bytes, places[at]!, places[at]! + length);
     };
   }
-  const { items, inner } =
-    column.kind === "values" ? column : { items: undefined, inner: undefined };
+  if (column.kind !== "values") return plainly;
+  const { items, inner, flags } = column;
+  if (flags !== undefined) return (to, row) => to.writeByte(FLAG_TAGS[flags[row]!]!);
   if (items !== undefined) {
     const [{ places }, item] = [items, cellEncoder(items.column, encoder)];
     return (to, row) => {

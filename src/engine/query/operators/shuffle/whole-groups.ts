@@ -8,6 +8,7 @@ import { code } from "../../../../kernels/generated/whole-groups.ts";
 import { WHOLE_GROUPS_SCRATCH } from "../../../../kernels/scratch.ts";
 import type { SlotMemory } from "../../../../kernels/slot-memory.ts";
 import type { BatchedMerge } from "../../../shuffle/merge/batched-merge.ts";
+import { PLACE_WORDS } from "../../../shuffle/record-batches.ts";
 import type { RecordDecoder } from "../encoding/record-decoder.ts";
 
 /** Records in the slot's memory, in which those of each group follow each other. */
@@ -18,6 +19,7 @@ interface Functions {
   readonly valueBytes: { readonly value: number };
 }
 
+const RECORDS_MIN = 64;
 /** Those of `assembly/whole-groups.ts`. */
 const LISTS = 3;
 
@@ -32,6 +34,7 @@ export class WholeGroups {
   readonly #merge: GroupedBatches;
   readonly #functions: Functions;
   readonly #decoders: readonly RecordDecoder[];
+  #recordsMax = BATCH_ROWS_USUAL;
   #hasOneDecoder: boolean | undefined;
 
   /** `decoders` has one for each map task by the time that a group is found. */
@@ -69,8 +72,14 @@ export class WholeGroups {
     this.count = Number(this.starts[1]! > 1);
   }
 
+  /** Called if the lists in the latest records had more items than a batch has rows. */
+  readonly takeFewer = (): void => {
+    this.#recordsMax = Math.max(RECORDS_MIN, this.starts[this.count]! >> 1);
+  };
+
   #find(recordsMax: number, groupsMax: number, headBytes: number): number {
-    const [first, end] = this.#merge.unread;
+    const [first, last] = this.#merge.unread;
+    const end = Math.min(last, first + PLACE_WORDS * this.#recordsMax);
     const lists = WHOLE_GROUPS_SCRATCH.offset;
     if (first < end)
       return this.#functions.find(4 * first, 4 * end, lists, recordsMax, groupsMax, headBytes);

@@ -68,7 +68,7 @@ export function firstRecords(count: number): ChannelReducer {
 
 export function firstRecordsInBatches(count: number): NonNullable<ChannelReducer["reduceBatch"]> {
   const columns = new ColumnDecoder();
-  return ({ count: groups, starts, values, bytes, decoderOf, decodersOf }) => {
+  return ({ count: groups, starts, values, bytes, decoderOf, decodersOf, takeFewer }) => {
     let rows = 0;
     for (let group = 0; group < groups; group++) {
       const end = Math.min(starts[group + 1]!, starts[group]! + count);
@@ -78,7 +78,9 @@ export function firstRecordsInBatches(count: number): NonNullable<ChannelReducer
     const decoder = decoderOf(records) ?? decodersOf(records);
     columns.begin(bytes, rowRange(0, rows));
     for (let row = 0; row < rows; row++) columns.cursors[row] = values[chosen[row]!]!;
-    return [asBatch(columns.read(decoder), rowRange(0, rows)), groups];
+    const column = columns.read(decoder);
+    if (columns.isCrowded) takeFewer();
+    return [asBatch(column, rowRange(0, rows)), groups];
   };
 }
 

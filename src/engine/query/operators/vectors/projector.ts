@@ -69,8 +69,15 @@ export class Projector {
     if ((fields ?? each) === undefined || column.kind !== "values" || column.isPrimitive)
       return column;
     if (column.decimals || column.longs) return column;
+    if (column.findItems && each) {
+      const findItems = (areRead: boolean) => {
+        const found = column.findItems!(areRead);
+        return found && { ...found, column: each.column(found.column) };
+      };
+      return { kind: "values", at: (row) => this.value(column.at(row)), isData: true, findItems };
+    }
     if (column.items && each) return each.#ofItems(column, column.items);
-    if (column.items && items === undefined) return column;
+    if ((column.items ?? column.findItems) && items === undefined) return column;
     if (column.inner === undefined) {
       const at = (row: number) => this.value(column.at(row));
       return (

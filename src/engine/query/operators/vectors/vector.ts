@@ -10,6 +10,7 @@
 import { type Column, NO_COLUMN, valueAt, withoutNull } from "../../../../api/batch.ts";
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { Decimal, EXACT_POWERS } from "../../../../types/decimal.ts";
+import { takenApart } from "../batches/columns.ts";
 import { nullsIn } from "../batches/missing-rows.ts";
 import { EncodedStore } from "./byte-stores.ts";
 import { FlagStore } from "./flag-store.ts";
@@ -117,7 +118,8 @@ export class Vector {
     this.budget.spend(VALUE_BYTES);
   }
 
-  append(given: Column, rows: Int32Array): void {
+  append(values: Column, rows: Int32Array): void {
+    const given = takenApart(values, rows);
     const isPlain = given === withoutNull(given) || this.#store instanceof NullStore;
     const column = isPlain || nullsIn(given, rows).includes(1) ? given : withoutNull(given);
     let refusing: Store | undefined;

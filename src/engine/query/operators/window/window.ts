@@ -5,41 +5,27 @@
  */
 
 import type { Column } from "../../../../api/batch.ts";
-import { type Batch, rowRange, withoutNull } from "../../../../api/batch.ts";
-import { MIB } from "../../../../base/limits.ts";
+import { withoutNull } from "../../../../api/batch.ts";
 import { show } from "../../../../base/wording/show.ts";
 import { FinalSharedFailure, isCausedByRecord } from "../../../task/record-failure.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { sentProjection } from "../../physical/projections.ts";
 import { accumulatorsOf } from "../aggregate/accumulators.ts";
 import { isValidInput } from "../aggregate/input-values.ts";
-import {
-  asBatch,
-  asColumn,
-  columnOf,
-  knownFieldsOf,
-  listOf,
-  pickedColumns,
-  scalarKindOf,
-} from "../batches/columns.ts";
-import { gathered } from "../batches/gathered.ts";
+import { asColumn, knownFieldsOf, pickedColumns, scalarKindOf } from "../batches/columns.ts";
 import { keyParts, valueParts } from "../batches/row-parts.ts";
 import { isPlainObject } from "../encoding/record-format.ts";
 import { type FlowTask, makerOf, refusedAt, type Sink } from "../flow-task.ts";
 import { keyColumns, writeGroupKey } from "../groups/groups.ts";
 import { BatchedSends } from "../shuffle/batched-sends.ts";
 import { type ChannelReducer, sendingSink } from "../shuffle/channel.ts";
-import { BLOCK_ROWS_MAX, MARK } from "../shuffle/encoded-rows.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { orderParts, writeOrders } from "../sort/sort.ts";
 import { Projector } from "../vectors/projector.ts";
-import { type Budget, ReusingBudget } from "../vectors/store.ts";
-import { Vector } from "../vectors/vector.ts";
-import { frameOf, sortingOf } from "./frames.ts";
+import { sortingOf } from "./frames.ts";
 import { GroupRows } from "./group-rows.ts";
-import { heldValues } from "./held-values.ts";
 import { positionOf } from "./positions.ts";
-import type { RowBlock } from "./row-block.ts";
+import { WindowResults } from "./window-results.ts";
 
 type Window = OperatorOf<"window">;
 
@@ -106,55 +92,11 @@ export function windowReducer(task: FlowTask, window: Window): ChannelReducer {
     *reduce(groups) {
       rows = new GroupRows(task, window, groups);
       try {
-        yield* resultsOf(task, window, rows);
+        yield* new WindowResults(task, window, rows).batches();
       } catch (error) {
         // Skipping it as one record would lose all rows that have been read.
         throw isCausedByRecord(error) ? new FinalSharedFailure(error) : error;
       }
     },
   };
-}
-
-/** The columns of a block's records go on as they are, beside those of their results. */
-function* resultsOf(task: FlowTask, window: Window, rows: GroupRows): Generator<Batch> {
-  const { measures } = window;
-  const frames = accumulatorsOf(task, window).map((it, index) =>
-    frameOf(window, index, heldValues(measures[index]!, task.spec.memoryBytes) ?? it, rows),
-  );
-  const totals = frames.filter(({ scan }) => scan !== undefined);
-  const scan = (position: number): void => {
-    for (let i = 0; i < totals.length; i++) totals[i]!.scan!(position);
-  };
-  /** Returns the next row of the block, once that has ended or the results are large. */
-  const fill = (
-    { start, count, marks }: RowBlock,
-    first: number,
-    to: Vector[],
-    budget: Budget,
-  ): number => {
-    let row = first;
-    for (; row < count && budget.bytes < MIB; row++) {
-      if (marks[row] === MARK.first) {
-        rows.open(start + row);
-        for (let i = 0; i < frames.length; i++) frames[i]!.start();
-        if (totals.length > 0) rows.scan(scan);
-      }
-      for (let i = 0; i < frames.length; i++)
-        frames[i]!.addResult(start + row - rows.start, to[i]!);
-    }
-    return row;
-  };
-  const names = measures.map(({ name }) => name);
-  for (let done = 0, block = rows.blockFrom(0); block; block = rows.blockFrom(done)) {
-    const [first, budget] = [done - block.start, new ReusingBudget(BLOCK_ROWS_MAX)];
-    const results = names.map(() => new Vector(budget));
-    const count = fill(block, first, results, budget) - first;
-    const records =
-      first === 0 ? block.records : gathered(block.records, rowRange(first, first + count));
-    const columns = results.map((it) => it.slice(0, count));
-    yield asBatch(columnOf(listOf([records, columnOf({ names, columns })])), rowRange(0, count));
-    budget.release();
-    done += count;
-    rows.dropBefore(Math.min(done - rows.start, ...frames.map(({ oldest }) => oldest)));
-  }
 }

@@ -26,6 +26,7 @@ import {
   sharedObjects,
   withChildren,
 } from "../../../expressions/walk.ts";
+import { mayCompareObjects } from "../writers/identities.ts";
 import { feed, streamOf } from "./fused-loops.ts";
 
 /** The code that stores a record is written for each place that makes one. */
@@ -39,17 +40,22 @@ export interface FlatMapParts {
    */
   readonly gives: "guarded" | "listed";
   readonly e: Expression;
+  /** Set if it may give copies of what is one object in the function. */
+  readonly copies: boolean;
 }
 
 /** Undefined for a function that must run as written. */
 export function flatMapParts(whole: Expression): FlatMapParts | undefined {
   // A part may be evaluated twice, which must not show in a counter or an object's identity.
-  if (has(whole, "count") || sharedObjects(whole).size > 0) return undefined;
+  const copies = sharedObjects(whole).size > 0;
+  if (has(whole, "count") || (copies && mayCompareObjects(whole))) return undefined;
   const e = listed(simplify(whole, DATA));
   const sites = sitesOf(e);
   if (sites.length === 0 || sites.length > SITES_MAX) return undefined;
   const test = sites.length === 1 ? testOf(e) : undefined;
-  return test ? { gives: "guarded", e: operator("&&", test, sites[0]!) } : { gives: "listed", e };
+  return test
+    ? { gives: "guarded", e: operator("&&", test, sites[0]!), copies }
+    : { gives: "listed", e, copies };
 }
 
 /** The records of a "listed" expression, in the order of the code. */

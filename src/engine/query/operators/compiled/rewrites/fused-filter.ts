@@ -5,7 +5,7 @@
 
 import { constant, type Expression } from "../../../expressions/expression.ts";
 import { mayNotEnd } from "../../../expressions/loops.ts";
-import { partOf } from "../../../expressions/tree.ts";
+import { loopsNeedSteps, partOf } from "../../../expressions/tree.ts";
 import type { ValueType } from "../../../expressions/value-type.ts";
 import {
   childrenOf,
@@ -29,7 +29,7 @@ export function fusedFilter(
   predicates: readonly Expression[],
   inputType: ValueType,
 ): Expression | undefined {
-  if (has(record, "count") || mayNotEnd(record)) return undefined;
+  if (has(record, "count") || mayNotEnd(record) || loopsNeedSteps(record)) return undefined;
   const conjuncts = predicates.flatMap(conjunctsOf).filter((it) => !holdsForObjects(it));
   const test = withOutcomes(record, (it) => testOf(it, conjuncts, inputType));
   const isSpared = (e: Expression) => /^(call|loop)$/.test(e.kind) && !nodesOf(test).includes(e);

@@ -15,14 +15,13 @@ import {
   exitOf,
   type Loop,
   loop,
-  nodesInBody,
   partsOf,
   type Turn,
   turnOf,
   variable,
   withoutDefault,
 } from "../../../expressions/loops.ts";
-import { childrenOf, has, nodesOf, transform } from "../../../expressions/walk.ts";
+import { childrenOf, has, nodesInBody, nodesOf, transform } from "../../../expressions/walk.ts";
 import { type Slot, slotOf } from "../layout.ts";
 
 /** A list that has `value` for each item of another one which passes `test`. */

@@ -10,8 +10,8 @@ import {
   resultOf,
   stepsOf,
 } from "../../../expressions/expression.ts";
-import { type Loop, loop, nodesInBody, partsOf, turnOf } from "../../../expressions/loops.ts";
-import { has, transform } from "../../../expressions/walk.ts";
+import { type Loop, loop, partsOf, turnOf } from "../../../expressions/loops.ts";
+import { has, nodesInBody, transform } from "../../../expressions/walk.ts";
 
 export function withIndexedSearches(root: Expression): Expression {
   return transform(root, (e) => {

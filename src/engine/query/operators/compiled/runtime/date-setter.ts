@@ -4,6 +4,7 @@ import { civilOf, DAY_MS, epochDay } from "../../../../../types/times.ts";
 import { WallClock, zoneOfGetter } from "./time-functions.ts";
 
 const PARTS = ["FullYear", "Month", "Date", "Hours", "Minutes", "Seconds", "Milliseconds"];
+const DATE = PARTS.indexOf("Date");
 /** Times beyond the years 200 to 9000, and unusual arguments, are left to a real date. */
 const [FIRST, LAST] = [Date.UTC(200, 0), Date.UTC(9000, 0)];
 
@@ -28,10 +29,22 @@ export class DateSetter {
   }
 
   after(time: number, a?: unknown, b?: unknown, c?: unknown, d?: unknown): number {
-    const quick = time > FIRST && time < LAST ? this.#quickly(time, a, b, c, d) : Number.NaN;
+    let quick = Number.NaN;
+    if (time > FIRST && time < LAST)
+      quick = this.#from === DATE ? this.#onDay(time, a) : this.#quickly(time, a, b, c, d);
     if (quick > FIRST && quick < LAST) return quick;
     this.#date.setTime(time);
     return this.#date[this.#name](...([a, b, c, d].slice(0, this.#count) as [number]));
+  }
+
+  /** For `setDate`, with which loops step through days. */
+  #onDay(time: number, date: unknown): number {
+    if (typeof date !== "number" || !(Math.abs(date) < 1e6)) return Number.NaN;
+    const clock = this.#clock;
+    const wall = clock ? clock.at(time) : time;
+    civilOf(Math.floor(wall / DAY_MS), this.#parts);
+    const set = wall + ((date | 0) - this.#parts[2]!) * DAY_MS;
+    return clock && set > FIRST && set < LAST ? clock.timeAt(set) : set;
   }
 
   #quickly(time: number, a: unknown, b: unknown, c: unknown, d: unknown): number {

@@ -3,11 +3,18 @@
  * well-formed, so bytes match exactly where strings do. A length of -1 stands for `undefined`.
  */
 
-import { writeWtf8 } from "../../../../../api/codec/wtf8.ts";
+import { isWellFormed, writeWtf8 } from "../../../../../api/codec/wtf8.ts";
 import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
 import { KeyTable } from "../../../../../base/bytes/key-table.ts";
+import type { Expression } from "../../../expressions/expression.ts";
 
 type Match = (bytes: Uint8Array, start: number, length: number) => boolean;
+
+/** Undefined unless it is a well-formed string. */
+export function bytesOfConstant(e: Expression): Uint8Array | undefined {
+  const text = e.kind === "constant" && e.value;
+  return typeof text === "string" && isWellFormed.call(text) ? Buffer.from(text) : undefined;
+}
 
 function isAt(bytes: Uint8Array, start: number, part: Uint8Array): boolean {
   for (let i = 0; i < part.length; i++) if (bytes[start + i] !== part[i]) return false;
@@ -28,7 +35,7 @@ export function searchFor(part: Uint8Array): Search {
   const skips = new Int32Array(256).fill(part.length);
   for (let i = 0; i < last; i++) skips[part[i]!] = last - i;
   return (bytes, start, end) => {
-    const near = Math.min(end, start + SEARCHED_BYTES_MAX);
+    const near = end - start <= 2 * SEARCHED_BYTES_MAX ? end : start + SEARCHED_BYTES_MAX;
     let at = start + last;
     if (last === 0) while (at < near && bytes[at] !== lastByte) at++;
     for (; at < near; at += skips[bytes[at]!]!)

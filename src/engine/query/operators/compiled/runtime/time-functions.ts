@@ -3,55 +3,17 @@
 import { zoneNamed } from "../../../../../types/time-zones.ts";
 import { DAY_MS } from "../../../../../types/times.ts";
 import type { Expression, ExpressionOf } from "../../../expressions/expression.ts";
-import { dayNumber, quickTime } from "../../../expressions/quick/parsers.ts";
+import { quickTime } from "../../../expressions/quick/parsers.ts";
 
 const TIME_MAX = 8.64e15;
 /** So many days are remembered, each in the place that its number gives. */
 const DAYS = 8192;
 
 /** That of `new Date(value)`. */
-export function timeOfValue(value: unknown): number {
-  if (typeof value === "string") return quickTime(value);
+export function timeOfValue(value: unknown, clock?: WallClock): number {
+  if (typeof value === "string") return quickTime(value, clock);
   if (typeof value !== "number") return new Date(value as string).getTime();
   return Math.abs(value) <= TIME_MAX ? Math.trunc(value) + 0 : Number.NaN;
-}
-
-const [PLUS, MINUS, POINT, ZERO, COLON, T, Z] = [43, 45, 46, 48, 58, 84, 90] as const;
-
-/** `Date.parse` of a day, or of a time with seconds and an offset, in ISO 8601. Otherwise NaN. */
-export function timeAt(bytes: Uint8Array, start: number, length: number): number {
-  if (length < 10 || bytes[start + 4] !== MINUS || bytes[start + 7] !== MINUS) return Number.NaN;
-  const year = 100 * pairAt(bytes, start, 99) + pairAt(bytes, start + 2, 99);
-  const day = dayNumber(year, pairAt(bytes, start + 5, 12), pairAt(bytes, start + 8, 31));
-  if (length === 10) return day * DAY_MS;
-  if (length < 20 || bytes[start + 10] !== T || bytes[start + 16] !== COLON) return Number.NaN;
-  const end = start + length;
-  const seconds = 60 * minutesAt(bytes, start + 11) + pairAt(bytes, start + 17, 59);
-  let at = start + 19;
-  let ms = 0;
-  if (bytes[at] === POINT && isDigit(bytes[at + 1]!))
-    for (let unit = 100; ++at < Math.min(end, start + 29) && isDigit(bytes[at]!); ) {
-      ms += unit * (bytes[at]! - ZERO);
-      unit = (unit / 10) | 0;
-    }
-  const time = day * DAY_MS + 1000 * seconds + ms;
-  if (at + 1 === end && bytes[at] === Z) return time;
-  if (at + 6 !== end || (bytes[at] !== PLUS && bytes[at] !== MINUS)) return Number.NaN;
-  return time + (bytes[at] === PLUS ? -60_000 : 60_000) * minutesAt(bytes, at + 1);
-}
-
-/** Those of `12:34`. */
-function minutesAt(bytes: Uint8Array, at: number): number {
-  return bytes[at + 2] === COLON ? 60 * pairAt(bytes, at, 23) + pairAt(bytes, at + 3, 59) : NaN;
-}
-
-function pairAt(bytes: Uint8Array, at: number, most: number): number {
-  const pair = 10 * (bytes[at]! - ZERO) + bytes[at + 1]! - ZERO;
-  return isDigit(bytes[at]!) && isDigit(bytes[at + 1]!) && pair <= most ? pair : Number.NaN;
-}
-
-function isDigit(byte: number): boolean {
-  return (byte - ZERO) >>> 0 <= 9;
 }
 
 /** Whether it is `new Date(value)`. */

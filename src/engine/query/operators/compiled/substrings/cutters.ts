@@ -14,6 +14,8 @@ type Stop = () => never;
 
 /** V8 finds a place that is further into a text faster. */
 export const NEAR_BYTES = 128;
+/** A longer text may have long parts, whose ends Node finds faster. */
+const WORDWISE_BYTES_MAX = 1024;
 /** A slow text costs what so many others save. */
 const SLOW_COST = 8;
 const DEBT_MAX = 2048 * SLOW_COST;
@@ -119,11 +121,14 @@ export abstract class Parts extends Cutter {
 export class PartsByText extends Parts {
   readonly #search: Search;
   readonly #separatorBytes: number;
+  /** Its first byte, four times. */
+  readonly #word: number;
 
   constructor(separator: string, countMax: number, stop: Stop) {
     super(countMax, stop);
     this.#search = searchFor(Buffer.from(separator));
     this.#separatorBytes = Buffer.byteLength(separator);
+    this.#word = Math.imul(Buffer.from(separator)[0]!, 0x01010101);
   }
 
   find(text: TextBytes, start: number, length: number): number {
@@ -131,11 +136,32 @@ export class PartsByText extends Parts {
     this.charge(!text.isAscii(start, start + Math.min(length, NEAR_BYTES / 4)));
     const { bytes } = text;
     const end = start + length;
+    if (this.#separatorBytes === 1 && length <= WORDWISE_BYTES_MAX && end + 4 <= bytes.length)
+      return this.#findByWords(text.view, start, end);
     for (let from = start, count = 0; ; ) {
       const found = this.#search(bytes, from, end);
       if (!this.note(count++, from, found < 0 ? end : found) || found < 0) return count;
       from = found + this.#separatorBytes;
     }
+  }
+
+  /** Compares four bytes at a time. */
+  #findByWords(view: DataView, start: number, end: number): number {
+    const separators = this.#word | 0;
+    let from = start;
+    let count = 0;
+    for (let at = start; at < end; at += 4) {
+      const word = view.getInt32(at, true) ^ separators;
+      let zeros = ~(((word & 0x7f7f7f7f) + 0x7f7f7f7f) | word | 0x7f7f7f7f);
+      for (; zeros !== 0; zeros &= zeros - 1) {
+        const found = at + ((31 - Math.clz32(zeros ^ (zeros - 1))) >> 3);
+        if (found >= end) break;
+        if (!this.note(count++, from, found)) return count;
+        from = found + 1;
+      }
+    }
+    this.note(count, from, end);
+    return count + 1;
   }
 }
 

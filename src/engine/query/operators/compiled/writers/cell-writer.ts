@@ -13,6 +13,7 @@ import { lacking } from "../../../../../formats/rows/record-shapes.ts";
 import { CodeWriter } from "../../../expressions/code-writer.ts";
 import type { Expression, ExpressionOf } from "../../../expressions/expression.ts";
 import type { Snapshot } from "../../../expressions/front-end/snapshot.ts";
+import { timeAt } from "../../../expressions/quick/parsers.ts";
 import { SELECTS } from "../../../expressions/standard.ts";
 import type { Inference } from "../../../expressions/typing.ts";
 import { ANY, isPrimitive, mayBeNull, type ValueType } from "../../../expressions/value-type.ts";
@@ -20,7 +21,7 @@ import { childrenOf } from "../../../expressions/walk.ts";
 import { knownFieldsOf, someOf } from "../../batches/columns.ts";
 import { indexAt, isOfRow, ownerOf, type Slot, slotOf } from "../layout.ts";
 import { DateSetter } from "../runtime/date-setter.ts";
-import { isDateOfValue, timeAt, timeOfValue, WallClock } from "../runtime/time-functions.ts";
+import { isDateOfValue, LOCAL_ZONE, timeOfValue, WallClock } from "../runtime/time-functions.ts";
 import { partsOfWholes } from "./identities.ts";
 
 /** An expression that is simplified and typed for a layout. */
@@ -260,7 +261,9 @@ export class CellWriter extends CodeWriter {
     const [given] = e.args as [Expression];
     if (this.hasTime(given)) return this.time(given);
     if (this.slot(given)?.kind === "text") return this.timeOfText(given);
-    return this.shared(`${this.constant(timeOfValue)}(${this.value(given)})`);
+    return this.shared(
+      `${this.constant(timeOfValue)}(${this.value(given)}, ${this.clockOf(LOCAL_ZONE)})`,
+    );
   }
 
   /** The clock is read once for each batch. */
@@ -287,15 +290,26 @@ export class CellWriter extends CodeWriter {
 
   /** `Date.parse` of a column's text. */
   protected timeOfText(e: Expression): string {
-    const time = this.shared(`${this.constant(timeAt)}(${this.bytes(e)})`);
+    const clock = this.clockOf(LOCAL_ZONE);
+    const time = this.shared(`${this.constant(timeAt)}(${this.bytes(e)}, ${clock})`);
     const other = `${this.isMissing(e)} ? NaN : Date.parse(${this.at(e)})`;
     return this.shared(`${time} === ${time} ? ${time} : ${other}`);
   }
 
+  protected dateOfText(e: Expression): string | undefined {
+    // `new Date(null)` is valid.
+    if (mayBeNull(this.type(e))) return undefined;
+    return this.variable(`new Date(${this.timeOfText(e)})`);
+  }
+
   protected wallTime(e: Expression, zone: string | undefined): string {
     if (zone === undefined || zone === "UTC") return this.time(e);
+    return this.shared(`${this.clockOf(zone)}.at(${this.time(e)})`);
+  }
+
+  protected clockOf(zone: string): string {
     if (!this.#clocks.has(zone)) this.#clocks.set(zone, new WallClock(zone));
-    return this.shared(`${this.constant(this.#clocks.get(zone))}.at(${this.time(e)})`);
+    return this.constant(this.#clocks.get(zone));
   }
 }
 

@@ -4,7 +4,6 @@
  * throws too, but any value.
  */
 
-import { Buffer } from "node:buffer";
 import type { TextColumn } from "../../../../../api/batch.ts";
 import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
 import { requiredTexts } from "../../../../../formats/text/lines/required-texts.ts";
@@ -18,12 +17,14 @@ import {
 } from "../../../expressions/expression.ts";
 import { fixedNumber } from "../../../expressions/quick/fixed-string.ts";
 import { quickInteger } from "../../../expressions/quick/parsers.ts";
+import { keptValues } from "../../../expressions/tree.ts";
 import { isPrimitive, mayBeNull, NUMBER, type ValueType } from "../../../expressions/value-type.ts";
 import { childrenOf, isMissing, nodesOf, sharedObjects } from "../../../expressions/walk.ts";
 import { isAbsent } from "../layout.ts";
 import { isChosenRecord } from "../rewrites/chosen-records.ts";
 import { splitOf, splitPart } from "../runtime/split-part.ts";
 import {
+  bytesOfConstant,
   compareTexts,
   decimalAt,
   MATCHES,
@@ -43,10 +44,13 @@ export class ColumnWriter extends DecimalWriter {
   /** For each, `counts` has the number of calls, and the sum. */
   readonly counters: string[] = [];
   readonly #sharedObjects: ReadonlySet<Expression>;
+  /** What a step must evaluate even if it cannot fail. */
+  readonly #kept: ReadonlySet<Expression>;
 
   constructor(bound: Bound) {
     super(bound);
     this.#sharedObjects = sharedObjects(bound.e);
+    this.#kept = keptValues(bound.e, bound.inference.types);
   }
 
   /** A new date that follows from a day, such as the first of its month, is made once a day. */
@@ -83,8 +87,7 @@ export class ColumnWriter extends DecimalWriter {
   override step(e: Expression): void {
     if (this.slot(e)) this.isOrphan(e);
     else if (this.hasTime(e) && !this.#sharedObjects.has(e)) this.time(e);
-    else if (isChosenRecord(e) && !nodesOf(e).some((it) => this.#sharedObjects.has(it)))
-      this.check(e);
+    else if (isChosenRecord(e) && !nodesOf(e).some((it) => this.#kept.has(it))) this.check(e);
     else if ((e.kind === "array" || e.kind === "object") && !this.#sharedObjects.has(e))
       for (const each of childrenOf(e)) this.step(each);
     else if (!this.stepDecimal(e)) this.value(e);
@@ -299,6 +302,7 @@ export class ColumnWriter extends DecimalWriter {
   #ofText(name: string, e: Expression, values: readonly unknown[]): string | undefined {
     const [first] = values;
     if (name === "Date.parse") return this.timeOfText(e);
+    if (name === "new Date" && values.length === 0) return this.dateOfText(e);
     if (/^(Number|parseFloat|parseInt)$/.test(name) && (first === undefined || first === 10)) {
       const number = this.shared(`${this.constant(decimalAt)}(${this.bytes(e)})`);
       const text = `${this.isMissing(e)} ? undefined : ${this.at(e)}`;
@@ -334,11 +338,6 @@ export class ColumnWriter extends DecimalWriter {
       `(${Array.from(all, (it) => this.value(operator("===", e, constant(it)))).join(" | ")}) > 0`,
     );
   }
-}
-
-function bytesOfConstant(e: Expression): Uint8Array | undefined {
-  const text = e.kind === "constant" && e.value;
-  return typeof text === "string" && isWellFormed.call(text) ? Buffer.from(text) : undefined;
 }
 
 /** The number and the digits of `Number(number.toFixed(digits))`, and of its other spellings. */

@@ -9,6 +9,7 @@ import {
 } from "../../../../../api/batch.ts";
 import { noteFastPath } from "../../../../../base/fast-paths.ts";
 import type { Expression } from "../../../expressions/expression.ts";
+import type { Loop } from "../../../expressions/loops.ts";
 import { DATA, type ValueType } from "../../../expressions/value-type.ts";
 import { has } from "../../../expressions/walk.ts";
 import { withNullsAt } from "../../batches/columns.ts";
@@ -21,6 +22,7 @@ export const ENCODINGS = [
   "flags",
   "times",
   "texts",
+  "parts",
   "dictionary",
   "labels",
   "decimals",
@@ -41,6 +43,7 @@ export function encodingOf(
 ): Encoding {
   if (type.kind === "boolean" && !type.isNullable) return "flags";
   if (type.kind === "date" && writer.isTime(e)) return "times";
+  if (writer.givesParts(e)) return "parts";
   const areDecimals = () =>
     (mayCopy || writer.scaleOf(e) !== undefined) && chosenDecimalsOf(writer, e) !== undefined;
   if (misses === 0 && areDecimals()) return "decimals";
@@ -116,6 +119,7 @@ function store(writer: ResultWriter, e: Expression, encoding: Encoding, at: numb
   const [result, out, { place }] = [`result${at}`, `out${at}`, writer];
   if (encoding === "times") return writer.storeTime(e, out);
   if (encoding === "texts") return writer.storeText(e, result, out);
+  if (encoding === "parts") return writer.storeParts(e as Loop, result, out);
   if (encoding === "labels") return writer.storeLabels(e, result, out);
   if (encoding === "dictionary") return writer.storeCode(e, result, out);
   const value = writer.value(e);

@@ -9,6 +9,7 @@ import { type Turns, UNFIT } from "../../../expressions/code-writer.ts";
 import type { Expression, ExpressionOf } from "../../../expressions/expression.ts";
 import {
   isEndless,
+  isLengthOfLoop,
   type Loop,
   lengthOf,
   mayNotEnd,
@@ -45,7 +46,7 @@ export class ItemWriter extends CellWriter {
   protected override isCostly(e: Expression): boolean {
     const owner = e.kind === "field" && e.name === "length" ? e.of : e;
     if (/^(text|primitives)$/.test(this.slot(owner)?.kind ?? "")) return true;
-    return e.kind === "call" && isPrimitive(this.type(e));
+    return (/^(call|loop)$/.test(e.kind) && isPrimitive(this.type(e))) || isLengthOfLoop(e);
   }
 
   protected override row(e: Expression): string {

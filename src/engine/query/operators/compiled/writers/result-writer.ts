@@ -4,8 +4,9 @@
  */
 
 import { constant, type Expression, operator } from "../../../expressions/expression.ts";
+import { type Loop, partsOf } from "../../../expressions/loops.ts";
 import { isPrimitive } from "../../../expressions/value-type.ts";
-import { childrenOf, nodesOf } from "../../../expressions/walk.ts";
+import { childrenOf, has, nodesOf } from "../../../expressions/walk.ts";
 import { NOTED_PERIODS, PARTS_MAX } from "../../batches/result-dictionary.ts";
 import { isBySite } from "./spelt-records.ts";
 import { filteredBy, TextWriter } from "./text-writer.ts";
@@ -16,6 +17,28 @@ const TESTS_MAX = 12;
 export class ResultWriter extends TextWriter {
   /** The outcomes that `storeCode` has written. */
   #codedOutcomes = 0;
+
+  /** Whether it is a list of substrings, as `text.split(",").map((it) => it.trim())` is. */
+  givesParts(e: Expression): boolean {
+    if (e.kind !== "loop" || !/^(map|filter)$/.test(e.name) || has(e, "count")) return false;
+    return (
+      this.isCut(resultItemOf(e)) &&
+      this.isCut(e.args[0]!) &&
+      this.slot(resultItemOf(e))!.kind === "text"
+    );
+  }
+
+  /** `parts` names a `ResultParts`, and `out` its places. */
+  storeParts(e: Loop, parts: string, out: string): void {
+    const [part, turns, first] = [resultItemOf(e), this.turns(e), this.variable(`${parts}.count`)];
+    this.lasting.push(`${parts}.text = ${this.textBytes(part)};`);
+    this.repeat(e, turns, () => {
+      if (e.name === "filter") this.line(`if (!${this.truth(partsOf(e).body)}) continue;`);
+      this.line(`${parts}.add(${this.start(part)}, ${this.length(part)});`);
+    });
+    this.line(`${out}[2 * ${this.place}] = ${first};`);
+    this.line(`${out}[2 * ${this.place} + 1] = ${parts}.count - ${first};`);
+  }
 
   /** Stores the code of a text in `dictionary`. Each outcome has places of its own there. */
   storeCode(whole: Expression, dictionary: string, out: string): void {
@@ -143,6 +166,11 @@ export class ResultWriter extends TextWriter {
     );
     this.line(`${out}[${this.place}] = ${code};`);
   }
+}
+
+/** An item of the list that a `map` or a `filter` gives. */
+function resultItemOf(e: Loop): Expression {
+  return e.name === "map" ? partsOf(e).body : partsOf(e).item;
 }
 
 /** Whether it spells out its arguments, so that few results stem from few of these. */

@@ -5,15 +5,21 @@ import { viewOf } from "../../../../../base/bytes/byte-views.ts";
 import { noteFastPath } from "../../../../../base/fast-paths.ts";
 import type { Expression, ExpressionOf } from "../../../expressions/expression.ts";
 import { partsOf } from "../../../expressions/loops.ts";
+import { timeAt } from "../../../expressions/quick/parsers.ts";
 import { isPrimitive } from "../../../expressions/value-type.ts";
-import { childrenOf, isConstant } from "../../../expressions/walk.ts";
+import { childrenOf, has, isConstant } from "../../../expressions/walk.ts";
 import { Replacer } from "../runtime/replacer.ts";
+import { ResultTexts } from "../runtime/result-texts.ts";
+import { isDateOfValue, LOCAL_ZONE } from "../runtime/time-functions.ts";
 import { OutcomeWriter } from "./outcome-writer.ts";
 
 /** A missing value stays missing, a template spells it out, `join` omits it, or a call fails. */
 type Role = "result" | "part" | "item" | "receiver";
 
 type Names = Readonly<Record<"texts" | "isMissing", string>>;
+
+/** After so many times in another spelling, the next few hundred are made as strings. */
+const MISSED_TIMES_MAX = 8;
 
 export class TextWriter extends OutcomeWriter {
   /** Whether `storeText` spares a string for each row. */
@@ -116,6 +122,34 @@ export class TextWriter extends OutcomeWriter {
       `${out}[2 * ${this.place}] = ${start}; ${out}[2 * ${this.place} + 1] = ${isMissing} ? -1 : ${length};`,
     );
     this.line(`held.bytes += ${length};`);
+  }
+
+  /** Such as that of `new Date(day + "T" + clock)`, which is read from bytes. */
+  protected override time(e: Expression): string {
+    const text = isDateOfValue(e) && !this.hasMemo(e) && !has(e, "count") ? e.args[0]! : undefined;
+    const isBuilt = text && !this.isCut(text) && (this.isJoined(text) || this.#isEdit(text));
+    if (!isBuilt || !this.bound.stopCutting) return super.time(e);
+    return this.once(childrenOf(e), () => {
+      const [texts, misses, time] = [
+        this.constant(new ResultTexts()),
+        this.newName(),
+        this.variable("NaN"),
+      ];
+      this.lasting.push(`let ${misses} = 0;`);
+      this.block(`if (${misses} < ${MISSED_TIMES_MAX})`, this.newName(), () => {
+        const nulls = this.nulls;
+        this.nulls = undefined;
+        this.line(`${texts}.to.position = 0;`);
+        this.#append(text, "part", { texts, isMissing: "" });
+        this.nulls = nulls;
+        const bytes = `${texts}.to.bytes, 0, ${texts}.to.position`;
+        this.line(`${time} = ${this.constant(timeAt)}(${bytes}, ${this.clockOf(LOCAL_ZONE)});`);
+      });
+      this.block(`if (${time} !== ${time})`, this.newName(), () =>
+        this.line(`${misses}++; ${time} = ${super.time(e)};`),
+      );
+      return time;
+    });
   }
 
   #appendList(list: Expression, separator: Expression, names: Names): void {

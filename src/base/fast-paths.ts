@@ -81,6 +81,7 @@ export type FastPath =
   | "stored parts"
   | "matched bytes"
   | "substrings"
+  | "templated cells"
   | "tied rows"
   | "unused fields"
   | "parsed texts"

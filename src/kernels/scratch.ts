@@ -40,6 +40,8 @@ export const SEARCH_SCRATCH: Scratch = area(256);
 export const CSV_SCRATCH: Scratch = area(320);
 /** The columns of a batch of CSV. */
 export const CSV_COLUMNS_SCRATCH: Scratch = area(1536);
+/** The templates of its cells. */
+export const CELL_TEMPLATES_SCRATCH: Scratch = area(128);
 /** The places of a batch of lines. */
 export const LINE_PLACES_SCRATCH: Scratch = area(64);
 /** The texts of a column, while they are decoded. */

@@ -8,17 +8,28 @@ const instant = fc.oneof(
   fc.constantFrom("1970-01-01", "2024-02-29", "2000-02-29").map((it) => new Date(it)),
 );
 const fraction = fc.oneof(fc.stringMatching(/^(\.\d{1,6}0{0,3})?$/), fc.constant(".123456789"));
-const zone = fc.constantFrom("", "", "Z", "+00", "-08", "+0530", "+02:00", "-23:59");
+const zone = fc.constantFrom(
+  "",
+  "",
+  "Z",
+  "+00",
+  "-08",
+  "+0530",
+  "+02:00",
+  "-23:59",
+  " UTC",
+  " -0100",
+);
 
 /** Timestamps as databases and the libraries of Python, Go and .NET write them. */
 export const timeText = fc.oneof(
   {
     weight: 9,
     arbitrary: fc
-      .tuple(instant, fc.constantFrom("T", " "), fraction, zone)
+      .tuple(instant, fc.constantFrom(19, 19, 19, 16), fc.constantFrom("T", " "), fraction, zone)
       .map(
-        ([date, sign, ...rest]) =>
-          date.toISOString().slice(0, 19).replace("T", sign) + rest.join(""),
+        ([date, length, sign, ...rest]) =>
+          date.toISOString().slice(0, length).replace("T", sign) + rest.join(""),
       ),
   },
   fc.constantFrom(

@@ -10,6 +10,7 @@ import {
   BATCH_ROWS_MAX,
   type Column,
   columnOfBigints,
+  columnOfLongs,
   type Items,
   type JsonValues,
   type LookedAt,
@@ -25,7 +26,6 @@ import type { TypeName } from "../../types/type-names.ts";
 import { textColumn } from "../rows/column-texts.ts";
 import { exactColumn, plainKindOf } from "../rows/exact-columns.ts";
 import { type MakeRow, rowMaker } from "../rows/make-row.ts";
-import { plainNumber } from "../rows/plain-cells.ts";
 import { asKeys, FIRST_SHAPES } from "../rows/record-shapes.ts";
 import { type CellRange, cellsAt, flagsIn, objectsIn } from "./cell-range.ts";
 import { CellShapes } from "./cell-shapes.ts";
@@ -47,10 +47,18 @@ import {
   TRUE,
 } from "./json-cells.ts";
 import { NestedValues } from "./nested-values.ts";
+import { numeralsOf, readNumerals } from "./numerals.ts";
 import { SeenNames } from "./seen-names.ts";
 
 type Functions = Record<
-  "countKnown" | "hasLongNumber" | "kindsOf" | "toNumbers" | "toBigints" | "toPlaces" | "toTimes",
+  | "countKnown"
+  | "hasLongNumber"
+  | "kindsOf"
+  | "toNumbers"
+  | "toBigints"
+  | "toNanos"
+  | "toPlaces"
+  | "toTimes",
   (...numbers: number[]) => number
 >;
 
@@ -62,7 +70,6 @@ interface InnerNames {
   readonly shapes: CellShapes;
 }
 
-const [MINUS, POINT, ZERO, NINE, LETTER_E] = [0x2d, 0x2e, 0x30, 0x39, 0x65];
 const SAMPLED_ITEMS = 8;
 const MISSING = (1 << ABSENT) | (1 << NULL);
 
@@ -136,38 +143,16 @@ export class LineColumns {
     const areRead =
       kind === "date"
         ? this.#functions.toTimes(first, stride, rows, at) === 1
-        : this.#readNumerals(range, values);
+        : readNumerals(this.#cells, range, values);
     const plain = { kind, values, mayLack: kinds !== 1 << TEXT };
-    return areRead ? exactColumn(plain, type) : undefined;
+    if (areRead) return exactColumn(plain, type);
+    const hasNanos = type === "date" || type.startsWith("timestamp(ns");
+    if (!hasNanos || this.#functions.toNanos(first, stride, rows, at) !== 1) return undefined;
+    return columnOfLongs("date", new BigInt64Array(values.buffer, at, rows));
   }
 
-  /** As `valuesOf`, with numbers as strings. A list, or a number of another form, is null. */
   numeralsOf(range: CellRange, areWhole: boolean): JsonValues {
-    const [{ all, bytes }, values] = [this.#cells, this.valuesOf(range)];
-    return (row) => {
-      const word = (range.first + row * range.stride) >> 2;
-      if (all[word] !== NUMBER && all[word] !== OTHER) return values(row);
-      const start = all[word + 1]!;
-      let end = start + 1;
-      while (bytes[end]! >= (areWhole ? ZERO : POINT) && bytes[end]! <= NINE) end++;
-      const goesOn = bytes[end] === POINT || (bytes[end]! | 0x20) === LETTER_E;
-      if (bytes[start]! > NINE || goesOn) return null;
-      return bytes.toString("latin1", start, end);
-    };
-  }
-
-  /** Reads strings such as `"12.50"`. */
-  #readNumerals({ first, stride }: CellRange, values: Float64Array): boolean {
-    const { all, bytes } = this.#cells;
-    values.fill(Number.NaN);
-    for (let row = 0, word = first >> 2; row < values.length; row++, word += stride >> 2) {
-      if (all[word] !== TEXT) continue;
-      values[row] = plainNumber(bytes, all[word + 1]! + 1, all[word + 2]! - 1, POINT);
-      if (Number.isNaN(values[row])) return false;
-      // A float keeps the sign of a zero, which `plainNumber` drops.
-      if (values[row] === 0 && bytes[all[word + 1]! + 1] === MINUS) return false;
-    }
-    return true;
+    return numeralsOf(this.#cells, range, this.valuesOf(range), areWhole);
   }
 
   #kindsOf({ first, stride, rows }: CellRange): number {

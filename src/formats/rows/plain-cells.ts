@@ -118,7 +118,7 @@ function twelveHourClockIn(bytes: Uint8Array, start: number, end: number): numbe
   return isTime ? (ms % (12 * HOUR_MS)) + (isAfternoon ? 12 * HOUR_MS : 0) : Number.NaN;
 }
 
-function isDigit(byte: number | undefined): boolean {
+export function isDigit(byte: number | undefined): boolean {
   return byte! >= ZERO && byte! <= NINE;
 }
 

@@ -85,13 +85,19 @@ export function findTexts(
   const stop = places + (count << 3);
   const firstOdd = odd;
   for (let at = places; at < stop; at += 8, ends += stride, nexts += stride) {
-    const from = block + start;
-    const length = (load<u32>(ends) - start) as i32;
+    let from = block + start;
+    let length = (load<u32>(ends) - start) as i32;
     start = load<u32>(nexts) + skip;
     store<u32>(at, from);
     store<i32>(at, length, 4);
-    const first = load<u8>(from) as i32;
+    let first = load<u8>(from) as i32;
     if ((length as u32) > (load<i8>(marks + first) as i32 as u32)) continue;
+    // The blank in `"a", "b"` is no part of a text.
+    if (first === (BLANK as i32) && length > 3 && (load<u8>(from, 1) as i32) === quote) {
+      first = quote;
+      from++;
+      length--;
+    }
     if (
       empty === IS_TEXT &&
       (length === 0 || (length === 2 && (load<u16>(from) as i32) === quote * 257))

@@ -6,7 +6,7 @@
 import { integerIn, NO_INTEGER } from "./parts/decimal";
 import { ESCAPED, NUMBER, OTHER, TEXT } from "./parts/json-cells";
 import { BACKSLASH, LETTER_U, plainEnd } from "./parts/json-values";
-import { timeIn } from "./parts/time";
+import { nanosIn, timeIn } from "./parts/time";
 
 /** In a mask of kinds, asks for integers: safe ones as numbers, and others of 64 bits. */
 const WHOLE: u32 = 1 << 16;
@@ -58,9 +58,21 @@ export function toTimes(cells: usize, stride: usize, rows: u32, values: usize): 
   for (const stop = cells + rows * stride; cells < stop; cells += stride, values += 8) {
     const start = load<u32>(cells, 4) + 1;
     const isText = load<u32>(cells) === TEXT;
-    const time = isText ? timeIn(start, load<u32>(cells, 8) - 1 - start) : NaN;
+    const time = isText ? timeIn(start, load<u32>(cells, 8) - 1 - start, true) : NaN;
     if (isText && Number.isNaN(time)) return false;
     store<f64>(values, time);
+  }
+  return true;
+}
+
+/** The same with `nanosIn`. */
+export function toNanos(cells: usize, stride: usize, rows: u32, values: usize): bool {
+  for (const stop = cells + rows * stride; cells < stop; cells += stride, values += 8) {
+    const start = load<u32>(cells, 4) + 1;
+    const isText = load<u32>(cells) === TEXT;
+    const nanos = isText ? nanosIn(start, load<u32>(cells, 8) - 1 - start) : NO_INTEGER;
+    if (nanos === -1) return false;
+    store<i64>(values, nanos);
   }
   return true;
 }

@@ -13,6 +13,7 @@ const SIGN = "(?:US|CA?|AU?|NZ?|HK|NT|MX|R|S)?\\p{Sc}";
 const WORD = "(?:Euro|zł|Kč|Ft|kr|руб|р|грн|лв|lei|TL|Rs|Rp|RM|SFr|Fr|円|元|원)\\.?";
 const CODE = "[A-Z]{3}";
 const CURRENCY = new RegExp(`(?<!\\p{L})(?:${SIGN}|${WORD}|${CODE})(?!\\p{L})`, "gu");
+const WHOLE_CODE = new RegExp(`^${CODE}$`);
 let codes: ReadonlySet<string> | undefined;
 
 export interface Amount {
@@ -27,11 +28,12 @@ export interface Amount {
 export function amountIn(text: string): Amount | undefined {
   // Most cells are bare numbers, and the search takes a fifth of the time to detect a layout.
   if (/^[-\d.,]*$/.test(text)) return undefined;
-  const [found, other] = text.matchAll(CURRENCY);
-  if (found === undefined || other !== undefined) return undefined;
+  CURRENCY.lastIndex = 0;
+  const found = CURRENCY.exec(text);
+  if (found === null || CURRENCY.test(text)) return undefined;
   const [sign] = found;
   codes ??= new Set(Intl.supportedValuesOf("currency"));
-  if (new RegExp(`^${CODE}$`).test(sign) && !codes.has(sign)) return undefined;
+  if (WHOLE_CODE.test(sign) && !codes.has(sign)) return undefined;
   const before = text.slice(0, found.index).trimEnd();
   const after = text.slice(found.index + sign.length).trimStart();
   // `5€50` has its fraction after the sign, and is not read as an amount.

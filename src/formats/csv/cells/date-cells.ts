@@ -79,6 +79,8 @@ export function timeOf(
   const trimmed = text.trim();
   const day = dayOf(trimmed, order);
   if (typeof day === "string") return day;
+  const midnight = midnightOf(day);
+  if (typeof midnight === "string") return midnight;
   const time = TIME.exec(trimmed.slice(day.length));
   if (time === null) return "is no date";
   const [, hour = "0", minute = "0", second = "0", fraction = "", amOrPm, zone] = time;
@@ -91,10 +93,49 @@ export function timeOf(
   const isTime = Number(minute) < 60 && Number(second) <= 60 && hours <= 24;
   if (!isTime) return "is no date";
   const ms = Number(fraction.slice(0, 3).padEnd(3, "0"));
-  const clockMs = day.ms + ((hours * 60 + Number(minute)) * 60 + Number(second)) * 1000 + ms;
+  const clockMs = midnight + ((hours * 60 + Number(minute)) * 60 + Number(second)) * 1000 + ms;
   if (zone === undefined) return timeZone ? zoneNamed(timeZone).instantOf(clockMs) : clockMs;
-  const eastMs = zoneMs(zone);
-  return Number.isNaN(eastMs) ? "has an unknown zone" : clockMs - eastMs;
+  const offset = offsetOf(zone);
+  if (offset === undefined) return "has an unknown zone";
+  const minutes = Number(offset.slice(1, 3)) * 60 + Number(offset.slice(3));
+  return clockMs - (offset[0] === "-" ? -minutes : minutes) * 60_000;
+}
+
+export interface IsoText {
+  readonly text: string;
+  /** If so, the text begins with two zeros. */
+  readonly hasShortYear: boolean;
+  /** "a" or "p" if the text has the hour of a twelve-hour clock. */
+  readonly half: string | undefined;
+  readonly hasZone: boolean;
+}
+
+/**
+ * Moves the digits of a date to their places in ISO 8601, without checking them. Undefined if
+ * these places depend on the digits.
+ */
+export function isoText(text: string, order: DateOrder | undefined): IsoText | undefined {
+  const trimmed = text.trim();
+  if (order === undefined && (NUMBERS.exec(trimmed)?.[2] ?? ".") !== ".") return undefined;
+  const day = dayOf(trimmed, order);
+  if (typeof day === "string") return undefined;
+  const time = TIME.exec(trimmed.slice(day.length));
+  if (time === null) return undefined;
+  const [, hour, minute, second = "00", fraction, amOrPm, zone] = time;
+  const offset = zone === undefined ? "" : offsetOf(zone);
+  if (offset === undefined) return undefined;
+  const date = `${day.year.padStart(4, "0")}-${twoDigits(day.month)}-${twoDigits(day.dayOfMonth)}`;
+  const seconds = fraction === undefined ? second : `${second}.${fraction}`;
+  return {
+    text: hour === undefined ? date : `${date}T${twoDigits(hour)}:${minute}:${seconds}${offset}`,
+    hasShortYear: day.year.length === 2,
+    half: amOrPm?.charAt(0).toLowerCase(),
+    hasZone: zone !== undefined,
+  };
+}
+
+function twoDigits(number: string | number): string {
+  return String(number).padStart(2, "0");
 }
 
 /** The nanoseconds after the millisecond in a valid date. */
@@ -103,8 +144,9 @@ export function finerNanos(text: string): number {
 }
 
 interface Day {
-  /** Midnight in UTC. */
-  readonly ms: number;
+  readonly year: string;
+  readonly month: string;
+  readonly dayOfMonth: string;
   /** How many characters of the text are the date. */
   readonly length: number;
 }
@@ -134,7 +176,12 @@ function dayOfNumbers(match: RegExpExecArray, order: DateOrder | undefined): Day
   return day(whole, third, second, first);
 }
 
-function day(matched: string, year: string, month: string, dayOfMonth: string): Day | NoDate {
+function day(matched: string, year: string, month: string, dayOfMonth: string): Day {
+  return { year, month, dayOfMonth, length: matched.length };
+}
+
+/** In UTC. */
+function midnightOf({ year, month, dayOfMonth }: Day): number | NoDate {
   const years = fullYear(year);
   if (years === undefined) return "has an ambiguous year";
   const ms = Date.UTC(years, Number(month) - 1, Number(dayOfMonth));
@@ -144,7 +191,7 @@ function day(matched: string, year: string, month: string, dayOfMonth: string): 
     date.getUTCMonth() === Number(month) - 1 && date.getUTCDate() === Number(dayOfMonth);
   if (!isDay) return "is no date";
   // `Date.UTC` takes the years 0 to 99 for 1900 to 1999.
-  return { ms: years < 100 ? date.setUTCFullYear(years) : ms, length: matched.length };
+  return years < 100 ? date.setUTCFullYear(years) : ms;
 }
 
 /** Undefined for years from 30 to 68, because programs disagree about their century. */
@@ -161,10 +208,12 @@ function monthOf(name: string): string {
   return String(MONTHS.findIndex((names) => names.some((start) => wanted.startsWith(start))) + 1);
 }
 
-/** NaN for a name that is not known. */
-function zoneMs(zone: string): number {
+/** As in `+0530`. Undefined for a name that is not known. */
+function offsetOf(zone: string): string | undefined {
   const match = /([-+])(\d{1,2}?):?(\d{2})?$/.exec(zone);
-  if (match === null) return (ZONE_HOURS[zone.toUpperCase()] ?? Number.NaN) * 3_600_000;
-  const minutes = Number(match[2]) * 60 + Number(match[3] ?? 0);
-  return (match[1] === "-" ? -minutes : minutes) * 60_000;
+  if (match !== null) return `${match[1]}${twoDigits(match[2]!)}${match[3] ?? "00"}`;
+  const hours = ZONE_HOURS[zone.toUpperCase()];
+  if (hours === undefined) return undefined;
+  const size = Math.abs(hours);
+  return `${hours < 0 ? "-" : "+"}${twoDigits(Math.floor(size))}${twoDigits((size % 1) * 60)}`;
 }

@@ -7,15 +7,15 @@ import type { LineCounts } from "../../../api/results/counters.ts";
 import { BatchRows } from "../../rows/batch-rows.ts";
 import { CellTexts } from "../cells/cell-text.ts";
 import { isNumberKind } from "../cells/cell-values.ts";
-import { BACKSLASH, BLANK, CR, LF } from "../csv-grammar.ts";
+import { CsvColumns } from "../columns/csv-columns.ts";
+import { BACKSLASH, CR, LF } from "../csv-grammar.ts";
 import type { CsvLayout, CsvSettings } from "../layout/csv-layout.ts";
 import type { FoundColumn, TextColumn } from "../layout/find-columns.ts";
 import { lineCells } from "../layout/head-rows.ts";
 import { readColumns } from "../layout/read-columns.ts";
 import type { LineFilter } from "../lines/line-filter.ts";
 import { hasEscapes, isFull } from "../lines/line-forms.ts";
-import { CsvColumns } from "./csv-columns.ts";
-import { BROKEN, FIELD_ENDS, FIELDS, LINE } from "./find-rows.ts";
+import { BROKEN, FIELD_ENDS, FIELDS, NEXT } from "./find-rows.ts";
 import { RowDecoder } from "./row-decoder.ts";
 import {
   brokenQuote,
@@ -26,6 +26,7 @@ import {
   wrongWidth,
 } from "./row-fault.ts";
 import type { RowFinder } from "./row-finder.ts";
+import { fitsWidth } from "./row-width.ts";
 import type { RowSchema } from "./schema-rows.ts";
 
 /** The length of a byte order mark, which stands before a row where files were joined. */
@@ -92,19 +93,18 @@ export class FileRows {
   /** Starts on a piece: the rows that `found` has located in these bytes. */
   enter(bytes: Buffer, found: RowFinder): void {
     const { start, end } = found;
-    const { mayHaveEscapes, swallowsRows, grammar } = this.layout;
+    const { mayHaveEscapes, grammar } = this.layout;
     this.#texts.enter(bytes, start, end);
     this.#hasBackslashes = mayHaveEscapes && bytes.subarray(start, end).includes(BACKSLASH);
-    this.#isInDoubt =
-      this.#hasBackslashes || (swallowsRows !== undefined && found.lines > found.count);
+    this.#isInDoubt = this.#hasBackslashes || this.#maySwallowRows(bytes, found);
     this.#piece = undefined;
     this.#hasRows = false;
     const { kernel } = found;
     if (kernel === undefined) return;
     // The kernels would read a code as a number, so its piece is decoded cell by cell.
     if (this.#withoutCodes.some((at) => kernel.hasLeadingZero(found, at, grammar.quote))) return;
-    this.#batched ??= CsvColumns.of(this.#read, this.layout, this.#decoder);
-    if (this.#batched?.read(found, end)) this.#piece = this.#batched;
+    this.#batched ??= new CsvColumns(this.#read, this.layout, this.#decoder);
+    if (this.#batched.read(found, end)) this.#piece = this.#batched;
   }
 
   /**
@@ -121,9 +121,9 @@ export class FileRows {
 
   #readLeft(bytes: Buffer, start: number, end: number, found: RowFinder, index: number): boolean {
     const fields = found.table[index * found.stride + FIELDS]!;
-    if (this.#filter.passes(bytes, start, end))
+    const fits = fields === this.#width || fitsWidth(bytes, start, end, fields, this.layout);
+    if (!fits || this.#filter.passes(bytes, start, end))
       return this.#examine(bytes, start, end, found, index);
-    if (fields !== this.#width) return this.#readUneven(bytes, start, end, found, index);
     return this.#decode(bytes, start, end, found, index);
   }
 
@@ -141,23 +141,6 @@ export class FileRows {
     }
     this.value = checked.value;
     return true;
-  }
-
-  /** Reads a row that begins like data and has another width, as all rows of a file may have. */
-  #readUneven(bytes: Buffer, start: number, end: number, found: RowFinder, index: number): boolean {
-    const { grammar, fieldsMin, isRagged } = this.layout;
-    const fields = found.table[index * found.stride + FIELDS]!;
-    let used = fields;
-    for (let at = end - 1; at >= start && used > this.#width; at--) {
-      const byte = bytes[at];
-      if (byte === grammar.separator && grammar.isAligned !== true) used--;
-      else if (byte !== BLANK && byte !== LF && byte !== CR) break;
-    }
-    const fits = isRagged || (fields >= fieldsMin && used <= this.#width);
-    if (!fits || fields < 2 || (fields & BROKEN) !== 0) {
-      return this.#examine(bytes, start, end, found, index);
-    }
-    return this.#decode(bytes, start, end, found, index);
   }
 
   /** Decodes a row of any width. */
@@ -208,14 +191,24 @@ export class FileRows {
     return true;
   }
 
+  /** Whether a row with line ends in its quotes may be several rows, with stray quotes. */
+  #maySwallowRows(bytes: Buffer, found: RowFinder): boolean {
+    const { swallowsRows } = this.layout;
+    if (swallowsRows === undefined || found.lines === found.count) return false;
+    for (let row = 0, start = found.start; row < found.count; row++) {
+      const end = found.table[row * found.stride + NEXT]!;
+      if (found.linesOf(row) > 1 && swallowsRows(rowText(bytes, start, end))) return true;
+      start = end;
+    }
+    return false;
+  }
+
   /** Looks for what the head did not show: stray quotes, and escapes. False for a bad row. */
   #checkGrammar(bytes: Buffer, start: number, end: number, found: RowFinder, row: number): boolean {
     const { grammar, swallowsRows } = this.layout;
-    const { table, stride, count, lines } = found;
-    const after = row + 1 === count ? lines : table[(row + 1) * stride + LINE]!;
-    const hasLines = after - table[row * stride + LINE]! > 1;
+    const hasLines = found.linesOf(row) > 1;
     if (!hasLines && !this.#hasBackslashes) return true;
-    const text = bytes.toString("latin1", start, end).replace(/[\r\n]+$/, "");
+    const text = rowText(bytes, start, end);
     if (hasLines && swallowsRows?.(text)) return this.#fail(swallowedRows(text, grammar));
     if (this.#hasBackslashes && hasEscapes(text)) this.#counts.CSV_BACKSLASH_ROWS++;
     return true;
@@ -231,4 +224,11 @@ export class FileRows {
     this.fault = fault;
     return false;
   }
+}
+
+/** A character for each byte, without the line end. */
+function rowText(bytes: Buffer, start: number, end: number): string {
+  let last = end;
+  while (last > start && (bytes[last - 1] === LF || bytes[last - 1] === CR)) last--;
+  return bytes.toString("latin1", start, last);
 }

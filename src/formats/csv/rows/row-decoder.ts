@@ -9,6 +9,7 @@ import { type TimeZone, zoneNamed } from "../../../types/time-zones.ts";
 import { DAY_MS } from "../../../types/times.ts";
 import { type MakeRow, type Row, rowMaker } from "../../rows/make-row.ts";
 import { hasLeadingZero, plainNumber, plainTime } from "../../rows/plain-cells.ts";
+import { type Template, templateOf } from "../cells/cell-templates.ts";
 import type { CellTexts } from "../cells/cell-text.ts";
 import {
   BadCell,
@@ -116,6 +117,12 @@ export class RowDecoder {
     }
     const text = this.#text(column.name, from, end, hasQuotes);
     return text === undefined ? undefined : this.#value(column, text, hasQuotes);
+  }
+
+  /** For the shape of the valid number or date in bytes[from, end). */
+  template(column: FoundColumn, bytes: Uint8Array, from: number, end: number): Template {
+    const text = this.#text(column.name, from, end, isQuoted(bytes, from, end, this.#grammar))!;
+    return templateOf(bytes.subarray(from, end), text, column, this.#spelling);
   }
 
   #value(column: FoundColumn, text: string, isQuoted: boolean): unknown {

@@ -7,7 +7,7 @@
 import { BATCH_ROWS_USUAL } from "../../../api/batch.ts";
 import { type CsvGrammar, isBackslashed } from "../csv-grammar.ts";
 import { CsvKernel, ROWS_NUMBERS } from "./csv-kernel.ts";
-import { FIELD_ENDS, type FoundRows, findRows, NEXT } from "./find-rows.ts";
+import { FIELD_ENDS, type FoundRows, findRows, LINE, NEXT } from "./find-rows.ts";
 
 export class RowFinder implements FoundRows {
   count = 0;
@@ -66,6 +66,12 @@ export class RowFinder implements FoundRows {
   clear(): void {
     this.count = 0;
     this.lines = 0;
+  }
+
+  /** How many lines a row has. */
+  linesOf(row: number): number {
+    const after = row + 1 === this.count ? this.lines : this.table[(row + 1) * this.stride + LINE]!;
+    return after - this.table[row * this.stride + LINE]!;
   }
 
   /** Where the last row ends. */

@@ -218,7 +218,7 @@ function readLong(values: usize, odd: usize, count: u32, decimal: i32, keepsDigi
   return odds;
 }
 
-/** Reads integers of 64 bits. False, with no valid result, if there is any other cell. */
+/** Reads integers of 64 bits, also within quotes. A missing or odd one becomes `NO_INTEGER`. */
 export function readBigints(
   block: usize,
   start: u32,
@@ -229,20 +229,22 @@ export function readBigints(
   count: u32,
   _constants: usize,
   values: usize,
-  _odd: usize,
-  _quote: i32,
+  odd: usize,
+  quote: i32,
   mayLack: bool,
-): bool {
-  for (const stop = values + (count << 3); values < stop; values += 8) {
-    const value = integerIn(block + start, block + load<u32>(ends));
-    if (mayLack && start === load<u32>(ends)) lacks = true;
-    else if (value === NO_INTEGER) return false;
-    store<i64>(values, value);
+): u32 {
+  let odds: u32 = 0;
+  for (let row: u32 = 0; row < count; row++, ends += stride, nexts += stride, values += 8) {
+    const from = block + start;
+    const end = block + load<u32>(ends);
     start = load<u32>(nexts) + skip;
-    ends += stride;
-    nexts += stride;
+    const quotes = u32((load<u8>(from) as i32) === quote && (load<u8>(end - 1) as i32) === quote);
+    const value = integerIn(from + quotes, end - quotes);
+    store<i64>(values, value);
+    if (mayLack && from + quotes === end - quotes) lacks = true;
+    else if (value === NO_INTEGER) store<u32>(odd + (odds++ << 2), row);
   }
-  return true;
+  return odds;
 }
 
 /** Reads what `timeIn` reads, also within quotes. */
@@ -259,6 +261,8 @@ export function readTimes(
   odd: usize,
   quote: i32,
   mayLack: bool,
+  _decimal: i32,
+  keepsDigits: bool,
 ): u32 {
   let odds: u32 = 0;
   for (let row: u32 = 0; row < count; row++, ends += stride, nexts += stride, values += 8) {
@@ -269,7 +273,7 @@ export function readTimes(
       from++;
       end--;
     }
-    const time = inline.always(timeIn(from, (end - from) as i32));
+    const time = inline.always(timeIn(from, (end - from) as i32, keepsDigits));
     store<f64>(values, time);
     if (mayLack && end === from) lacks = true;
     else if (Number.isNaN(time)) store<u32>(odd + (odds++ << 2), row);

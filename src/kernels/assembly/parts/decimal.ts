@@ -1,6 +1,6 @@
 /**
- * Parses decimal numbers that have no exponent. It reads the digits as an integer, and
- * divides that by a power of ten. Numbers with too many digits for this are left to JavaScript.
+ * Parses decimal numbers. It reads the digits as an integer, and scales that by a power of ten.
+ * Numbers with too many digits for this are left to JavaScript.
  */
 
 const ZERO: u32 = 0x30;
@@ -8,7 +8,12 @@ const ZERO: u32 = 0x30;
 const DIGITS_MAX: i32 = 15;
 
 /** The greatest power of ten that is exact as a double. */
-const PLACES_MAX = 22;
+const EXACT_PLACES_MAX = 22;
+/** Within it, no product or rounding error leaves the range of normal doubles. */
+const PLACES_MAX = 250;
+/** The integers below it have at most `DIGITS_MAX` digits. */
+export const EXACT_END: u64 = 1000000000000000;
+const SAFE_END: f64 = 9007199254740992;
 
 /** Masks: a 1 in each byte; 0xff in every second byte; 0xffff in every second pair of bytes. */
 const ONES: u64 = u64.MAX_VALUE / 0xff;
@@ -53,39 +58,77 @@ function digitByDigit(from: usize, length: i32, point: i32): f64 {
 }
 
 /**
- * Parses a number with a decimal point and up to 19 digits, as programs write their doubles. The
- * quotient of two doubles is nearly right, and the exact remainder corrects it. Returns NaN for any
- * other text, and with `keepsDigits` also if the double does not round to the same digits.
+ * Parses a number with up to 19 digits and a decimal point or an exponent, as programs write their
+ * doubles. Returns NaN for any other text, for 0 and from 2^53 on, and where `nearestDouble` does.
  */
 export function longDecimalIn(from: usize, length: i32, point: i32, keepsDigits: bool): f64 {
+  if (point < 0) return NaN;
+  const end = from + max(length, 0);
   let units: u64 = 0;
-  let places = -1;
-  let fives: u64 = 1;
-  for (let at = from, end = from + max(length, 0); at < end; at++) {
+  let fraction: usize = 0;
+  let at = from;
+  for (; at < end; at++) {
     const digit = (load<u8>(at) as u32) - ZERO;
-    if (digit < 10 && units < 1000000000000000000 && places < PLACES_MAX) {
-      units = units * 10 + digit;
-      if (places < 0) continue;
-      places++;
-      fives *= 5;
-    } else if ((load<u8>(at) as i32) === point && places < 0 && at > from) {
-      places = 0;
-    } else {
-      return NaN;
-    }
+    if (digit < 10 && units < 1000000000000000000) units = units * 10 + digit;
+    else if ((load<u8>(at) as i32) === point && fraction === 0 && at > from) fraction = at + 1;
+    else break;
   }
-  if (places <= 0 || units === 0) return NaN;
-  const bits = reinterpret<u64>((units as f64) / ((fives as f64) * ((1 << places) as f64)));
-  const shift = 1075 - ((bits >> 52) as i32) - places;
-  const fraction = (bits << 12) >> 12;
-  // At a power of two, the distance between doubles changes.
-  if (shift < 0 || shift > 62 || fraction < 4 || fraction > (1 << 52) - 4) return NaN;
-  let rest = ((units << shift) - (fraction | (1 << 52)) * fives) as i64;
-  let steps: i64 = 0;
-  for (; 2 * rest > (fives as i64); steps++) rest -= fives;
-  for (; 2 * rest < -(fives as i64); steps--) rest += fives;
-  if (keepsDigits && abs(2 * rest) >= (1 as i64) << shift) return NaN;
-  return reinterpret<f64>(bits + steps);
+  let places = fraction === 0 ? 0 : ((at - fraction) as i32);
+  if (units === 0 || (at === end && places === 0)) return NaN;
+  if (at < end) {
+    if ((load<u8>(at) | 0x20) !== 0x65 || end - at > 5) return NaN;
+    const isNegative = load<u8>(++at) === 0x2d;
+    if (isNegative || load<u8>(at) === 0x2b) at++;
+    const exponent = digitByDigit(at, (end - at) as i32, -1);
+    if (Number.isNaN(exponent)) return NaN;
+    places += (isNegative ? exponent : -exponent) as i32;
+  }
+  const value = nearestDouble(units, places, keepsDigits);
+  return value < SAFE_END ? value : NaN;
+}
+
+/**
+ * The double nearest to `units / 10^places`, for `units` below 10^19. It computes with the sum of
+ * two doubles (Dekker 1971), whose relative error stays below 2^-96. Returns NaN if that is too
+ * near to a tie, and with `keepsDigits` also if the double may round to other digits.
+ */
+export function nearestDouble(units: u64, places: i32, keepsDigits: bool): f64 {
+  let high = units as f64;
+  if (units < EXACT_END && abs(places) <= EXACT_PLACES_MAX)
+    return places < 0 ? high * powerOfTen(-places) : high / powerOfTen(places);
+  if (abs(places) > PLACES_MAX) return NaN;
+  let low = (units - (high as u64)) as i64 as f64;
+  for (let left = abs(places); left > 0; left -= EXACT_PLACES_MAX) {
+    const power = inline.always(powerOfTen(min(left, EXACT_PLACES_MAX)));
+    const rough = places < 0 ? high * power : high / power;
+    const error = inline.always(productError(places < 0 ? high : rough, power));
+    const rest = places < 0 ? error + low * power : (high - rough * power - error + low) / power;
+    high = rough + rest;
+    low = rest - (high - rough);
+  }
+  if (keepsDigits && abs(low) * (units as f64) > 0.499999 * high) return NaN;
+  return high + low * 1.000001 === high ? high : NaN;
+}
+
+/** Up to `EXACT_PLACES_MAX`. */
+function powerOfTen(exponent: i32): f64 {
+  let fives: i64 = 1;
+  for (let rest = exponent, square: i64 = 5; rest > 0; rest >>= 1, square *= square)
+    fives *= select<i64>(square, 1, rest & 1);
+  return (fives as f64) * ((1 << exponent) as f64);
+}
+
+/** The exact product less the rounded one. */
+function productError(one: f64, other: f64): f64 {
+  const a = inline.always(upperHalf(one));
+  const b = inline.always(upperHalf(other));
+  return a * b - one * other + a * (other - b) + (one - a) * b + (one - a) * (other - b);
+}
+
+/** Rounds to 26 bits. */
+function upperHalf(value: f64): f64 {
+  const shifted = value * 134217729;
+  return shifted - (shifted - value);
 }
 
 /** What `integerIn` gives for anything but an integer whose size has 63 bits. */

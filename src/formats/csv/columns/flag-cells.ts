@@ -1,8 +1,8 @@
 /** Reads the cells of a boolean column. Each usual spelling is decoded only once. */
 
 import { type Column, columnOfFlags, FLAGS } from "../../../api/batch.ts";
-import { FIELD_ENDS, NEXT } from "./find-rows.ts";
-import type { RowFinder } from "./row-finder.ts";
+import { FIELD_ENDS, NEXT } from "../rows/find-rows.ts";
+import type { RowFinder } from "../rows/row-finder.ts";
 
 const SPELLING_BYTES_MAX = 5;
 

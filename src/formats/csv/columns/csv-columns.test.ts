@@ -10,9 +10,9 @@ import { borrowSlotMemory, returnSlotMemory } from "../../../kernels/slot-memory
 import { recordJson } from "../../records/record-json.ts";
 import { csvSettings } from "../csv-options.ts";
 import { detectLayout } from "../layout/csv-layout.ts";
-import { FileRows } from "./file-rows.ts";
-import { NEXT } from "./find-rows.ts";
-import { RowFinder } from "./row-finder.ts";
+import { FileRows } from "../rows/file-rows.ts";
+import { NEXT } from "../rows/find-rows.ts";
+import { RowFinder } from "../rows/row-finder.ts";
 
 const digits = (maxLength: number) =>
   fc.string({ unit: fc.constantFrom(..."001234567899"), maxLength, size: "max" });

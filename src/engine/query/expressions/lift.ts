@@ -242,11 +242,11 @@ export async function tracedUseOf(
   if (!known.parsed.has(text)) await parse([text], known, context);
   const parsed = known.parsed.get(text);
   if (!parsed) return () => "kept";
-  const { touched, kept, callsArrayFrom, results } = parsed.tracedUses[given];
+  const { touched, kept, globals, results } = parsed.tracedUses[given];
   const closures = new Closures(known.read);
   try {
     const frame = { f, parsed, locals: new Map(), outer: undefined, isExact: true };
-    if (callsArrayFrom && closures.lookUp(frame, "Array") !== "global") return () => "kept";
+    if (globals.some((name) => closures.lookUp(frame, name) !== "global")) return () => "kept";
   } finally {
     closures.close();
   }

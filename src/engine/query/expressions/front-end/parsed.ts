@@ -27,22 +27,14 @@ export interface ParsedFunction {
  */
 export type RecordArgument = "all" | "each" | "first";
 
-/**
- * What a node may evaluate to: the value at a path of a record, or an iterable with such values
- * among its items. An object into which such a value is spread counts as that value.
- */
-export interface Flow {
-  readonly path: Path;
-  readonly isList?: boolean;
-}
-
 /** The values of its records that a function reaches, and those that it needs whole. */
 export interface TracedUses {
   readonly touched: readonly Path[];
   readonly kept: readonly Path[];
-  readonly results: readonly Flow[];
-  /** If so, all this holds only if `Array` is the global. */
-  readonly callsArrayFrom: boolean;
+  /** The values that it may return, alone or as items of an iterable. */
+  readonly results: readonly { readonly path: Path; readonly isList: boolean }[];
+  /** All this holds only if these names mean the globals. */
+  readonly globals: readonly string[];
 }
 
 /** An identifier in `root`. */

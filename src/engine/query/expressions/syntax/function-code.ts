@@ -4,7 +4,14 @@
  */
 
 import { type ParserOptions, parse, parseExpression } from "@babel/parser";
-import type { CallExpression, Identifier, Node, OptionalCallExpression } from "@babel/types";
+import type {
+  CallExpression,
+  Identifier,
+  MemberExpression,
+  Node,
+  OptionalCallExpression,
+  OptionalMemberExpression,
+} from "@babel/types";
 import { FILE_START, splitBundle } from "../../../../base/bundle-files.ts";
 import { childrenOf } from "../../../../base/syntax.ts";
 
@@ -81,7 +88,7 @@ function parsed(
   }
 }
 
-function isMember(node: Node) {
+export function isMember(node: Node): node is MemberExpression | OptionalMemberExpression {
   return node.type === "MemberExpression" || node.type === "OptionalMemberExpression";
 }
 

@@ -18,13 +18,13 @@ import { Escapes } from "./escapes.ts";
 import { functionTree, isCall, memberName, ownCodeOf } from "./function-code.ts";
 import { endOfDraft, frameOf } from "./pushed-lists.ts";
 import { lentMentionsOf } from "./set-dates.ts";
-import { type HelperAt, tracedUsesOf } from "./traced-uses.ts";
+import { type HelperAt, tracedUsesOf } from "./traced/traced-uses.ts";
 import { type Variable, Variables } from "./variables.ts";
 import { mayVary } from "./varying.ts";
 
 const LAYOUT = new Set(["start", "end", "loc", "extra", "errors", "comments"]);
 
-const WHOLE: TracedUses = { touched: [], kept: [[]], callsArrayFrom: false, results: [] };
+const WHOLE: TracedUses = { touched: [], kept: [[]], globals: [], results: [] };
 
 export class FunctionParser {
   readonly #code: string;

@@ -1,46 +1,50 @@
 /**
  * Finds what a function that has no exact expression reads of its records and of the items of their
  * lists, so that other fields need not be decoded or shuffled. It follows the records forward
- * through the function's own variables, loops, lists and callbacks, into its helpers, and to its
- * results. A value that goes anywhere else is needed whole.
+ * through the function's own variables, loops, containers and callbacks, into its helpers, and to
+ * its results. A value that goes anywhere else is needed whole.
  */
 
 import type { Node } from "@babel/types";
-import { EACH_ITEM } from "../../../../api/batch.ts";
-import type { Flow, RecordArgument, TracedUses } from "../front-end/parsed.ts";
-import { AS_LIST, type Path, REORDERED } from "../uses.ts";
+import { EACH_ITEM } from "../../../../../api/batch.ts";
+import type { RecordArgument, TracedUses } from "../../front-end/parsed.ts";
+import { AS_LIST, type Path, REORDERED } from "../../uses.ts";
 import {
   functionTree,
   isCall,
+  isMember,
   isWritten,
   memberName,
   nameOf,
   partsOfPattern,
-} from "./function-code.ts";
-import { Variables } from "./variables.ts";
+} from "../function-code.ts";
+import { Variables } from "../variables.ts";
+import {
+  ASSIGNING,
+  contentsOf,
+  fieldNamed,
+  isFieldsLiteral,
+  sourcesOf,
+  storeOf,
+} from "./containers.ts";
+import {
+  containerOf,
+  contentOf,
+  type Flow,
+  isFlat,
+  isTooDeep,
+  listOf,
+  methodOf,
+  partOf,
+  within,
+} from "./flow.ts";
+import { isCalled, isOnlyTested, isPlainLiteral, isResult } from "./node-roles.ts";
 
-const RECORD: Flow = { path: [] };
+const RECORD: Flow = { path: [], layers: [] };
 const ARGUMENTS = { all: [undefined, listOf(RECORD)], each: [undefined, RECORD], first: [RECORD] };
-/** It ends a loop such as `node = node.next`. */
-const PATH_LENGTH_MAX = 3;
-const FLOWS_MAX = 1000;
+const FLOWS_MAX = 2000;
 /** It also ends a recursion. */
 const HELPER_CALLS_MAX = 32;
-
-type Part = "item" | "list" | undefined;
-
-const VISITED = ["item", undefined, "list"] as const;
-/** For methods of lists: what the parameters of their callback get, if any, and their result. */
-const METHODS: readonly (readonly [RegExp, readonly Part[], Part?])[] = [
-  [/^(slice|reverse|toReversed|toArray)$/, [], "list"],
-  [/^(at|pop|shift)$/, [], "item"],
-  [/^(push|unshift)$/, []],
-  [/^(sort|toSorted)$/, ["item", "item"], "list"],
-  [/^filter$/, VISITED, "list"],
-  [/^find(Last)?$/, VISITED, "item"],
-  [/^(map|flatMap|forEach|some|every|find(Last)?Index)$/, VISITED],
-  [/^reduce$/, [undefined, ...VISITED]],
-];
 
 export interface FunctionSyntax {
   readonly text: string;
@@ -56,7 +60,7 @@ export function tracedUsesOf(
   given: RecordArgument,
   helperAt: HelperAt,
 ): TracedUses {
-  const uses: Found = { touched: [], kept: [], spread: [], callsArrayFrom: false };
+  const uses: Found = { touched: [], kept: [], spread: [], globals: [] };
   let calls = 0;
   const flows = new Flows(f, uses, (...at) =>
     ++calls > HELPER_CALLS_MAX ? undefined : helperAt(...at),
@@ -65,11 +69,13 @@ export function tracedUsesOf(
   // Another spread may have given the copy an iterator, which can read any field.
   const touched = new Set(uses.touched.map((path) => JSON.stringify(path)));
   const iterated = uses.spread.filter((path) => touched.has(JSON.stringify([...path, AS_LIST])));
+  const nested = flows.results.filter((it) => !isFlat(it)).map(({ path }) => path);
+  const results = flows.results.map(({ path, layers }) => ({ path, isList: layers.length > 0 }));
   return {
     touched: distinct(uses.touched),
-    kept: distinct([...uses.kept, ...iterated]),
-    results: distinct(flows.results),
-    callsArrayFrom: uses.callsArrayFrom,
+    kept: distinct([...uses.kept, ...iterated, ...nested]),
+    results: distinct(results),
+    globals: distinct(uses.globals),
   };
 }
 
@@ -82,7 +88,7 @@ interface Found {
   readonly touched: Path[];
   readonly kept: Path[];
   readonly spread: Path[];
-  callsArrayFrom: boolean;
+  readonly globals: string[];
 }
 
 /** Within one call of a function. */
@@ -117,55 +123,90 @@ class Flows {
     this.uses.touched.push(flow.path);
     if (target.type === "VariableDeclaration") return this.#bind(target.declarations[0]!.id, flow);
     if (target.type === "AssignmentPattern") return this.#bind(target.left, flow);
-    if (target.type === "ArrayPattern" && flow.isList) {
+    const container = containerOf(flow);
+    if (target.type === "ArrayPattern" && container === "list") {
       for (const it of target.elements) {
         if (it?.type === "RestElement") this.#bind(it.argument, flow);
-        else if (it) this.#bind(it, itemOf(flow));
+        else if (it) this.#bind(it, contentOf(flow));
       }
       return;
     }
     const [parts, variable] = [partsOfPattern(target), this.#variables.named.get(target)];
-    if (parts && !flow.isList) {
+    if (parts && container?.startsWith(".")) {
+      for (const [name, it] of parts) if (`.${name}` === container) this.#bind(it, contentOf(flow));
+      return;
+    }
+    if (parts && !container) {
       if (target.type === "ArrayPattern") this.uses.touched.push([...flow.path, AS_LIST]);
       for (const [name, part] of parts) this.#bind(part, this.#into(flow, name));
       return;
     }
-    const isDeep = flow.path.length > PATH_LENGTH_MAX;
-    if (!variable || isDeep || this.#followed.size > FLOWS_MAX) return this.#keep(flow);
-    const key = JSON.stringify([variable.id.start, flow]);
-    if (this.#followed.has(key)) return;
-    this.#followed.add(key);
-    for (const mention of variable.mentions) this.#follow(mention, flow);
+    if (!variable) return this.#keep(flow);
+    if (this.#isNew("bind", variable.id, flow))
+      for (const mention of variable.mentions) this.#follow(mention, flow);
+  }
+
+  /** False if this was done before, or if the value is kept whole since a bound is reached. */
+  #isNew(step: "bind" | "fill", { start, end }: Node, flow: Flow): boolean {
+    const { size } = this.#followed;
+    if (isTooDeep(flow) || size > FLOWS_MAX) this.#keep(flow);
+    else this.#followed.add(JSON.stringify([step, start, end, flow]));
+    return this.#followed.size > size;
+  }
+
+  /** Goes back from a container that gets a value to where it is made, and forward from there. */
+  #fill(node: Node, flow: Flow): void {
+    if (!this.#isNew("fill", node, flow)) return;
+    const contents = contentsOf(node, flow, this.#variables);
+    if (contents) {
+      if (containerOf(flow) === "map") this.uses.globals.push("Map");
+      this.#fillContents(contents, flow);
+      return this.#follow(node, flow);
+    }
+    const sources = sourcesOf(node, flow, this.#variables);
+    if (!sources) return this.#keep(flow);
+    for (const source of sources) this.#fill(...source);
+  }
+
+  /** With `all[n].push(record)`, any list that is put into `all` may get the record. */
+  #fillContents(contents: readonly Node[], flow: Flow): void {
+    if (flow.layers[1]?.isFilled) for (const it of contents) this.#fill(it, contentOf(flow));
   }
 
   #into({ path }: Flow, name: string): Flow {
     if (/^\d+$/.test(name)) this.uses.touched.push([...path, AS_LIST]);
-    return { path: [...path, name] };
+    return { path: [...path, name], layers: [] };
   }
 
-  /** `origin` is the value that was spread, if the node is such a copy. */
+  /** `origin` is the value that was spread or wrapped, if the node is such a literal. */
   #follow(node: Node, flow: Flow, origin = node): void {
     const parent = this.#variables.parents.get(node)!;
     this.uses.touched.push(flow.path);
+    if (isTooDeep(flow)) return this.#keep(flow);
     if (isOnlyTested(node, parent)) return;
     if (parent.type === "LogicalExpression" || parent.type === "ConditionalExpression")
       return this.#follow(parent, flow);
     if (parent.type === "VariableDeclarator") return this.#bind(parent.id, flow);
-    if (parent.type === "AssignmentExpression" && /^(|\?\?|\|\||&&)=$/.test(parent.operator)) {
-      if (parent.right === node) this.#bind(parent.left, flow);
+    const store = storeOf(parent);
+    const isStored = store?.values.includes(node);
+    if (store && isStored) this.#fill(store.target, within(store.container, flow, true));
+    if (parent.type === "AssignmentExpression" && ASSIGNING.test(parent.operator)) {
+      if (parent.right === node && !isStored) this.#bind(parent.left, flow);
       return this.#follow(parent, flow);
     }
+    if (isStored && isCall(parent)) return;
     if (isResult(node, parent)) return this.#give(parent, flow, origin);
     if (this.#passToHelper(node, parent, flow)) return;
-    if (flow.isList) return this.#followList(node, parent, flow);
-    const around = this.#variables.parents.get(parent)!;
+    const [around, container] = [this.#variables.parents.get(parent)!, containerOf(flow)];
+    if (parent.type === "ArrayExpression") return this.#follow(parent, listOf(flow), origin);
+    if (parent.type === "ObjectProperty" && isFieldsLiteral(around))
+      return this.#follow(around, within(`.${nameOf(parent.key, parent.computed)}`, flow), origin);
+    if (container?.startsWith(".")) return this.#followObject(node, parent, flow);
+    if (container) return this.#followList(node, parent, flow);
     if (parent.type === "SpreadElement" && isPlainLiteral(around)) {
       this.uses.spread.push(flow.path);
       return this.#follow(around, flow, origin);
     }
-    if (parent.type === "ArrayExpression") return this.#follow(parent, listOf(flow));
-    const list = this.#listOfPush(parent);
-    if (list) return this.#bind(list, listOf(flow));
     const name = memberName(parent, node);
     if (name !== undefined && this.#isOnlyRead(parent))
       return this.#follow(parent, this.#into(flow, name));
@@ -185,10 +226,9 @@ class Flows {
     // Only a callback's own argument shows that a real list has called it.
     const { id, writes } = this.#variables.named.get(origin) ?? {};
     const isMapped = this.#mappers.has(f) && id === f.params[0] && writes?.length === 0;
-    if (f === this.#own.root && (!f.generator || isItem === !flow.isList))
+    if (f === this.#own.root && (!f.generator || isItem || containerOf(flow) === "list"))
       this.results.push(isItem ? listOf(flow) : flow);
-    else if (isMapped && !flow.isList && !f.generator)
-      this.#follow(this.#variables.parents.get(f)!, listOf(flow));
+    else if (isMapped && !f.generator) this.#follow(this.#variables.parents.get(f)!, listOf(flow));
     else this.#keep(flow);
   }
 
@@ -210,50 +250,44 @@ class Flows {
     return true;
   }
 
-  /** The variable in `list.push(...)`, if it only ever gets literals, which have no alias. */
-  #listOfPush(call: Node): Node | undefined {
-    if (!isCall(call) || !("object" in call.callee)) return undefined;
-    const [{ object }, { named, parents }] = [call.callee, this.#variables];
-    const list =
-      /^(push|unshift)$/.test(memberName(call.callee, object) ?? "") && named.get(object);
-    const getsLiteral = (target: Node): boolean => {
-      const it = parents.get(target)!;
-      if (it.type === "VariableDeclarator") return it.init?.type === "ArrayExpression";
-      return it.type === "AssignmentExpression" && it.right.type === "ArrayExpression";
-    };
-    return list && [list.id, ...list.writes].every(getsLiteral) ? object : undefined;
-  }
-
   /** A method, and whatever changes a field, gets the owner too. */
   #isOnlyRead(member: Node): boolean {
     const { parents } = this.#variables;
-    const around = parents.get(member)!;
-    return (
-      !("callee" in around && around.callee === member) &&
-      !("tag" in around) &&
-      !isWritten(member, parents)
-    );
+    return !isCalled(member, parents.get(member)!) && !isWritten(member, parents);
   }
 
-  #followList(node: Node, parent: Node, list: Flow): void {
-    const [around, item] = [this.#variables.parents.get(parent)!, itemOf(list)];
+  #followObject(node: Node, parent: Node, object: Flow): void {
+    const around = this.#variables.parents.get(parent)!;
+    const field = fieldNamed(memberName(parent, node));
+    if (!field || isCalled(parent, around)) return this.#keep(object);
+    if (field !== containerOf(object)) return;
+    if (around.type === "AssignmentExpression" && around.left === parent)
+      this.#fillContents([around.right], object);
+    this.#follow(parent, contentOf(object));
+  }
+
+  /** Or a `Map`. */
+  #followList(node: Node, parent: Node, whole: Flow): void {
+    const list = containerOf(whole) === "map" ? partOf(whole, "entries") : whole;
+    const [around, item] = [this.#variables.parents.get(parent)!, contentOf(list)];
     if (parent.type === "ForOfStatement" && parent.right === node && !parent.await)
       return this.#bind(parent.left, item);
     if (parent.type === "SpreadElement" && around.type === "ArrayExpression")
       return this.#follow(around, list);
     if (isCall(parent) && parent.arguments[0] === node && this.#isArrayFrom(parent.callee)) {
-      this.uses.callsArrayFrom = true;
+      this.uses.globals.push("Array");
       const [, f] = parent.arguments;
       this.#mappers.add(f);
       return f ? this.call(f, [item]) : this.#follow(parent, list);
     }
-    if (!("computed" in parent && "object" in parent) || parent.object !== node)
-      return this.#keep(list);
+    if (!isMember(parent) || parent.object !== node) return this.#keep(list);
     const name = memberName(parent, node) ?? "";
-    if (this.#isOnlyRead(parent)) return name === "length" ? undefined : this.#follow(parent, item);
-    const [, params, result] = METHODS.find(([names]) => names.test(name)) ?? [];
+    if (this.#isOnlyRead(parent))
+      return /^(length|size)$/.test(name) ? undefined : this.#follow(parent, item);
+    const [, params, result] = methodOf(containerOf(whole), name) ?? [];
     if (!params || !isCall(around)) return this.#keep(list);
-    const [[f, start], parts] = [around.arguments, { item, list }];
+    const [f, start] = around.arguments;
+    this.#fillContents(storeOf(around)?.values ?? [], whole);
     // Without a start, `reduce` begins with an item.
     if (name === "reduce" && (!start || start.type === "SpreadElement")) return this.#keep(list);
     if (/^(sort|reverse|shift|unshift)$/.test(name) && list.path.at(-1) === EACH_ITEM)
@@ -262,9 +296,9 @@ class Flows {
     if (params.length > 0)
       this.call(
         f,
-        params.map((it) => it && parts[it]),
+        params.map((it) => it && partOf(whole, it)),
       );
-    if (result) this.#follow(around, parts[result]);
+    if (result) this.#follow(around, partOf(whole, result));
   }
 
   #isArrayFrom(callee: Node): boolean {
@@ -276,40 +310,4 @@ class Flows {
       memberName(callee, object) === "from"
     );
   }
-}
-
-function listOf({ path }: Flow): Flow {
-  return { path, isList: true };
-}
-
-function itemOf({ path }: Flow): Flow {
-  return { path };
-}
-
-function isResult(node: Node, parent: Node): boolean {
-  if (parent.type === "ArrowFunctionExpression") return parent.body === node;
-  return parent.type === "ReturnStatement" || parent.type === "YieldExpression";
-}
-
-/**
- * Whether it is an object without a getter or an iterator, which could read any field of `this`.
- */
-function isPlainLiteral(node: Node): boolean {
-  const isData = (it: Node) =>
-    it.type === "SpreadElement" ||
-    (it.type === "ObjectProperty" && !it.computed && nameOf(it.key, false) !== "__proto__");
-  return node.type === "ObjectExpression" && node.properties.every(isData);
-}
-
-/** Whether only its truth or its identity matters. */
-function isOnlyTested(node: Node, parent: Node): boolean {
-  if (parent.type === "BinaryExpression")
-    return (
-      /^[=!]==$/.test(parent.operator) ||
-      (/^[=!]=$/.test(parent.operator) && parent.right.type === "NullLiteral")
-    );
-  if (parent.type === "UnaryExpression") return parent.operator === "!";
-  // An object is not falsy, so it is never the result of `&&`.
-  if (parent.type === "LogicalExpression") return parent.operator === "&&" && parent.left === node;
-  return parent.type === "ExpressionStatement" || ("test" in parent && parent.test === node);
 }

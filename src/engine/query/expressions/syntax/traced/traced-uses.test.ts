@@ -1,9 +1,9 @@
 /** A function of a group gets only the fields that it reads, and cannot tell. */
 
 import { expect, test } from "vitest";
-import { lifted } from "../../../../../test/support/lifted.ts";
-import { tracedUseOf } from "../lift.ts";
-import { type FieldUse, listUse } from "../uses.ts";
+import { lifted } from "../../../../../../test/support/lifted.ts";
+import { tracedUseOf } from "../../lift.ts";
+import { type FieldUse, listUse } from "../../uses.ts";
 
 function shown(use: FieldUse): string {
   if (typeof use !== "object") return "*";
@@ -86,6 +86,54 @@ test.each([
   "const Array = { from: helper }; Array.from(rows)",
 ])("tracedUseOf keeps whole records for: %s", async (body) => {
   expect(await useOf(`function* (key, rows) { ${body} }`)).toBe("*");
+});
+
+const looped = (before: string, each: string, after = "") =>
+  `function* (key, rows) { let ${before}; for (const it of rows) { ${each} } ${after} }`;
+
+test.each([
+  ["all = []", "if (key) all.push([it]); else all.at(-1).push(it)", "f(all.map((s) => s[0].a))"],
+  ["all = [[]]", "const last = all[all.length - 1]; last.push(it)", "f(all[0][0].a)"],
+  ["all = [], one", "if (!one) all.push((one = [])); one.push(it)", "f(all.pop().pop().a)"],
+  ["one = [], all = [one]", "all[0].push(it)", "f(one[0].a)"],
+  ["one = [], all = []", "all.push(one); all[0].push(it)", "f(one[0].a)"],
+  ["one = [], s = {}", "s.all = one; s.all.push(it)", "f(one[0].a)"],
+  ["s = null", "s ??= { n: 0, last: it }; s.n++; s.last = it", "f(s.n, size(s.last))"],
+  [
+    "all = []",
+    "all.push({ its: [] }); all.at(-1).its.push(it)",
+    "f(all.map(({ its }) => its[0].a))",
+  ],
+  ["by = new Map()", "if (by.has(key)) f(by.get(key).a); else by.set(key, it)", "f(by.size)"],
+  ["by = new Map()", "by.set(1, []); by.get(1).push(it)", "for (const [k, [v]] of by) f(k, v.a)"],
+  ["by = new Map()", "by.set(key, it)", "f([...by.values()][0].a)"],
+  ["all = [...rows].map((it, n) => ({ it, n }))", "", "f(all[0].it.a, all[0].n)"],
+])("tracedUseOf follows records through %s: %s", async (...parts) => {
+  expect(await useOf(looped(...parts))).toBe("{a*}");
+});
+
+test.each([
+  ...["all.push(seen)", "all.push(...seen)", "all[0] = seen", "f(all)", "all.fill(seen)"]
+    .concat("all = [...seen]", "yield* all", "all.forEach(f)", "all.flat()", "[all] = seen")
+    .map((other) => ["all = [[]]", `${other}; all[0].push(it)`]),
+  ...["s.all = seen", "[s.all] = seen", "s.f()", "f({ ...s })", "f(s[key])", "s.__proto__ = seen"]
+    .concat("s = { ...seen }", "s = { get all() {} }", "const { ...rest } = s", "f(s + 1)")
+    .map((other) => ["s = { all: [] }", `${other}; s.all.push(it)`]),
+  ...["by.set(1, seen)", "by.set(...seen)", "by = new Map(seen)", "f(...by)", "by.get = f"].map(
+    (other) => ["by = new Map()", `${other}; by.get(1).push(it)`],
+  ),
+  ["by = new Map()", "by.set(it, 1)"],
+  ["by = new Map()", "f(by.set(1, it))"],
+  ["Map = f, by = new Map()", "by.set(1, it)"],
+  ["s = {}", "s.text += it"],
+  ["all = []", "all = [all, it]"],
+  ["all", "for (const list of seen) list.push(it)"],
+])("tracedUseOf keeps whole records for %s: %s", async (before, each) => {
+  expect(await useOf(looped(before, each))).toBe("*");
+});
+
+test("tracedUseOf does not trust a Map of the program's own", async () => {
+  expect(await useOf(looped("by = new Map()", "by.set(1, it)"), "var Map = Set;")).toBe("*");
 });
 
 test("tracedUseOf does not trust an Array of the program's own", async () => {

@@ -1,0 +1,37 @@
+/** What the syntax around a value does with it. */
+
+import type { Node } from "@babel/types";
+import { nameOf } from "../function-code.ts";
+
+export function isResult(node: Node, parent: Node): boolean {
+  if (parent.type === "ArrowFunctionExpression") return parent.body === node;
+  return parent.type === "ReturnStatement" || parent.type === "YieldExpression";
+}
+
+/**
+ * Whether it is an object without a getter or an iterator, which could read any field of `this`.
+ */
+export function isPlainLiteral(node: Node): boolean {
+  const isData = (it: Node) =>
+    it.type === "SpreadElement" ||
+    (it.type === "ObjectProperty" && !it.computed && nameOf(it.key, false) !== "__proto__");
+  return node.type === "ObjectExpression" && node.properties.every(isData);
+}
+
+/** Whether only its truth or its identity matters. */
+export function isOnlyTested(node: Node, parent: Node): boolean {
+  if (parent.type === "BinaryExpression")
+    return (
+      /^[=!]==$/.test(parent.operator) ||
+      (/^[=!]=$/.test(parent.operator) && parent.right.type === "NullLiteral")
+    );
+  if (parent.type === "UnaryExpression") return parent.operator === "!";
+  // An object is not falsy, so it is never the result of `&&`.
+  if (parent.type === "LogicalExpression") return parent.operator === "&&" && parent.left === node;
+  return parent.type === "ExpressionStatement" || ("test" in parent && parent.test === node);
+}
+
+/** A method gets its owner. */
+export function isCalled(member: Node, parent: Node): boolean {
+  return ("callee" in parent && parent.callee === member) || "tag" in parent;
+}

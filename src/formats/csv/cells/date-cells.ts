@@ -89,15 +89,18 @@ export function timeOf(
     if (hours < 1 || hours > 12) return "is no date";
     hours = (hours % 12) + (/^p/i.test(amOrPm) ? 12 : 0);
   }
-  // A second of 60 is a leap second; 24:00 is the end of the day.
-  const isTime = Number(minute) < 60 && Number(second) <= 60 && hours <= 24;
-  if (!isTime) return "is no date";
   const ms = Number(fraction.slice(0, 3).padEnd(3, "0"));
+  // 24:00 is the end of the day. 24:30 is in the next day for timetables, and in the same for ICU.
+  const isHour = hours < 24 || (hours === 24 && Number(minute + second + fraction) === 0);
+  // A second of 60 is a leap second.
+  if (!isHour || Number(minute) >= 60 || Number(second) > 60) return "is no date";
   const clockMs = midnight + ((hours * 60 + Number(minute)) * 60 + Number(second)) * 1000 + ms;
   if (zone === undefined) return timeZone ? zoneNamed(timeZone).instantOf(clockMs) : clockMs;
   const offset = offsetOf(zone);
   if (offset === undefined) return "has an unknown zone";
-  const minutes = Number(offset.slice(1, 3)) * 60 + Number(offset.slice(3));
+  const [eastHours, eastMinutes] = [Number(offset.slice(1, 3)), Number(offset.slice(3))];
+  if (eastHours > 23 || eastMinutes > 59) return "is no date";
+  const minutes = eastHours * 60 + eastMinutes;
   return clockMs - (offset[0] === "-" ? -minutes : minutes) * 60_000;
 }
 

@@ -131,7 +131,7 @@ export function isoText(text: string, order: DateOrder | undefined): IsoText | u
   const seconds = fraction === undefined ? second : `${second}.${fraction}`;
   return {
     text: hour === undefined ? date : `${date}T${twoDigits(hour)}:${minute}:${seconds}${offset}`,
-    hasShortYear: day.year.length === 2,
+    hasShortYear: day.year.length < 4,
     half: amOrPm?.charAt(0).toLowerCase(),
     hasZone: zone !== undefined,
   };

@@ -30,6 +30,8 @@ const ENTRY_BYTES = 112;
 const SHAPE_BYTES = 48;
 /** A template costs as much as several cells, so a column with only a few odd ones gets none. */
 const DECODED_CELLS_MIN = 8;
+/** In a small file with many shapes, most would be used once. So each waits for more cells. */
+const WAITING_CELLS_MAX = 32;
 
 /** Reads one column of all pieces of a file. */
 export class NumberColumnReader {
@@ -46,6 +48,9 @@ export class NumberColumnReader {
   /** How many of the quick kernels have met a cell that they refuse. */
   #refused = 0;
   #decodedCells = 0;
+  #templates = 0;
+  /** The number of decoded cells from which the next template is made. */
+  #nextTemplate = 0;
 
   constructor(cells: PieceCells, column: FoundColumn, index: number) {
     const [{ spelling }, { name, kind }] = [cells.layout, column];
@@ -145,7 +150,7 @@ export class NumberColumnReader {
   /** Fills an entry for the shape of a decoded cell. */
   #learn(row: number, values: Float64Array, entry: number): void {
     const [cells, column] = [this.#cells, this.#column];
-    if (!cells.has(row)) return;
+    if (this.#decodedCells < this.#nextTemplate || !cells.has(row)) return;
     const [start, end] = [cells.startOf(row, column.field), cells.endOf(row, column.field)];
     const isMissing = Number.isNaN(values[row]);
     // Other digits than those of `-999` make a value.
@@ -153,6 +158,7 @@ export class NumberColumnReader {
     const { kind, bytes }: Template = isMissing
       ? { kind: "missing", bytes: [] }
       : cells.decoder.template(column, cells.block, start, end);
+    this.#nextTemplate = this.#decodedCells + Math.min(3 * this.#templates++, WAITING_CELLS_MAX);
     cells.whole[TABLE + entry] = TEMPLATE_KINDS[kind];
     cells.whole.set(bytes, TABLE + ENTRIES + entry * ENTRY_BYTES + SHAPE_BYTES);
   }

@@ -122,7 +122,12 @@ test.skipIf(process.env.SHEAF_KERNELS === "off").each([
   ["date", {}, NOON, times],
   ["date", { dates: "dd/mm/yyyy", timeZone: "Europe/Berlin" }, NOON, times],
   ["timestamp(us)", { dates: "mm/dd/yyyy", timeZone: "America/New_York" }, NOON, times],
-  ["day", { dates: "yy/mm/dd" }, "2024-03-01", shapes(["24/02/29", "20240229", "1 Feb 69"])],
+  [
+    "day",
+    { dates: "yy/mm/dd" },
+    "2024-03-01",
+    shapes(["24/02/29", "9/2/24", "20240229", "1 Feb 69"]),
+  ],
   ["date?", { empty: ["9999-12-31", "1.1.1900"] }, NOON, shapes(["9999-12-31", "1.1.1900"])],
 ])("templates read the cells of %s with %j like %s", async (type, options, usual, cells) => {
   expect(await compare(type, options, usual, cells)).toBeGreaterThan(300);

@@ -65,7 +65,8 @@ export function sourcesOf(
   variables: Variables,
 ): (readonly [Node, Flow])[] | undefined {
   if (isMember(node)) {
-    const container = node.computed ? "list" : fieldNamed(memberName(node, node.object));
+    const isIndex = node.computed && node.property.type !== "StringLiteral";
+    const container = isIndex ? "list" : fieldNamed(memberName(node, node.object));
     return container && [[node.object, within(container, flow, true)]];
   }
   if (isCall(node) && isMember(node.callee)) {

@@ -7,8 +7,8 @@ export type Container = "list" | "map" | `.${string}`;
 
 interface Layer {
   readonly container: Container;
-  /** Whether the function stores into it, so that it has to be one of its own. */
-  readonly isFilled: boolean;
+  /** Whether the function stores into what it takes out, which must then be its own. */
+  readonly hasTargets: boolean;
 }
 
 /** The value at a path of a record. An object into which it is spread counts as that value. */
@@ -18,12 +18,11 @@ export interface Flow {
   readonly layers: readonly Layer[];
 }
 
-/** They end loops such as `node = node.next` and `all = [all]`. */
-const PATH_LENGTH_MAX = 3;
+/** It ends a loop such as `all = [all]`. */
 const LAYERS_MAX = 4;
 
-export function within(container: Container, { path, layers }: Flow, isFilled = false): Flow {
-  return { path, layers: [{ container, isFilled }, ...layers] };
+export function within(container: Container, { path, layers }: Flow, hasTargets = false): Flow {
+  return { path, layers: [{ container, hasTargets }, ...layers] };
 }
 
 export function listOf(flow: Flow): Flow {
@@ -45,7 +44,7 @@ export function isFlat({ layers }: Flow): boolean {
 
 /** Most fields are scalars, so only records and the sides of pairs are worth any container. */
 export function isTooDeep(flow: Flow): boolean {
-  if (flow.path.length > PATH_LENGTH_MAX || flow.layers.length > LAYERS_MAX) return true;
+  if (flow.layers.length > LAYERS_MAX) return true;
   return !isFlat(flow) && !flow.path.every((name) => /^\d$/.test(name));
 }
 

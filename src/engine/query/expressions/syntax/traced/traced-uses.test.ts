@@ -40,6 +40,7 @@ test.each([
     "{a{\0[*]{b* c*} \0[]{} \0[~]{}}}",
   ],
   ["for (const it of rows) f(it.a.sort(), it.b.slice(1), ...it.c)", "{a* b* c*}"],
+  ["for (const it of rows) f(it.a.b.c.d.e)", "{a{b{c{d{e*}}}}}"],
   ["for (let it of rows) while (it) it = it.a", "{a{a{a{a*}}}}"],
 ])("tracedUseOf finds the fields of: %s", async (body, expected) => {
   expect(await useOf(`(key, rows) => { ${body} }`)).toBe(expected);
@@ -104,6 +105,7 @@ test.each([
     "all.push({ its: [] }); all.at(-1).its.push(it)",
     "f(all.map(({ its }) => its[0].a))",
   ],
+  ["s = []", "if (key) s = [it]; else s.push(it)", "total(0, s);".repeat(9)],
   ["by = new Map()", "if (by.has(key)) f(by.get(key).a); else by.set(key, it)", "f(by.size)"],
   ["by = new Map()", "by.set(1, []); by.get(1).push(it)", "for (const [k, [v]] of by) f(k, v.a)"],
   ["by = new Map()", "by.set(key, it)", "f([...by.values()][0].a)"],
@@ -126,6 +128,7 @@ test.each([
   ["by = new Map()", "f(by.set(1, it))"],
   ["Map = f, by = new Map()", "by.set(1, it)"],
   ["s = {}", "s.text += it"],
+  ["all = []", "all['constructor'].last = it"],
   ["all = []", "all = [all, it]"],
   ["all", "for (const list of seen) list.push(it)"],
 ])("tracedUseOf keeps whole records for %s: %s", async (before, each) => {
@@ -134,6 +137,8 @@ test.each([
 
 test("tracedUseOf does not trust a Map of the program's own", async () => {
   expect(await useOf(looped("by = new Map()", "by.set(1, it)"), "var Map = Set;")).toBe("*");
+  const module = "var h = (it) => { const by = new Map(); by.set(1, it); };";
+  expect(await useOf(looped("n", "h(it)"), module)).toBe("*");
 });
 
 test("tracedUseOf does not trust an Array of the program's own", async () => {

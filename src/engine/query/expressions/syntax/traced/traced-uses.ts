@@ -42,7 +42,9 @@ import { isCalled, isOnlyTested, isPlainLiteral, isResult } from "./node-roles.t
 
 const RECORD: Flow = { path: [], layers: [] };
 const ARGUMENTS = { all: [undefined, listOf(RECORD)], each: [undefined, RECORD], first: [RECORD] };
-const FLOWS_MAX = 2000;
+/** It ends a loop such as `node = node.next`. */
+const PATH_LENGTH_MAX = 3;
+const FLOWS_MAX = 1000;
 /** It also ends a recursion. */
 const HELPER_CALLS_MAX = 32;
 
@@ -60,7 +62,7 @@ export function tracedUsesOf(
   given: RecordArgument,
   helperAt: HelperAt,
 ): TracedUses {
-  const uses: Found = { touched: [], kept: [], spread: [], globals: [] };
+  const uses: Found = { touched: [], kept: [], spread: [], globals: [], isWhole: false };
   let calls = 0;
   const flows = new Flows(f, uses, (...at) =>
     ++calls > HELPER_CALLS_MAX ? undefined : helperAt(...at),
@@ -89,6 +91,8 @@ interface Found {
   readonly kept: Path[];
   readonly spread: Path[];
   readonly globals: string[];
+  /** Once the record itself is kept, there is nothing more to find. */
+  isWhole: boolean;
 }
 
 /** Within one call of a function. */
@@ -111,6 +115,7 @@ class Flows {
 
   #keep(flow: Flow): void {
     this.uses.kept.push(flow.path);
+    this.uses.isWhole ||= flow.path.length === 0;
   }
 
   call(f: Node | undefined, args: readonly (Flow | undefined)[]): void {
@@ -149,9 +154,9 @@ class Flows {
   /** False if this was done before, or if the value is kept whole since a bound is reached. */
   #isNew(step: "bind" | "fill", { start, end }: Node, flow: Flow): boolean {
     const { size } = this.#followed;
-    if (isTooDeep(flow) || size > FLOWS_MAX) this.#keep(flow);
+    if (isTooDeep(flow) || flow.path.length > PATH_LENGTH_MAX || size > FLOWS_MAX) this.#keep(flow);
     else this.#followed.add(JSON.stringify([step, start, end, flow]));
-    return this.#followed.size > size;
+    return this.#followed.size > size && !this.uses.isWhole;
   }
 
   /** Goes back from a container that gets a value to where it is made, and forward from there. */
@@ -170,7 +175,7 @@ class Flows {
 
   /** With `all[n].push(record)`, any list that is put into `all` may get the record. */
   #fillContents(contents: readonly Node[], flow: Flow): void {
-    if (flow.layers[1]?.isFilled) for (const it of contents) this.#fill(it, contentOf(flow));
+    if (flow.layers[0]?.hasTargets) for (const it of contents) this.#fill(it, contentOf(flow));
   }
 
   #into({ path }: Flow, name: string): Flow {
@@ -189,7 +194,7 @@ class Flows {
     if (parent.type === "VariableDeclarator") return this.#bind(parent.id, flow);
     const store = storeOf(parent);
     const isStored = store?.values.includes(node);
-    if (store && isStored) this.#fill(store.target, within(store.container, flow, true));
+    if (store && isStored) this.#fill(store.target, within(store.container, flow));
     if (parent.type === "AssignmentExpression" && ASSIGNING.test(parent.operator)) {
       if (parent.right === node && !isStored) this.#bind(parent.left, flow);
       return this.#follow(parent, flow);
@@ -242,10 +247,13 @@ class Flows {
     if (!tree) return false;
     const helper = { text, root: tree.root, variables: new Variables(tree) };
     const inner = new Flows(helper, this.uses, this.#helperAt);
+    const { length } = this.uses.globals;
     inner.call(
       tree.root,
       call.arguments.map((it) => (it === node ? flow : undefined)),
     );
+    // A helper has another scope than the one in which `Map` is looked up.
+    if (this.uses.globals.includes("Map", length)) this.#keep(flow);
     for (const result of inner.results) this.#follow(call, result);
     return true;
   }

@@ -82,6 +82,8 @@ export type FastPath =
   | "matched bytes"
   | "substrings"
   | "templated cells"
+  | "document bytes"
+  | "unwrapped cells"
   | "tied rows"
   | "unused fields"
   | "parsed texts"

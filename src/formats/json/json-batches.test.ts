@@ -3,6 +3,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { EXACT_TEXTS, misspelt } from "../../../test/support/exact-texts.ts";
+import { onFastPath } from "../../../test/support/fast-paths.ts";
 import { inputFile, readingOf, splitOf } from "../../../test/support/input-bytes.ts";
 import { placedColumns } from "../../../test/support/placed-columns.ts";
 import { type Batch, type LookedAt, valueAt } from "../../api/batch.ts";
@@ -320,6 +321,37 @@ describe("ndjson({ columns }) in a slot", () => {
     );
     if (process.env.SHEAF_KERNELS !== "off" && !/38,18|uint64/.test(type))
       expect(byKernel).toBeGreaterThan(10);
+  });
+
+  test.each([
+    ["string", "oid", ["65f1a2", "a\\n", "NaN", 'a","b":"c']],
+    ["int?", "numberLong", ["12", "-0", "1.5", "1.", "9007199254740993"]],
+    ["bigint", "numberInt", ["12", "-007", "1.0", ""]],
+    ["number", "numberDouble", ["1.5", "-0.0", "1e3", "NaN"]],
+    ["decimal(9,2)", "numberDecimal", ["1.5", "1.555", "1E+2", "NaN"]],
+    [
+      "date",
+      "date",
+      ["2024-02-29T12:00:00Z", "2024-02-30T24:00:00.5Z", "2024-03-01T01:00:00.1234Z"],
+    ],
+  ] as const)("reads a column of %s within $%s", (a, name, texts) => {
+    let unwrapped = 0;
+    onFastPath("unwrapped cells", (rows) => {
+      unwrapped += rows;
+    });
+    const some = fc.sample(misspelt(fc.constantFrom(...texts)), 300);
+    const content = some
+      .flatMap((it) => [...Array(9).fill(texts[0]), it])
+      .map(
+        (it, line) =>
+          `{"b":1,"a":{"$${name}":${line % 3 ? "" : " "}"${it}"}${line % 97 ? "}" : ""}\n`,
+      )
+      .join("");
+    const [expected, memory] = [read(content, { b: "int", a }), borrowSlotMemory(16 * MIB)];
+    const found = read(content, { b: "int", a });
+    returnSlotMemory(memory);
+    expect([found, recordJson(found)]).toEqual([expected, recordJson(expected)]);
+    if (process.env.SHEAF_KERNELS !== "off") expect(unwrapped).toBeGreaterThan(2000);
   });
 
   test("applies a time zone to the times of a column that name none", () => {

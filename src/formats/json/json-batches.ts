@@ -43,6 +43,7 @@ import {
 import { LineColumns } from "./line-columns.ts";
 import { placeLocalTimes } from "./local-times.ts";
 import { NestedValues } from "./nested-values.ts";
+import { unwrapCells } from "./wrapped-cells.ts";
 
 /** The types whose values are those of their cells. */
 const CELLS_OF: Partial<Record<TypeName, readonly number[]>> = {
@@ -102,6 +103,7 @@ export class JsonBatches {
   /** What the kernel has said of the lines of the last `take`. */
   #areInOrder = false;
   #hasOthers = true;
+  #isUnwrapped = false;
   readonly #rows: BatchRows;
   /** The lines that `#rows` has. */
   #rowsStart = 0;
@@ -132,6 +134,7 @@ export class JsonBatches {
     const from = bytes.byteOffset;
     const to = from + bytes.lastIndexOf(NEWLINE) + 1;
     this.count = cells.readLines(from, to, this.#lineBytesMax, this.#names!);
+    this.#isUnwrapped = false;
     this.#hasOthers = this.#parser.whole?.seen === undefined || cells.hasOthers();
     this.#areInOrder = !this.#hasOthers && cells.areInOrder();
     return cells.starts[this.count]! - from;
@@ -246,6 +249,7 @@ export class JsonBatches {
       const cells = words.byteOffset + CELL_BYTES * this.#width * end;
       end += this.#batched!.countKnown(cells, limit - end, masks);
       if (end === limit || words[4 * end * this.#width] === UNSURE) return end;
+      if (this.#unwrap(end)) continue;
       const lacking = masks.findIndex(
         (mask, index) =>
           !(mask & (1 << ABSENT)) && words[4 * (end * this.#width + index)] === ABSENT,
@@ -253,6 +257,18 @@ export class JsonBatches {
       if (lacking === -1 || !this.#mayLack(lacking)) return end;
       masks[lacking]! |= 1 << ABSENT;
     }
+  }
+
+  /** Looks for wrapped values from a line on that does not fit, once for each `take`. */
+  #unwrap(line: number): boolean {
+    if (this.#isUnwrapped) return false;
+    const [cells, stride] = [this.#scratch!, CELL_BYTES * this.#width];
+    const all = { first: cells.words.byteOffset + line * stride, stride, rows: this.count - line };
+    for (const [index, { kind }] of this.#columns.wanted.entries())
+      if (kind !== "json" && this.#batched!.hasObjects(cellsAt(all, index)))
+        unwrapCells(cells, all, index, kind);
+    this.#isUnwrapped = true;
+    return true;
   }
 
   #mayLack(index: number): boolean {

@@ -8,6 +8,7 @@
  */
 
 import type { InputFile, Split } from "../../api/input.ts";
+import { copyBytes } from "../../base/bytes/copy-bytes.ts";
 import type { SheafError } from "../../base/error.ts";
 import { recordInvalid } from "../../files/input-error.ts";
 import type { ByteSource, Reading } from "../../files/read/byte-source.ts";
@@ -17,6 +18,9 @@ import type { AfterFirstLine } from "./first-line.ts";
 import type { LayoutFinder } from "./layout-finder.ts";
 import { RecordLines } from "./record-lines.ts";
 import { type Units, unitsOf } from "./units.ts";
+
+/** In a large document. Each piece ends a batch. */
+const PIECE_BYTES = 512 * 1024;
 
 export class JsonSource implements ByteSource {
   /** See `ByteSource.readsWholeFile`. */
@@ -149,7 +153,8 @@ export class JsonSource implements ByteSource {
   async #readPiece(target: Buffer, start: number, end: number): Promise<number> {
     // The first piece may have been larger, for a long first line. The size is even, because a
     // character of UTF-16 must not be cut.
-    if (this.#piece.length !== HEAD_BYTES) this.#piece = Buffer.allocUnsafe(HEAD_BYTES);
+    const size = this.#offset < PIECE_BYTES ? HEAD_BYTES : PIECE_BYTES;
+    if (this.#piece.length !== size) this.#piece = Buffer.allocUnsafe(size);
     this.#pieceAt = 0;
     this.#pieceEnd = 0;
     await this.#fillPiece();
@@ -185,7 +190,7 @@ export class JsonSource implements ByteSource {
 
   #copyPiece(target: Buffer, start: number, end: number): number {
     const pieceEnd = Math.min(this.#pieceEnd, this.#pieceAt + end - start);
-    const count = this.#piece.copy(target, start, this.#pieceAt, pieceEnd);
+    const count = copyBytes(this.#piece, this.#pieceAt, pieceEnd, target, start) - start;
     this.#pieceAt += count;
     return count;
   }

@@ -159,6 +159,10 @@ export class LineColumns {
     return this.#functions.kindsOf(first, stride, rows);
   }
 
+  hasObjects(range: CellRange): boolean {
+    return (this.#kindsOf(range) & (1 << OBJECT)) !== 0;
+  }
+
   hasAbsent(range: CellRange): boolean {
     return (this.#kindsOf(range) & (1 << ABSENT)) !== 0;
   }

@@ -9,6 +9,10 @@
  * size.
  */
 
+import { noteFastPath } from "../../base/fast-paths.ts";
+import { code } from "../../kernels/generated/json-documents.ts";
+import { currentSlotMemory } from "../../kernels/slot-memory.ts";
+import { Staging } from "../../kernels/staging.ts";
 import { JsonPath } from "./json-path.ts";
 
 const TAB = 0x09;
@@ -82,13 +86,17 @@ export class RecordLines {
   /** Rewrites the document's next bytes in place. `offset` is the file offset of bytes[start]. */
   rewrite(bytes: Uint8Array, start: number, end: number, offset: number): void {
     this.joints = [];
+    const passRecords = stagedRecords(bytes, start, end);
     let at = start;
     while (at < end) {
       this.#offset = offset + (at - start) * this.#unitBytes;
       switch (this.#state) {
-        case "nested":
-          at = this.#passNested(bytes, at, end);
+        case "nested": {
+          const passed = this.#depth === 0 && passRecords ? passRecords(at) : at;
+          if (passed > at) this.#closeRecord();
+          at = passed > at ? passed : this.#passNested(bytes, at, end);
           break;
+        }
         case "scalar":
           at = this.#passScalar(bytes, at, end);
           break;
@@ -124,7 +132,12 @@ export class RecordLines {
     return this.#place.each === "value" ? "between" : "top";
   }
 
-  /** The hot loop: moves to the end of an array or object that is a record. */
+  #closeRecord(): void {
+    this.#state = "between";
+    this.#hasClosed = this.#place.each === "value";
+  }
+
+  /** Moves to the end of an array or object that is a record. */
   #passNested(bytes: Uint8Array, start: number, end: number): number {
     let at = start;
     let depth = this.#depth;
@@ -154,8 +167,7 @@ export class RecordLines {
       else if (byte === NEWLINE || byte === CARRIAGE_RETURN) bytes[at - 1] = SPACE;
       else if (byte === OPEN_OBJECT || byte === OPEN_ARRAY) depth++;
       else if ((byte === CLOSE_OBJECT || byte === CLOSE_ARRAY) && --depth === 0) {
-        this.#state = "between";
-        this.#hasClosed = this.#place.each === "value";
+        this.#closeRecord();
         break;
       }
     }
@@ -175,7 +187,7 @@ export class RecordLines {
         this.#isEscaped = byte === BACKSLASH && !this.#isEscaped;
       } else if (byte === QUOTE) {
         this.#inString = true;
-      } else if (isSeparator(byte) || byte === CLOSE_ARRAY) {
+      } else if (isSeparator(byte) || (byte === CLOSE_ARRAY && this.#place.each === "element")) {
         this.#state = "between";
         return at;
       }
@@ -242,6 +254,24 @@ export class RecordLines {
     }
     return end;
   }
+}
+
+interface Functions {
+  passRecords(from: number, end: number): number;
+}
+
+/** Its result rewrites whole records from an index on, with a kernel, and returns their end. */
+function stagedRecords(bytes: Uint8Array, start: number, end: number) {
+  const staging = Staging.begin(end - start, end);
+  if (staging === undefined) return undefined;
+  const { passRecords } = currentSlotMemory()!.kernel<Functions>(code)!;
+  const copy = staging.put(bytes.subarray(0, end));
+  return (from: number): number => {
+    const passed = passRecords(copy + from, copy + end) - copy;
+    staging.get(copy + from, bytes.subarray(from, passed));
+    noteFastPath("document bytes", passed - from);
+    return passed;
+  };
 }
 
 function isSeparator(byte: number): boolean {

@@ -80,7 +80,7 @@ const column = fc.oneof(
 );
 
 function encodersOf(names: readonly string[]): RecordEncoder<unknown>[] {
-  const styles = [{}, { separator: "\t", lineEnd: "\r\n" }] as const;
+  const styles = [{}, { decimalComma: true }, { separator: "\t", lineEnd: "\r\n" }] as const;
   return [ndjsonEncoder([]), ...styles.map((style) => csvEncoder(names, style))];
 }
 

@@ -24,6 +24,7 @@ export interface LineStyle {
   readonly end: string;
   /** The byte between the cells of a CSV; -1 for JSON. */
   readonly separator: number;
+  readonly decimalComma?: boolean;
   /** What stands for no value: up to four bytes. */
   readonly missing: string;
   /** Writes any value that the kernel leaves. */
@@ -95,7 +96,7 @@ export class BatchLines {
    * refused.
    */
   append(part: ByteWriter, cells: readonly LineCell[], rows: Int32Array, room: BatchRoom): boolean {
-    const [{ fields, separator, write }, { placed, blocks }] = [this.#style, room];
+    const [{ fields, separator, decimalComma, write }, { placed, blocks }] = [this.#style, room];
     if (placed === undefined) return false;
     placed.enter(rows);
     const plan = this.#place(placed, cells, rows);
@@ -122,6 +123,7 @@ export class BatchLines {
         separator,
         missing,
         missingBytes,
+        Number(decimalComma === true),
       );
       const hasEndedLine = end > out && end >= stop;
       lines.position = end - SCRATCH.offset;

@@ -130,7 +130,8 @@ export function csvEncoder(names: readonly string[], style: CsvStyle): RecordEnc
   const separatorUnit = separator.charCodeAt(0);
   const valuesOf = rowValues(names);
   const [line, json] = [new ByteWriter(), new ByteWriter()];
-  const takesBatches = areNumbersPlain && areDatesPlain && separatorUnit < 0x80;
+  const takesBatches =
+    areDatesPlain && separatorUnit < 0x80 && !(decimalComma && separator === ",");
   const write = (to: ByteWriter, value: unknown, name: string): void => {
     if (typeof value === "string") {
       if (spreadsheet !== false || !writePlainText(to, value, separatorUnit))
@@ -157,6 +158,7 @@ export function csvEncoder(names: readonly string[], style: CsvStyle): RecordEnc
     fields: names.map((name, i) => [name, i === 0 ? "" : separator]),
     end: lineEnd,
     separator: separatorUnit,
+    decimalComma,
     missing: spell(undefined, isAlone),
     write,
   });

@@ -61,6 +61,7 @@ export let stoppedCell: usize = 0;
  * Writes from `cell` of the row at `rows` on, and returns the end of what it has written. It stops
  * at `rowsEnd`, after the line that reaches `full`, and before a cell that may pass `limit`.
  * `separator` is -1 for JSON. `missing` has the `missingBytes` that stand for no value.
+ * `hasComma` asks for a decimal comma.
  */
 export function write(
   plan: usize,
@@ -73,6 +74,7 @@ export function write(
   separator: i32,
   missing: u32,
   missingBytes: usize,
+  hasComma: bool,
 ): usize {
   const isJson = separator < 0;
   const quotes = pinned(i8x16.splat(QUOTE as i8), limit - 16);
@@ -191,6 +193,8 @@ export function write(
       cell += CELL_BYTES * load<u8>(load<u32>(cell, PLACES) + load<u32>(values + (row << 2)));
     }
     if (end === 0) break;
+    if (hasComma && (kind === NUMBER || kind === DECIMAL))
+      for (let sign = at; sign < end; sign++) if (load<u8>(sign) === 0x2e) store<u8>(sign, 0x2c);
     out = end;
     cell += CELL_BYTES;
   }

@@ -84,9 +84,9 @@ export class CellTexts {
     const field = this.raw(start, end).trim();
     const isClosed = field.length > 1 && field.endsWith(this.#quote);
     const text = field.slice(1, isClosed ? -1 : undefined);
-    return text.includes(this.#quote) || this.#hasEscapes
-      ? this.#shown(text.replace(this.#pairs, (pair) => pair[1]!))
-      : text;
+    const quote = this.#quote;
+    if (this.#hasEscapes) return this.#shown(text.replace(this.#pairs, (pair) => pair[1]!));
+    return text.includes(quote) ? this.#shown(text.replace(this.#pairs, quote)) : text;
   }
 
   /** The text that a spreadsheet shows for a cell. */

@@ -24,8 +24,10 @@ export type Results<M> = { [Name in keyof M]: M[Name] extends Measure<infer R> ?
 
 /** The result is missing if all values may be. */
 type OrMissing<V, R> = [Extract<V, Missing>] extends [never] ? R : R | undefined;
+/** A numeric field, or a function that gives a number. */
 export type Numeric<T> = By<T, number | bigint | Decimal | Missing>;
 type Total<V> = V extends Missing ? 0 : V extends bigint ? bigint : V extends number ? number : V;
+/** The type of a sum that is `undefined` if all values are missing. */
 export type NullableTotal<V> = V extends Missing ? undefined : Total<V>;
 /** A missing result is always `undefined`. */
 type Present<V> = OrMissing<V, Exclude<V, Missing>>;

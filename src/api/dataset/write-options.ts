@@ -4,7 +4,10 @@ import type { TypeName } from "../../types/type-names.ts";
 import type { CsvStyle } from "../csv-style.ts";
 import type { FieldOf, KeyPart } from "./fields.ts";
 
-/** The formats that a dataset writes. `"arrow"` is an Arrow IPC file, and `"arrows"` a stream. */
+/**
+ * The formats that a dataset writes. `"arrow"` is an Arrow IPC file, and `"arrows"` a stream. The
+ * parts of `"ndjson"` end with `.json`, as Spark's do.
+ */
 export type WriteFormat =
   | "csv"
   | "tsv"

@@ -56,3 +56,10 @@ export function isQuoted(
   while (at < end && bytes[at] === BLANK && (separator !== BLANK || isAligned === true)) at++;
   return at < end && bytes[at] === quote;
 }
+
+/** Where the row in bytes[start, next) ends without its line end. */
+export function textEnd(bytes: Uint8Array, start: number, next: number): number {
+  let end = next;
+  while (end > start && (bytes[end - 1] === LF || bytes[end - 1] === CR)) end--;
+  return end;
+}

@@ -9,9 +9,12 @@ import { BATCH_ROWS_USUAL } from "../../../api/batch.ts";
 import { code } from "../../../kernels/generated/csv-columns.ts";
 import { CSV_COLUMNS_SCRATCH } from "../../../kernels/scratch.ts";
 import { currentSlotMemory } from "../../../kernels/slot-memory.ts";
+import { CellTexts } from "../cells/cell-text.ts";
 import { ShortCells } from "../cells/short-cells.ts";
+import { isQuoted, textEnd } from "../csv-grammar.ts";
 import type { CsvLayout } from "../layout/csv-layout.ts";
 import type { FoundColumn, TextColumn } from "../layout/find-columns.ts";
+import { MARK } from "../lines/line-filter.ts";
 import { type ColumnFunctions, ROWS_NUMBERS } from "../rows/csv-kernel.ts";
 import { BROKEN, FIELD_ENDS, FIELDS, NEXT } from "../rows/find-rows.ts";
 import type { RowDecoder } from "../rows/row-decoder.ts";
@@ -45,11 +48,13 @@ export class PieceCells {
   readonly odd: Int32Array;
   /** 1 for each row that the columns do not have. */
   readonly #isLeft = new Uint8Array(BATCH_ROWS_USUAL);
+  readonly #lineTexts: CellTexts;
   readonly #short: ReadonlyMap<ReadColumn, ShortCells>;
 
   constructor(read: readonly ReadColumn[], layout: CsvLayout, decoder: RowDecoder) {
     const memory = currentSlotMemory()!;
     this.#short = new Map(read.map((column) => [column, new ShortCells()]));
+    this.#lineTexts = new CellTexts({ ...layout, isPadded: false }, layout.encoding.decodeAny);
     this.layout = layout;
     this.decoder = decoder;
     this.block = memory.block;
@@ -82,6 +87,7 @@ export class PieceCells {
   /** Starts on the rows that a kernel has found. */
   enter(found: RowFinder): void {
     this.found = found;
+    this.#lineTexts.enter(this.block, found.start, found.end);
     const { table, stride, count } = this.found;
     const block = this.block;
     const { filter } = this.layout.otherLines;
@@ -98,7 +104,10 @@ export class PieceCells {
       const fields = table[base + FIELDS]!;
       const start = this.startOf(row, 0);
       const fits = fields === width || fitsWidth(block, start, end, fields, this.layout);
-      if (fits && !filter.passes(block, start, end)) {
+      const isData =
+        fits &&
+        (!filter.passes(block, start, end) || (fields === width && this.#isPlain(row, end)));
+      if (isData) {
         // The columns that the row lacks get empty fields.
         for (let at = base + FIELD_ENDS + fields; at < base + stride; at++)
           table[at] = table[at - 1]! + 1;
@@ -107,6 +116,17 @@ export class PieceCells {
       this.leave(row);
       table.fill(end, base + FIELD_ENDS + Math.max(1, fields & ~BROKEN), base + stride);
     }
+  }
+
+  /** A second look at a row that the filter passes, as it does all with the option `skip`. */
+  #isPlain(row: number, next: number): boolean {
+    const [{ block, layout }, texts] = [this, this.#lineTexts];
+    const [start, firstEnd] = [this.startOf(row, 0), this.endOf(row, 0)];
+    if (block[start] === MARK) return false;
+    const first = isQuoted(block, start, firstEnd, layout.grammar)
+      ? texts.quoted(start, firstEnd)
+      : texts.plain(start, firstEnd);
+    return !layout.otherLines.mayHaveKind(texts.raw(start, textEnd(block, start, next)), first);
   }
 
   /** Calls a kernel that reads this column, and returns its result. */

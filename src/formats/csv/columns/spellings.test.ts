@@ -135,7 +135,17 @@ test.skipIf(process.env.SHEAF_KERNELS === "off").each([
 });
 
 type Case = Parameters<typeof compare>;
-const rowsOf = (...rows: string[]) => fc.array(fc.constantFrom(...rows), { minLength: 9 });
+const OTHER_LINES = [
+  "Page 1",
+  "é",
+  "x;1;Total",
+  "A_;b;c",
+  "5 rows selected;;",
+  "# a;;",
+  ";;",
+  "\ufeffx",
+];
+const rowsOf = (...rows: string[]) => fc.array(fc.constantFrom(...rows), { minLength: 15 });
 const unit = fc.constantFrom(..."x  \t\u00a0é-", "NULL", "N/A", "\\N", '="1"');
 const word = fc.string({ unit, maxLength: 3 });
 const quoted = fc.tuple(word, fc.constantFrom("", " "));
@@ -159,6 +169,12 @@ test
       (type): Case => [type, { ragged: true }, "1", rowsOf("1;1", '"0";1;', "0;1;1;1", "-1")],
     ),
     ["bigint?", {}, "1", shapes(["9223372036854775807", "-1", "NULL", "", "+7"])],
+    [
+      "string?",
+      { skip: /^Page|é$/, totals: "skip" },
+      "x",
+      rowsOf(...OTHER_LINES, "y", "Dallas", '"7"'),
+    ],
     ["bigint?", { empty: ["-1"] }, "1", shapes(["-1", "7"])],
     ["boolean?", { empty: ["0"] }, " true", shapes(["0", "1", "no"])],
   ])(

@@ -4,7 +4,7 @@
 
 import { CellTexts, type DecodeCell } from "../cells/cell-text.ts";
 import { isEmptyWord, isNumberOrDate } from "../cells/cell-values.ts";
-import { CR, type CsvGrammar, isQuoted, LF } from "../csv-grammar.ts";
+import { type CsvGrammar, isQuoted, LF, textEnd } from "../csv-grammar.ts";
 import { isFull } from "../lines/line-forms.ts";
 import { BROKEN, FIELD_ENDS, FIELDS, findRows, LINE, NEXT } from "../rows/find-rows.ts";
 
@@ -191,9 +191,7 @@ function foundCells(
     cells.push(hasQuotes ? texts.quoted(from, end) : texts.plain(from, end));
     from = end + 1;
   }
-  let end = table[NEXT]!;
-  while (end > start && (bytes[end - 1] === LF || bytes[end - 1] === CR)) end--;
-  return { text: texts.raw(start, end), cells, quoted };
+  return { text: texts.raw(start, textEnd(bytes, start, table[NEXT]!)), cells, quoted };
 }
 
 /** For each column of the first rows, whether it holds numbers or dates. */

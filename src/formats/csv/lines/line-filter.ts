@@ -12,7 +12,7 @@ const ALWAYS = 2;
 /** The text of the row begins later. */
 const BY_LATER_HASH = 3;
 /** The first byte of a byte order mark. */
-const MARK = 0xef;
+export const MARK = 0xef;
 const COLON = 0x3a;
 const LOWER_CASE = 0x20;
 /** How many bytes of a cell are hashed. */

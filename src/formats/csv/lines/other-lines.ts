@@ -19,6 +19,7 @@ import {
   isFooter,
   isFull,
   isTotalLabel,
+  LABEL_PART,
   LABEL_WORDS,
   MAY_HAVE_LABEL,
   TOTAL_WORDS,
@@ -52,6 +53,8 @@ export interface HeadTable {
 const HASH = 0x23;
 /** Begins a count of rows. */
 const BRACKET = 0x28;
+/** A backslash may begin an escape, whose letter stands before a label. */
+const LABEL_OR_COMMENT = new RegExp(`^#|\\\\|(?<![a-z])all(?![a-z])|${LABEL_PART}`, "i");
 
 /** The counter of a line that the job's options pass over. */
 export function namedKind(text: string, { comment, skip }: LineOptions): LineCounter | undefined {
@@ -106,6 +109,18 @@ export class OtherLines {
     }
     if (rows[0]?.text.startsWith("(") !== true) filter.addStart(BRACKET);
     for (const name of names) filter.addCell(Buffer.from(name));
+  }
+
+  /** False only if `kindOf` is undefined for a row of the table's width, with this first cell. */
+  mayHaveKind(text: string, first: string): boolean {
+    return (
+      !isFull(first) ||
+      LABEL_OR_COMMENT.test(text) ||
+      namedKind(text, this.#options) !== undefined ||
+      isFooter([first], this.#table.width) ||
+      this.#top.has(text) ||
+      this.#names.includes(/^\d+$/.test(first) ? first : looseName(first))
+    );
   }
 
   /** Undefined for a plain row. "other header" is a header with other columns than the first. */

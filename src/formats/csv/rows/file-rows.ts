@@ -8,7 +8,7 @@ import { BatchRows } from "../../rows/batch-rows.ts";
 import { CellTexts } from "../cells/cell-text.ts";
 import { isNumberKind } from "../cells/cell-values.ts";
 import { CsvColumns } from "../columns/csv-columns.ts";
-import { BACKSLASH, CR, LF } from "../csv-grammar.ts";
+import { BACKSLASH, textEnd } from "../csv-grammar.ts";
 import type { CsvLayout, CsvSettings } from "../layout/csv-layout.ts";
 import type { FoundColumn, TextColumn } from "../layout/find-columns.ts";
 import { lineCells } from "../layout/head-rows.ts";
@@ -228,7 +228,5 @@ export class FileRows {
 
 /** A character for each byte, without the line end. */
 function rowText(bytes: Buffer, start: number, end: number): string {
-  let last = end;
-  while (last > start && (bytes[last - 1] === LF || bytes[last - 1] === CR)) last--;
-  return bytes.toString("latin1", start, last);
+  return bytes.toString("latin1", start, textEnd(bytes, start, end));
 }

@@ -6,9 +6,12 @@
 import { bitsOf } from "./parts/byte-bits";
 import { parities } from "./parts/csv-bits";
 
+const TAB = 0x09;
 const NEWLINE = 0x0a;
 const RETURN = 0x0d;
+const RECORD_SEPARATOR = 0x1e;
 const BLANK = 0x20;
+const COMMA = 0x2c;
 /** With the bit of `BLANK`, square brackets are these too. */
 const OPEN = 0x7b;
 const CLOSE = 0x7d;
@@ -29,7 +32,8 @@ export function passRecords(from: usize, end: usize): usize {
 }
 
 function isSeparator(byte: i32): bool {
-  return byte === 0x2c || byte === BLANK || byte === NEWLINE || byte === RETURN || byte === 0x09;
+  const isSpace = byte === BLANK || byte === NEWLINE || byte === RETURN || byte === TAB;
+  return isSpace || byte === COMMA || byte === RECORD_SEPARATOR;
 }
 
 /** A bit for each bracket and each control character among 16 bytes. */

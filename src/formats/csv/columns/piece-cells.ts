@@ -84,7 +84,7 @@ export class PieceCells {
     this.#isLeft[row] = 1;
   }
 
-  /** Starts on the rows that a kernel has found. */
+  /** Starts on the rows that a kernel has found. Their cells are valid unless `leavesMany`. */
   enter(found: RowFinder): void {
     this.found = found;
     this.#lineTexts.enter(this.block, found.start, found.end);
@@ -97,7 +97,7 @@ export class PieceCells {
     const place = [block.byteOffset, this.found.start, table.byteOffset, 4 * stride, count];
     const { quote } = this.layout.grammar;
     const odd = this.functions.findDoubtful(...place, width, quote, FILTER, ODD);
-    for (let i = 0; i < odd; i++) {
+    for (let i = 0; i < odd && !this.leavesMany; i++) {
       const row = this.odd[i]!;
       const base = row * stride;
       const end = table[base + NEXT]!;

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it } from "vitest";
 import {
   anyKey,
   anyRecords,
@@ -14,6 +14,7 @@ import {
 } from "../../../../test/support/shuffle-model.ts";
 import { attemptUse } from "../../../base/attempt-use.ts";
 import { SheafError } from "../../../base/error.ts";
+import { garbageCollector } from "../../slot/v8-settings.ts";
 import type { CombineOption, NumberCombineOption } from "../combine-option.ts";
 import type { MapOutput } from "../map-output.ts";
 import { hashPartitionOf, type PartitionOf, rangePartitionOf } from "../partition-of.ts";
@@ -26,6 +27,11 @@ const fileName = "map-3.0";
 
 const AMPLE = 1 << 22;
 const TINY = 6000;
+
+// Each change of size leaves a slot's memory behind, which V8 does not count. With hundreds of
+// them, Linux refuses to fork this process for a later file's tests.
+const collectGarbage = garbageCollector();
+afterEach(() => collectGarbage());
 
 function collectorOf(options: Partial<CollectorOptions>): MapOutputCollector {
   return new MapOutputCollector({

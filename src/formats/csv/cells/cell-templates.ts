@@ -88,6 +88,12 @@ function standardDate(text: string, kind: TypeName, spelling: Spelling): Standar
   const iso = isoText(text, spelling.dates);
   if (iso === undefined) return undefined;
   const isLocal = !iso.hasZone && spelling.timeZone !== undefined && isInstant(kind);
-  const flags = [iso.hasShortYear, iso.half === "a", iso.half === "p", isLocal, kind !== "date"];
+  const flags = [
+    iso.hasShortYear,
+    iso.meridiem === "a",
+    iso.meridiem === "p",
+    isLocal,
+    kind !== "date",
+  ];
   return { text: iso.text, flags, size: iso.text.length };
 }

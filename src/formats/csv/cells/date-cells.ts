@@ -109,7 +109,7 @@ export interface IsoText {
   /** If so, the text begins with two zeros. */
   readonly hasShortYear: boolean;
   /** "a" or "p" if the text has the hour of a twelve-hour clock. */
-  readonly half: string | undefined;
+  readonly meridiem: string | undefined;
   readonly hasZone: boolean;
 }
 
@@ -132,7 +132,7 @@ export function isoText(text: string, order: DateOrder | undefined): IsoText | u
   return {
     text: hour === undefined ? date : `${date}T${twoDigits(hour)}:${minute}:${seconds}${offset}`,
     hasShortYear: day.year.length < 4,
-    half: amOrPm?.charAt(0).toLowerCase(),
+    meridiem: amOrPm?.charAt(0).toLowerCase(),
     hasZone: zone !== undefined,
   };
 }

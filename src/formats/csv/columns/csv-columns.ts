@@ -41,8 +41,8 @@ export class CsvColumns {
   read(found: RowFinder, end: number): boolean {
     if (found.count * this.#read.length > ROWS_NUMBERS) return false;
     this.#cells.enter(found);
-    this.#texts.enter(this.#cells.block.subarray(found.start, end));
     if (this.#cells.leavesMany) return false;
+    this.#texts.enter(this.#cells.block.subarray(found.start, end));
     this.columns = this.#read.map((column, index) => {
       const address = COLUMNS + 8 * found.count * index;
       if (column.field === -1 || column.folder !== undefined) return this.#constant(column);

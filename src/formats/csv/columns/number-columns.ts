@@ -1,6 +1,6 @@
 /**
  * Reads columns of numbers and times. Kernels read the standard spellings, and others by their
- * templates. The row decoder reads the first cell of each shape, and all that a kernel refuses.
+ * templates. The row decoder reads the first cells of each shape, and all that a kernel refuses.
  */
 
 import type { Column } from "../../../api/batch.ts";

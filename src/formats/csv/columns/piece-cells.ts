@@ -106,7 +106,7 @@ export class PieceCells {
       const fits = fields === width || fitsWidth(block, start, end, fields, this.layout);
       const isData =
         fits &&
-        (!filter.passes(block, start, end) || (fields === width && this.#isPlain(row, end)));
+        (!filter.passes(block, start, end) || (fields === width && this.#isSurelyData(row, end)));
       if (isData) {
         // The columns that the row lacks get empty fields.
         for (let at = base + FIELD_ENDS + fields; at < base + stride; at++)
@@ -119,7 +119,7 @@ export class PieceCells {
   }
 
   /** A second look at a row that the filter passes, as it does all with the option `skip`. */
-  #isPlain(row: number, next: number): boolean {
+  #isSurelyData(row: number, next: number): boolean {
     const [{ block, layout }, texts] = [this, this.#lineTexts];
     const [start, firstEnd] = [this.startOf(row, 0), this.endOf(row, 0)];
     if (block[start] === MARK) return false;

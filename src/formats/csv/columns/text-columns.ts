@@ -5,11 +5,11 @@ import type { TextColumn as Texts } from "../../../api/batch.ts";
 import { copyBytes } from "../../../base/bytes/copy-bytes.ts";
 import { textColumn } from "../../rows/column-texts.ts";
 import { ForeignCells, isForeign } from "../cells/foreign-cells.ts";
+import { BLANK } from "../csv-grammar.ts";
 import { DECODED, DECODED_END, MARKS, type PieceCells, type ReadColumn } from "./piece-cells.ts";
 
 /** Up to which length a text that begins so may stand for something else: `NULL`, `\N`, `="1"`. */
 const DOUBTS = { N: 4, "\\": 2, "=": 255, " ": 255 };
-const BLANK = 0x20;
 
 export class TextColumns {
   readonly #cells: PieceCells;

@@ -79,6 +79,8 @@ export type FastPath =
   | "stored shapes"
   | "stored lists"
   | "stored parts"
+  | "keyed records"
+  | "read fields"
   | "matched bytes"
   | "substrings"
   | "templated cells"

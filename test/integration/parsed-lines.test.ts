@@ -1,80 +1,91 @@
-/** A log gives the results of its functions on arrays, whatever compiled loops spare or refuse. */
+/** Lines that a function parses into a match or a keyed record give what the function gives. */
 
-import { readFileSync, writeFileSync } from "node:fs";
-import { type Dataset, from, run, text } from "sheaf";
+import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
-import type { FastPath } from "../../src/base/fast-paths.ts";
 import { onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
-const folder = new RunFolder({});
+const WORDS = ["a=1", "a=x", "b=2", "b", "b=", "a=é=3", "", "=", "c=4", "__proto__=5", "null=6"];
+const lines = fc
+  .sample(fc.noBias(fc.array(fc.constantFrom(...WORDS), { maxLength: 5 })), 500)
+  .map((it) => ["at", ...it].join(" "));
+const folder = new RunFolder({ "in/lines.txt": lines.join("\n") });
 afterAll(() => folder[Symbol.dispose]());
 
-const lines = Array.from({ length: 9000 }, (_, id) => {
-  const path = id % 700 === 699 ? "%" : id % 50 ? `a%20${id}` : "é";
-  return id % 333 === 332 ? "-- restart" : `${id} /x/${path} ${id % 9 ? 200 : 500}`;
-});
-writeFileSync(folder.at("access.log"), lines.join("\n"));
-const log = from(text(), { path: folder.at("access.log") });
+const taken = new Set<string>();
+for (const name of ["keyed records", "read fields"] as const)
+  onFastPath(name, () => taken.add(name));
 
-function parse(line: string) {
-  const match = /^(\d+) (\S+) (\d+)$/.exec(line);
-  if (!match) return null;
-  return { id: Number(match[1]), path: match[2]!, status: +match[3]!, at: new Date(+match[1]!) };
+let jobs = 0;
+
+/** Compares with the same calls on an array. Returns the fast paths. */
+async function pathsOf(parse: string, calls: string): Promise<string[]> {
+  const [job, chain] = [`job-${jobs++}.js`, `${calls}.map((it) => it.map(String).join("|"))`];
+  const start = `import { from, text } from "sheaf"; const parse = (s) => ${parse};`;
+  folder.write(job, `${start} export default from(text())${chain};`);
+  taken.clear();
+  const { text } = await folder.run({ job, inline: true, splitBytes: 1 << 20 });
+  const expected = new Function("all", `const parse = (s) => ${parse}; return all${chain};`)(lines);
+  expect(text.split("\n").slice(0, -1).map((it) => JSON.parse(it))).toEqual(expected);
+  return [...taken];
 }
 
-let outputs = 0;
+const PAIRS = "s.split(' ').map((it) => it.split('='))";
+const AT_ONCE = ".map((s) => { const r = parse(s); return [r.a, r.b, 'b' in r, r.first]; })";
+const LATER = ".map(parse).filter((r) => r.a !== 'x').map((r) => [r.a, r.b, r.first])";
 
-async function resultsOf<T>(dataset: Dataset<T>, ...paths: FastPath[]): Promise<unknown[]> {
-  const [output, missed] = [folder.at(`${outputs++}.ndjson`), new Set(paths)];
-  for (const path of paths) onFastPath(path, () => missed.delete(path));
-  await run(dataset, { inline: true, partitions: 1, mapTasks: 1, output });
-  expect([...missed]).toEqual([]);
-  return readFileSync(output, "utf8")
-    .trim()
-    .split("\n")
-    .map((line) => JSON.parse(line));
-}
-
-test("a map computes only the rows and the fields that are wanted", async () => {
-  const failed = log
-    .map(parse)
-    .filter((it) => it !== null)
-    .filter((it) => it.status === 500);
-  const expected = lines.map(parse).flatMap((it) => (it?.status === 500 ? { path: it.path } : []));
-  const paths = ["matched bytes", "fused filters", "unused fields"] as const;
-  expect(await resultsOf(failed.select("path"), ...paths)).toEqual(expected);
+test.each([
+  `Object.fromEntries(${PAIRS})`,
+  `({ b: "none", ...Object.fromEntries(${PAIRS}.filter((it) => it.length < 3)), first: s[3] })`,
+  "Object.fromEntries([...s.matchAll(/(\\w+)=(\\S*)/g)].map((m) => [m[1], m[2]]))",
+  `{ const o = { a: 0 }; for (const [k, v] of ${PAIRS}) { if (k === 'c') break; o[k] = v; } return o; }`,
+  `{ const o = {}; ${PAIRS}.forEach(([k, v]) => { if (v) o[k] = isNaN(v) ? v : +v; }); return o; }`,
+  `${PAIRS}.reduce((o, [k, ...v]) => { o[k] = v.join('='); return o; }, {})`,
+  `${PAIRS}.reduce((o, [k, v]) => ({ [k]: v, ...o }), {})`,
+])("no object is made for %s", async (parse) => {
+  for (const calls of [AT_ONCE, LATER])
+    expect(await pathsOf(parse, calls)).toContain("keyed records");
+  // These can tell a field that is not there.
+  await pathsOf(parse, ".map(parse).map((r) => ({ b: 'none', ...r })).map((r) => [r.b])");
+  await pathsOf(parse, ".map(parse).map((r) => Object.keys(r))");
 });
 
-test("a field still fails if it is unused, or if a filter would drop its record", async () => {
-  const parts = log.map((line) => ({ id: line.split(" ")[0]!, code: line.split(" ")[2]!.trim() }));
-  await expect(resultsOf(parts.select("id"))).rejects.toThrow("-- restart");
-  await expect(resultsOf(parts.filter((it) => it.id === "7"))).rejects.toThrow("-- restart");
+test("no map is made if constant keys are read", async () => {
+  const read = (values: string) => `.map((s) => { const m = parse(s); return [${values}]; })`;
+  const parse = `new Map(${PAIRS})`;
+  expect(await pathsOf(parse, read("m.get('a'), m.has('b')"))).toContain("keyed records");
+  expect(await pathsOf(parse, read("m.get('a'), m.size, m.a"))).not.toContain("keyed records");
 });
 
-test("a row that bails out after some of its results gives them once, in its place", async () => {
-  const segmentsOf = (line: string) => {
-    try {
-      return line.split("/").map((it) => ({ size: it.length, name: decodeURIComponent(it) }));
-    } catch {
-      return [{ size: -1, name: line }];
-    }
-  };
-  expect(await resultsOf(log.flatMap(segmentsOf), "refused rows")).toEqual(
-    lines.flatMap(segmentsOf),
-  );
+test.each([
+  `{ const o = {}; for (const [k] of ${PAIRS}) o[k] = (o[k] ?? "") + 1; return o; }`,
+  `{ const o = {}; for (const [k] of ${PAIRS}) o[k] = { first: 1 }; return o; }`,
+  `{ const o = { a: 1 }; for (const [k] of ${PAIRS}) delete o[k]; return o; }`,
+  `{ const o = {}, same = o; for (const [k, v] of ${PAIRS}) o[k] = v; return same; }`,
+  `{ const o = {}; ${PAIRS}.reduce((all, [k, v]) => { all[k] = v; return all; }, o); return o; }`,
+  `{ const o = {}; ${PAIRS}.reduce((all, [k, v]) => { all[k] = v; return o; }, {}); return o; }`,
+])("the object is made for %s", async (parse) => {
+  for (const calls of [AT_ONCE, LATER])
+    expect(await pathsOf(parse, calls)).not.toContain("keyed records");
 });
 
-test("a guard keeps a text from a pattern that would not end, also if a filter reads that", async () => {
-  const checked = log.map((line) => {
-    const padded = `${line.padStart(60, "a")}!`;
-    if (padded.length > 20) throw new Error("too long");
-    return { isPlain: /^(\w+\s?)*$/.test(padded), name: line.toUpperCase() };
-  });
-  await expect(resultsOf(checked.filter((it) => it.isPlain))).rejects.toThrow("too long");
+const MATCH = "/(?<k>[bc])=(?<v>\\d)?/.exec(s)";
+
+test.each([
+  ".map(parse).filter((m) => m !== null).map((m) => [m[2], m.length, m[7]])",
+  ".map(parse).filter(Boolean).map(([, k, v = 0]) => [k, v])",
+  ".map(parse).map((m) => [m === null, m?.groups.k])",
+  ".map((s) => parse(s)?.groups).map((g) => [g === undefined, g?.v, g?.other])",
+  ".map((s) => ({ g: parse(s)?.groups ?? {} })).map(({ g }) => [{ v: 0, ...g }.v])",
+  ".flatMap((s) => { const m = parse(s); return m ? [m.groups] : []; }).map((g) => [g.k])",
+])("a match becomes columns in %s", async (calls) => {
+  expect(await pathsOf(MATCH, calls)).toContain("read fields");
 });
 
-test("a field may have the name that a list has in JSON", async () => {
-  const sorted = log.map((line) => ({ line, "[]": line.length })).sortBy("line");
-  expect((await resultsOf(sorted.map((it) => ({ size: it["[]"] }))))[0]).toEqual({ size: 10 });
+test.each([
+  ".map(parse).filter((m) => m !== undefined).map((m) => [m?.[1]])",
+  ".map(parse).filter(Boolean).map((m) => [m[1], m.index])",
+  ".map((s) => parse(s)?.groups).map((g) => [g?.k, typeof g?.toString])",
+])("a match is made in %s", async (calls) => {
+  expect(await pathsOf(MATCH, calls)).not.toContain("read fields");
 });

@@ -125,6 +125,26 @@ test("a missing text is an empty object only if the function says so", async () 
   await expect(parsedBy(gaps.map((it) => [JSON.parse(it.meta!).name]))).rejects.toThrow("JSON");
 });
 
+test("a test before the call keeps missing and empty texts from the kernel", async () => {
+  const all = rows
+    .slice(1, 99)
+    .map(({ id, meta }) => ({ id, meta: [undefined, "", meta][id % 3] }));
+  const gaps = from(parquet({ columns: { meta: "string?" } }), await saved(all, "parquet"));
+  const caught = ({ meta }: { meta: string | undefined }) => {
+    if (!meta) return {};
+    try {
+      return JSON.parse(meta);
+    } catch {
+      return { name: "bad" };
+    }
+  };
+  expect(await parsedBy(gaps.map((it) => [caught(it).name]))).toBe(all.length);
+  const optional = gaps.map((it) => [(it.meta ? JSON.parse(it.meta) : null)?.size]);
+  expect(await parsedBy(optional)).toBe(all.length);
+  const unsafe = gaps.map((it) => [it.meta === undefined ? 0 : JSON.parse(it.meta).name]);
+  await expect(parsedBy(unsafe)).rejects.toThrow("JSON");
+});
+
 test("a few bad texts go to the function's catch, and most others stay with the kernel", async () => {
   const bad = ["", " ", '{"a":', "{}\n{}", '{\n"size": 1}', "[1]", undefined];
   const all = rows.map(({ id }) => ({

@@ -23,6 +23,8 @@ const LINES_END = STARTS - 4 * BATCH_ROWS_MAX;
 const ROWS_MIN = 1024;
 const [NEWLINE, BLANK, OPEN, CLOSE] = [0x0a, 0x20, 0x7b, 0x7d];
 
+type NoText = Readonly<Record<"missing" | "empty", boolean>>;
+
 export class ParsedTexts {
   readonly #lookedAt: LookedAt;
   readonly #names: Buffer;
@@ -53,15 +55,15 @@ export class ParsedTexts {
 
   /**
    * For the first `count` of the rows. With `isNextOdd`, the kernel finds no object in the next
-   * one. With `mayLack`, a missing text stands for an empty object.
+   * one. The texts that `mayBe` allows stand for an empty object.
    */
   of(
     texts: TextColumn,
     rows: Int32Array,
-    mayLack: boolean,
+    mayBe: NoText,
   ): { column: Column; count: number; isNextOdd: boolean } | undefined {
     const taken = Math.min(rows.length, this.#rowsMax);
-    const copied = this.#copy(texts, rows.subarray(0, taken), mayLack);
+    const copied = this.#copy(texts, rows.subarray(0, taken), mayBe);
     if (copied === 0) return undefined;
     const [first, end] = [rows[0]!, rows[copied - 1]! + 1];
     const [{ all }, stride] = [this.#cells, CELL_BYTES * this.#lookedAt.size];
@@ -81,12 +83,12 @@ export class ParsedTexts {
     this.#columns.begin();
     const columns = this.#columns.columnsOf(range, this.#lookedAt);
     const some = this.#columns.someFields(range, this.#lookedAt, columns, true);
-    const at = Object.assign((row: number): unknown => JSON.parse(texts.at(row) ?? "{}"), { some });
+    const at = Object.assign((row: number): unknown => JSON.parse(texts.at(row) || "{}"), { some });
     return { column: { kind: "values", at }, count, isNextOdd };
   }
 
   /** Rows between these get an empty object. Returns how many fit, up to one without a text. */
-  #copy({ bytes, places, codes }: TextColumn, rows: Int32Array, mayLack: boolean): number {
+  #copy({ bytes, places, codes }: TextColumn, rows: Int32Array, mayBe: NoText): number {
     const [copier, starts] = [this.#copier, this.#starts];
     const { target } = copier;
     let [to, next, count] = [LINES, rows[0]!, 0];
@@ -95,15 +97,17 @@ export class ParsedTexts {
       const at = 2 * (codes === undefined ? row : codes[row]!);
       const length = places[at + 1]!;
       const mayBeBlank =
-        length === 0 || (bytes[places[at]!]! <= BLANK && bytes[places[at]! + length - 1]! <= BLANK);
-      if ((length < 0 ? !mayLack : mayBeBlank) || to + length > LINES_END) break;
-      for (; next < row + Number(length < 0); next++) {
+        length === 0
+          ? !mayBe.empty
+          : bytes[places[at]!]! <= BLANK && bytes[places[at]! + length - 1]! <= BLANK;
+      if ((length < 0 ? !mayBe.missing : mayBeBlank) || to + length > LINES_END) break;
+      for (; next < row + Number(length <= 0); next++) {
         starts[next] = to;
         target[to++] = OPEN;
         target[to++] = CLOSE;
         target[to++] = NEWLINE;
       }
-      if (length < 0) continue;
+      if (length <= 0) continue;
       starts[next++] = to;
       to = copier.copy(bytes, places[at]!, places[at]! + length, to);
       target[to++] = NEWLINE;

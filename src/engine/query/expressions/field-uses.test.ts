@@ -36,7 +36,7 @@ test.each([
   ...["(r) => ([r.a = 1] = x)", "(r) => ([...r.a] = x)", "(r) => { for (r.a of x); }"],
   ...["(r) => eval('r')", "function () { return arguments[0]; }", "(...all) => all"],
   ...["({ a, ...rest }) => rest", "({ [name]: a }) => a", "(r = {}) => r", "([...a]) => a"],
-  ...["(r) => \\u0072", "Boolean", "((r) => r.a).bind()"],
+  ...["(r) => \\u0072", "String", "((r) => r.a).bind()"],
 ])("%s may use or change the whole record", (code) => {
   expect(usesOf(code)).toBeUndefined();
 });

@@ -26,7 +26,7 @@ import {
   type Returned,
   usesEachItem,
 } from "./uses.ts";
-import { has, isMissing, pathOf, transform } from "./walk.ts";
+import { has, isCallOf, isMissing, pathOf, transform } from "./walk.ts";
 
 /** Undefined for a value that is only evaluated. */
 type Wanted = FieldUse | undefined;
@@ -116,6 +116,7 @@ function useIn(e: Expression, wanted: Wanted, record: "any" | "own" | "data"): W
     case "operator":
       return together(e.args.map((it, at) => of(it, useOfOperand(e, at, wanted))));
     default: {
+      if (isCallOf(e, "Boolean")) return together(e.args.map((it) => of(it, NO_USES)));
       const asks = e.kind === "call" && e.args.length === 1 && READS_DATE.test(e.name);
       return together(e.args.map((it) => of(it, asks ? "asked" : "kept")));
     }

@@ -54,6 +54,12 @@ test.each(
     ],
     ["", "(r) => r.s.split(',').some((w) => w === 'a')", 's.split(",").some(it => it === "a")'],
     ["", "(r) => [r.s, r.o].filter(Boolean).length", "[s, o].filter(it => Boolean(it)).length"],
+    [
+      "var MASKS = [[/a/g, 'b'], ['c', 'd']];",
+      "(r) => MASKS.reduce((s, [from, to]) => s.replace(from, to), r.s)",
+      's.replace(/a/g, "b").replace("c", "d")',
+    ],
+    ["var over = (path, key) => (r) => key(r) > 1;", "over(process.env.N, (r) => r.n)", "n > 1"],
     ["var URL = 'a';", "(r) => r.s === URL", 's === "a"'],
     ["", "(r) => r.s.split('/').pop()", 's.split("/").at(-1)'],
     [

@@ -9,7 +9,7 @@ import { formatted, formattedParts } from "./quick/locales.ts";
 import { matching } from "./quick/matching.ts";
 import { allMatches } from "./quick/parts.ts";
 import { quickSorted, quickSortedBy } from "./quick/sorts.ts";
-import { urlParameter, urlPart } from "./quick/urls.ts";
+import { queryParameter, urlParameter, urlPart } from "./quick/urls.ts";
 import {
   arrayOf,
   BIGINT,
@@ -23,6 +23,7 @@ import {
   NUMBER,
   nullable,
   orNull,
+  PLAIN_PATTERN,
   STRING,
   union,
   type ValueType,
@@ -93,7 +94,16 @@ const isFlatLiteral = (it: ValueType | undefined) =>
 define(undefined, "JSON.stringify", nullable(STRING), ([it, more]) => !more && isFlatLiteral(it));
 define(undefined, "JSON.parse Object.fromEntries", DATA, never);
 define(undefined, "Object.keys Object.values Object.entries Array.from", arrayOf(DATA), never);
-for (const name of ["Set", "Map", "URL", "RegExp", "Error", "TypeError", "RangeError"])
+for (const name of [
+  "Set",
+  "Map",
+  "URL",
+  "URLSearchParams",
+  "RegExp",
+  "Error",
+  "TypeError",
+  "RangeError",
+])
   signatures.set(`new ${name}`, [{ on: undefined, result: DATA, isTotal: never }]);
 signatures.set("new Date", [
   { on: undefined, result: { kind: "date", mayBeInvalid: true }, isTotal: coercible },
@@ -164,6 +174,12 @@ function requireColumns(): never {
 }
 define(undefined, "requireColumns", BOOLEAN, never);
 
+/** A record with one more key and value. See `compiled/rewrites/keyed-records.ts`. */
+function withEntry(): never {
+  throw new TypeError("The record is needed whole.");
+}
+define(undefined, "withEntry", DATA, never);
+
 /** Takes a `Snapshot`. A compiled loop asks it once for each batch. */
 function requireCurrent(snapshot: { isCurrent(): boolean }): void {
   if (!snapshot.isCurrent()) throw new TypeError("A captured value has changed.");
@@ -171,7 +187,7 @@ function requireCurrent(snapshot: { isCurrent(): boolean }): void {
 define(undefined, "requireCurrent", BOOLEAN, never);
 
 define(undefined, "urlPart", STRING, never);
-define(undefined, "urlParameter", orNull(STRING), never);
+define(undefined, "urlParameter queryParameter", orNull(STRING), never);
 
 /** Those, and the exports of Sheaf that functions call for each record. */
 export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
@@ -189,6 +205,7 @@ export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
     allMatches,
     requireColumns,
     requireCurrent,
+    withEntry,
     decimalFrom: Decimal.from,
     formatted,
     formattedParts,
@@ -196,6 +213,7 @@ export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
     now,
     urlPart,
     urlParameter,
+    queryParameter,
     dayIn,
     weekIn,
     monthIn,
@@ -225,7 +243,7 @@ define("string", "replace", STRING, (args) =>
 define(
   "string",
   "split",
-  (_, by) => arrayOf(by?.kind === "string" ? STRING : nullable(STRING)),
+  (_, by) => arrayOf(by?.kind === "string" || by === PLAIN_PATTERN ? STRING : nullable(STRING)),
   (args) => coercible(args) || withPattern(args),
 );
 define("string", "match", MATCH, withPattern);

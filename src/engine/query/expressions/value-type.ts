@@ -51,6 +51,8 @@ export const BIGINT: ValueType = { kind: "bigint" };
 export const STRING: ValueType = { kind: "string" };
 export const BOOLEAN: ValueType = { kind: "boolean" };
 export const MISSING: ValueType = { ...DATA, kind: "data", form: "missing", isCoercible: true };
+/** A regular expression without parentheses, and so without captures. */
+export const PLAIN_PATTERN: ValueType = { kind: "data", form: "regexp" };
 /** A named group of a match. */
 const GROUP: ValueType = nullable(STRING);
 
@@ -174,7 +176,8 @@ export function typeOfValue(value: unknown): ValueType {
   if (value === null) return orNull(MISSING);
   if (typeof value !== "object") return PRIMITIVES[typeof value] ?? ANY;
   if (value instanceof Date) return { kind: "date", mayBeInvalid: Number.isNaN(value.getTime()) };
-  if (value instanceof RegExp) return { kind: "data", form: "regexp" };
+  if (value instanceof RegExp)
+    return value.source.includes("(") ? { kind: "data", form: "regexp" } : PLAIN_PATTERN;
   if (value instanceof Set) return { kind: "data", form: "set" };
   const form = Array.isArray(value) ? "array" : value instanceof Map ? "map" : "table";
   let element: ValueType | undefined;

@@ -134,6 +134,13 @@ export function isMissing(e: Expression): boolean {
   return isConstant(e, undefined) || isConstant(e, null);
 }
 
+export function isCallOf<Name extends string>(
+  e: Expression,
+  ...names: Name[]
+): e is ExpressionOf<"call"> & { name: Name } {
+  return e.kind === "call" && names.includes(e.name as Name);
+}
+
 export function isStrictNullTest(e: Expression): boolean {
   return (
     e.kind === "operator" && /^[=!]==$/.test(e.name) && e.args.some((it) => isConstant(it, null))

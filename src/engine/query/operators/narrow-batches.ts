@@ -18,6 +18,7 @@ import { has, nodesOf, pathOf, transform } from "../expressions/walk.ts";
 import { compilableAt } from "../physical/function-facts.ts";
 import { functionsAt, type Graph, type Operator, type OperatorOf } from "../physical/operators.ts";
 import { projectionOf } from "../physical/projections.ts";
+import { mayTellLacking } from "../physical/used-fields.ts";
 import { filterLoop } from "./batches/batch-loops.ts";
 import { backingOff, type ChangeBatch, mappedOf } from "./batches/batch-ways.ts";
 import { BatchedMap, type MappedFunction } from "./batches/batched-map.ts";
@@ -55,17 +56,19 @@ export function narrowBatches(
     return asWritten;
   const host = { progress, scope };
   const used = operator.pickers ? "all" : projectionOf(graph.used[operator.id]!);
+  const mayFill = used !== "all" && !mayTellLacking(graph, operator);
   const onDropped = (rows: number) => profile.countDropped(operator.id, rows);
   const compiler =
     (mayCopy: boolean) =>
     (it: Expression): ChangeBatch | undefined => {
       if (isObserved(it)) return undefined;
-      if (operator.kind === "flatMap") return compiledFlatMap(it, host, { arePure, mayCopy }, used);
+      if (operator.kind === "flatMap")
+        return compiledFlatMap(it, host, { arePure, mayCopy, mayFill }, used);
       if (operator.kind === "filter") return compiledFilter(it, host);
       return firstOf([
         predicates.length > 0 &&
-          backingOff(filteringMap(it, host, { mayCopy, used, predicates }, onDropped)),
-        compiledMap(it, host, { mayCopy, used }),
+          backingOff(filteringMap(it, host, { mayCopy, mayFill, used, predicates }, onDropped)),
+        compiledMap(it, host, { mayCopy, mayFill, used }),
       ]);
     };
   // No function gets the keys that are picked, or what a filter computes.
@@ -89,7 +92,7 @@ export function narrowBatches(
       compiler(copies)(e),
     ].map((it) => it && backingOff(it));
   const [parsing, joining, compiled] = waysFor(mayCopy);
-  if (compiled === undefined) return undefined;
+  if (compiled === undefined) return listing ? backingOff(listing) : undefined;
   const mayTry = !mayCopy && arePure && !has(e, "count");
   return firstOf([
     listing && backingOff(listing),

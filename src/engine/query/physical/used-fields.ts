@@ -12,7 +12,7 @@ import {
   usesEachItem,
   withItemsOf,
 } from "../expressions/uses.ts";
-import { has } from "../expressions/walk.ts";
+import { has, nodesOf } from "../expressions/walk.ts";
 import { pickedUses, wholeUseOf } from "./group-uses.ts";
 import { functionsAt, type Graph, isFilter, type Operator } from "./operators.ts";
 
@@ -117,6 +117,25 @@ function plainDataIds(
 export function resultUse(used: readonly FieldUse[], operator: Operator): FieldUse {
   if (operator.kind === "flatMap") return listUse(used[operator.id]);
   return operator.kind === "map" && !operator.pickers ? used[operator.id]! : "kept";
+}
+
+/**
+ * Whether a later operator may tell a used field that a record lacks from one that is undefined, as
+ * `{ name: "none", ...record }` does.
+ */
+export function mayTellLacking({ operators, expressions }: Graph, { id }: Operator): boolean {
+  const tells = (e: Expression) =>
+    e.kind === "opaque" ||
+    (e.kind === "object" && e.parts.some(({ name }, at) => name === undefined && at > 0));
+  const reached = new Set([id]);
+  return operators.some((it) => {
+    if (it.needs.some((stored) => reached.has(stored.id))) return true;
+    if (!it.parents.some((parent) => reached.has(parent.id))) return false;
+    reached.add(it.id);
+    if (it.kind === "groups" && typeof it.each === "function") return true;
+    if ("measures" in it && it.measures.some(({ fold }) => fold)) return true;
+    return functionsAt(it).some((f) => nodesOf(expressions.get(f)!).some(tells));
+  });
 }
 
 /** What an operator reads of the records that it `needs`. Only those of a map may be less. */

@@ -24,7 +24,7 @@ import {
   Unreadable,
   type Value,
 } from "./machine.ts";
-import { changeDraft } from "./object-drafts.ts";
+import { addEntry, changeDraft } from "./object-drafts.ts";
 import type { FieldTarget, Name } from "./parsed.ts";
 
 export function read(
@@ -156,6 +156,7 @@ export function bind(machine: Machine, target: Node, value: Value, frame: Frame)
       if (name !== undefined && changeDraft(machine, frame, [target.object, target], assign))
         return;
       const args = [owner, key, stored];
+      if (addEntry(machine, frame, target.object, args)) return;
       build.step(
         build.opaque("changes an object", args, build.own.has(owner) ? NO_EFFECTS : ANY_EFFECTS),
       );

@@ -43,8 +43,11 @@ const UNSEEN: Effects = { ...ANY_EFFECTS, reads: false };
 
 const decimalFrom = OWN_FUNCTIONS.get("decimalFrom");
 
-/** Node has it as JavaScript, so its text does not show that it is the standard one. */
-const STANDARD_URL = URL;
+/** Node has these as JavaScript, so their text does not show that they are the standard ones. */
+const STANDARD_CLASSES: Record<string, unknown> = {
+  "new URL": URL,
+  "new URLSearchParams": URLSearchParams,
+};
 
 /** What a slot puts in the place of a standard function gives the same values. */
 function isReplaced(f: unknown): boolean {
@@ -64,7 +67,8 @@ export function turnBy(machine: Machine, method: "forEach" | "entries", of: Valu
 }
 
 function isNative(name: string): boolean {
-  return name === "new URL" ? URL === STANDARD_URL : !isReplaced(globalNamed(name));
+  const f = globalNamed(name);
+  return name in STANDARD_CLASSES ? f === STANDARD_CLASSES[name] : !isReplaced(f);
 }
 
 /** `name` is such as "Math.abs" or "new Date". */

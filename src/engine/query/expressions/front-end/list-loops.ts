@@ -24,8 +24,10 @@ import {
   childrenOf,
   field,
   has,
+  isCallOf,
   isNewObject,
   nodesInBody,
+  nodesOf,
   onlyReads,
   pathOf,
   sizeOf,
@@ -40,6 +42,8 @@ import {
   type Machine,
   type Value,
 } from "./machine.ts";
+import { ownStateOf, ownStates } from "./object-drafts.ts";
+import type { Name } from "./parsed.ts";
 
 const METHODS = /^(some|every|find|findIndex|filter|map|flatMap|reduce)$/;
 const TYPED_NODES_MAX = 1000;
@@ -88,10 +92,22 @@ export function methodLoop(
   const whole = pathOf(withoutDefault(list)) ? withoutDefault(list) : unknown;
   const all = [...states.map((it) => it.variable), turn.item, turn.index, whole];
   const args = isUnary(f) ? all.slice(0, 1) : all;
+  const own = states.find(({ start }) => isOwnStart(machine, start, f, maker))?.variable;
+  if (own) ownStates.add(own);
   const body = bodyOf(machine, () => machine.settle(machine.invoke(f, args, maker)));
   if (body === undefined || nodesInBody(body).has(unknown)) return undefined;
+  // The next turn would change an object that other code may have.
+  const changes = (it: Expression) => isCallOf(it, "withEntry") && ownStateOf(it) === own;
+  if (own && ownStateOf(body) !== own && nodesOf(body).some(changes)) return undefined;
   const e = loop(name as Loop["name"], { ...turn, body, states });
   return machine.build.make(e, /^(filter|map|flatMap)$/.test(name) ? maker : undefined);
+}
+
+/** Whether the call is `reduce((all) => ..., {})`, and only a result hands `all` on. */
+function isOwnStart({ build }: Machine, start: Expression, f: Value, call: Node): boolean {
+  const literal = "arguments" in call ? call.arguments[1] : undefined;
+  if (literal?.type !== "ObjectExpression" || !build.isMadeBy(start, literal)) return false;
+  return f.kind === "closure" && (f.node.params[0] as Name | undefined)?.local?.isDraft === true;
 }
 
 /**

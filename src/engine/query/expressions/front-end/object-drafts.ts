@@ -11,8 +11,10 @@ import {
   INPUT,
   operator,
   type Property,
+  resultOf,
   UNDEFINED,
 } from "../expression.ts";
+import { isCallOf } from "../walk.ts";
 import { BAILOUT, type Frame, type Machine } from "./machine.ts";
 import type { Name } from "./parsed.ts";
 
@@ -30,6 +32,32 @@ export function changeDraft(
     local!.id,
     machine.build.make({ kind: "object", parts: change(partsOf(old)) }, maker),
   );
+  return true;
+}
+
+/** The states of `reduce` that begin as a new literal, and that only their callback has. */
+export const ownStates: WeakSet<Expression> = new WeakSet();
+
+/** The one of those that `whole` always is, perhaps with further entries. */
+export function ownStateOf(whole: Expression): Expression | undefined {
+  const e = resultOf(whole);
+  if (isCallOf(e, "withEntry")) return ownStateOf(e.args[0]!);
+  if (e.kind !== "operator" || e.name !== "?:") return ownStates.has(e) ? e : undefined;
+  const [yes, no] = e.args.slice(1).map(ownStateOf);
+  return yes === no ? yes : undefined;
+}
+
+/** `variable[key] = value`, with any key. False if it is no draft, or unless speculative. */
+export function addEntry(
+  machine: Machine,
+  frame: Frame,
+  variable: Node,
+  [old, ...entry]: readonly Expression[],
+): boolean {
+  const { local } = variable as Name;
+  if (!machine.isSpeculative || !frame.isExact || !local?.isDraft) return false;
+  if (local.isParameter && !ownStateOf(old!)) return false;
+  frame.locals.set(local.id, machine.build.step(call("withEntry", old!, ...entry)));
   return true;
 }
 

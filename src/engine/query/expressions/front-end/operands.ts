@@ -199,11 +199,11 @@ export class Operands {
         this.#expression(it.type === "ObjectMethod" ? it : it.value),
       ];
       isActive ||= it.type === "ObjectMethod" || name === "__proto__";
-      return [
-        name === undefined
-          ? { value: build.opaque("has a computed property name", [key, value]) }
-          : { name, value },
-      ];
+      if (name !== undefined) return [{ name, value }];
+      const entry = this.#machine.isSpeculative
+        ? call("withEntry", { kind: "object", parts: [] }, key, value)
+        : build.opaque("has a computed property name", [key, value]);
+      return [{ value: entry }];
     });
     if (isActive)
       return build.opaque(

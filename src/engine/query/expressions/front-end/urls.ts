@@ -1,8 +1,8 @@
-/** Turns what a function reads of a `new URL(text, base)` into calls on the text. */
+/** Turns what a function reads of a `URL` or of `URLSearchParams` into calls on their text. */
 
 import { call, constant, type Expression, operator } from "../expression.ts";
 import { URL_PARTS } from "../quick/urls.ts";
-import { childrenOf, nodesOf, transform } from "../walk.ts";
+import { childrenOf, has, isCallOf, nodesOf, transform } from "../walk.ts";
 
 /** The text, and perhaps the base. */
 type UrlArguments = readonly Expression[];
@@ -30,9 +30,22 @@ export function urlParameterOf(
   args: readonly Expression[],
 ): Expression | undefined {
   const text = parametersOf(receiver);
-  if (text === undefined || args.length !== 1 || !/^(get|has)$/.test(method)) return undefined;
-  const value = reading("urlParameter", text, args[0]!);
+  const query = queryOf(receiver);
+  if (!(text || query) || args.length !== 1 || !/^(get|has)$/.test(method)) return undefined;
+  const value = text
+    ? reading("urlParameter", text, args[0]!)
+    : call("queryParameter", query!, args[0]!);
   return method === "get" ? value : operator("!==", value, constant(null));
+}
+
+/** The argument of `new URLSearchParams(query)`. */
+function queryOf(e: Expression): Expression | undefined {
+  const [query, more] = isCallOf(e, "new URLSearchParams") ? e.args : [];
+  return query && !more && !has(query, "opaque") ? query : undefined;
+}
+
+function isMade(e: Expression): boolean {
+  return (argumentsOf(e) ?? queryOf(e)) !== undefined;
 }
 
 function parametersOf(e: Expression): UrlArguments | undefined {
@@ -41,9 +54,10 @@ function parametersOf(e: Expression): UrlArguments | undefined {
 
 /** Replaces the steps that make a URL by checks of its text, unless the object is needed. */
 export function withoutUrls(root: Expression): Expression {
-  if (!nodesOf(root).some(argumentsOf)) return root;
+  if (!nodesOf(root).some(isMade)) return root;
   const checked = (step: Expression): Expression => {
     const of = step.kind === "check" && step.name !== "array" ? step.args[0]! : step;
+    if (queryOf(of)) return call("queryParameter", queryOf(of)!, constant("="));
     const text = argumentsOf(of) ?? parametersOf(of);
     return text ? reading("urlPart", text, constant("protocol")) : step;
   };
@@ -51,5 +65,5 @@ export function withoutUrls(root: Expression): Expression {
     if (e.kind !== "sequence") return e;
     return { ...e, args: [...childrenOf(e).slice(0, -1).map(checked), e.args.at(-1)!] };
   });
-  return nodesOf(result).some(argumentsOf) ? root : result;
+  return nodesOf(result).some(isMade) ? root : result;
 }

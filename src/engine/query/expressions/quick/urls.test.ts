@@ -3,7 +3,7 @@ import { expect, test, vi } from "vitest";
 import { lifted } from "../../../../../test/support/lifted.ts";
 import { functionOf } from "../compile.ts";
 import { has } from "../walk.ts";
-import { urlParameter, urlPart } from "./urls.ts";
+import { queryParameter, urlParameter, urlPart } from "./urls.ts";
 
 const PARTS = [
   "protocol",
@@ -68,6 +68,16 @@ test("the parts and the parameters are those of a URL object", () => {
   );
 });
 
+test("the parameters of a query are those of URLSearchParams", () => {
+  const names = fc.constantFrom("a", "b", "", "?a", "a=1", "a&b", "é");
+  fc.assert(
+    fc.property(mostly("a=1", "?", "&", "&b", "a", "=", "#"), names, (text, name) => {
+      expect(queryParameter(text, name)).toBe(new URLSearchParams(text).get(name));
+    }),
+    { numRuns: 5000 },
+  );
+});
+
 test("a plain URL needs no object", () => {
   using made = vi.spyOn(globalThis, "URL");
   const text = "https://example.com/a/b.html?c=1&d=2#e";
@@ -79,6 +89,8 @@ test("a plain URL needs no object", () => {
 test.each([
   ["const { host, searchParams } = new URL(r.s); return [host, searchParams.has('a')];", false],
   ["const u = new URL(r.s); return r.n > 1 ? u.pathname : 0;", false],
+  ["const q = new URLSearchParams(r.s?.split('?')[1]); return [q.get('a'), q.has('b')];", false],
+  ["const q = new URLSearchParams(r.s); q.set('a', 3); return q.get('a');", true],
   ["new URL(r.s); return 1;", false],
   ["const u = new URL(r.s); return [u.username, u.host, u.toString()];", false],
   ["return new URL('/c', r.s).href;", false],

@@ -74,17 +74,30 @@ export function urlPart(given: string, part: Part | "href", base?: string): stri
 /** `new URL(given, base).searchParams.get(name)` */
 export function urlParameter(given: string, name: string, base?: string): string | null {
   read(given, base);
-  const isPlain =
-    parsed === undefined &&
-    typeof name === "string" &&
-    indexBefore("%", query, fragment) === fragment &&
-    indexBefore("+", query, fragment) === fragment;
-  if (!isPlain) return (parsed ?? new URL(text)).searchParams.get(name);
-  for (let start = query + 1, end = 0; start < fragment; start = end + 1) {
-    end = indexBefore("&", start, fragment);
-    const sign = indexBefore("=", start, end);
-    if (end > start && sign - start === name.length && text.startsWith(name, start))
-      return text.slice(sign + 1, end);
+  if (parsed !== undefined) return parsed.searchParams.get(name);
+  return queryParameter(text.slice(query, fragment), name);
+}
+
+/** It has nothing to decode. */
+const PLAIN_QUERY = /^[^%+\u0080-\uffff]*$/;
+let latestQuery = "";
+let parameters: URLSearchParams | undefined;
+
+/** `new URLSearchParams(given).get(name)` */
+export function queryParameter(given: string, name: string): string | null {
+  if (typeof given !== "string" || typeof name !== "string")
+    return new URLSearchParams(given).get(name);
+  if (given !== latestQuery)
+    parameters = PLAIN_QUERY.test(given) ? undefined : new URLSearchParams(given);
+  latestQuery = given;
+  if (parameters !== undefined) return parameters.get(name);
+  if (name.includes("=")) return null;
+  for (let start = Number(given[0] === "?"), end = 0; start < given.length; start = end + 1) {
+    end = given.indexOf("&", start);
+    if (end < 0) end = given.length;
+    const sign = start + name.length;
+    const fits = end > start && (sign === end || (sign < end && given[sign] === "="));
+    if (fits && given.startsWith(name, start)) return given.slice(sign + 1, end);
   }
   return null;
 }

@@ -1,7 +1,8 @@
 /** Finds the variables whose objects no other variable of the function ever refers to. */
 
-import type { Node } from "@babel/types";
+import type { Function as FunctionNode, Node } from "@babel/types";
 import { isWritten, memberName } from "./function-code.ts";
+import { frameOf } from "./pushed-lists.ts";
 import { isWithin, type Variable, type Variables } from "./variables.ts";
 
 /** Whether it holds an object literal or the first argument, which only a result hands on. */
@@ -9,14 +10,18 @@ export function isDraft(variable: Variable, variables: Variables): boolean {
   const [{ id, scope, mentions, writes }, { parents }] = [variable, variables];
   const [owner, declarer] = [variables.ownerOf(scope), parents.get(id)!];
   const isResult = (node: Node) =>
-    parents.get(node)!.type === "ReturnStatement" || parents.get(node) === owner;
+    variables.ownerOf(node) === owner &&
+    (parents.get(node)!.type === "ReturnStatement" || (owner as FunctionNode).body === node);
   const isChangedIn = (node: Node) =>
     mentions.some((it) => isWithin(it, node) && isWritten(parents.get(it)!, parents));
   const staysHere = (mention: Node) => {
     const parent = parents.get(mention)!;
     const around = parents.get(parent)!;
-    if (variables.ownerOf(mention) !== owner) return false;
+    if (frameOf(mention, variables) !== frameOf(owner, variables)) return false;
     if (isResult(mention)) return true;
+    if (parent.type === "ObjectProperty") return isResult(around) && !isChangedIn(around);
+    if (parent.type === "VariableDeclarator")
+      return parent.id.type === "ObjectPattern" && !isChangedIn(parent);
     if (parent.type === "SpreadElement") return around.type === "ObjectExpression";
     if (targetOf(parent) === mention) return isResult(parent) && !isChangedIn(parent);
     const isReceiver = ("callee" in around && around.callee === parent) || "tag" in around;

@@ -189,8 +189,10 @@ export class Escapes {
     // A further parameter gets the container itself.
     const { params } = (around.arguments[0] && this.#calls.functionOf(around.arguments[0])) ?? {};
     if (!params || params.length > (name === "reduce" ? 3 : 2)) return ALL;
-    if (name === "reduce") return PARTS;
-    return inside(ANY_KEY, [...(given ?? NONE), ...params.flatMap((it) => this.#bound(it))]);
+    // Without a start, the first item is the state.
+    if (name === "reduce" && (around.arguments.length < 2 || hasSpread(around))) return PARTS;
+    const ofItems = params.slice(Number(name === "reduce")).flatMap((it) => this.#bound(it));
+    return inside(ANY_KEY, [...(given ?? NONE), ...ofItems]);
   }
 
   #argument(node: Node, call: Call): Paths {

@@ -53,6 +53,11 @@ export class FunctionParser {
     if (root === undefined) return null;
     const variables = new Variables(tree);
     const fixed = new Map<string, readonly Path[] | undefined>();
+    const varying = new Set<string>();
+    const note = ({ name }: Name, meant: readonly Variable[] | undefined) => {
+      fixed.set(name, meant && this.#module!.changeable(meant));
+      if (meant && this.#module!.mayVary(meant)) varying.add(name);
+    };
     for (const node of variables.parents.keys()) {
       if (mayBeInline(node, variables)) (node as Inline).isInline = true;
       const listedBy = calledMethodOf(node) === "matchAll" && listerOf(node, variables);
@@ -82,12 +87,11 @@ export class FunctionParser {
         };
       } else if (this.#isByName) {
         this.#module ??= new Module(this.#code);
-        if (this.#module.isOutermost(id.name))
-          fixed.set(id.name, this.#module.changeableNamed(id.name));
+        if (this.#module.isOutermost(id.name)) note(id, this.#module.fixedNamed(id.name));
       } else if ((!STANDARD_GLOBALS.has(id.name) || id.name === "URL") && !fixed.has(id.name)) {
         // Many programs have a constant of that name.
         this.#module ??= new Module(this.#code);
-        fixed.set(id.name, this.#module.changeable(text, id.start! - tree.root.start!));
+        note(id, this.#module.fixedAt(text, id.start! - tree.root.start!));
       }
     }
     const usesOf = (given: RecordArgument) =>
@@ -96,7 +100,7 @@ export class FunctionParser {
       root,
       tracedUses: { all: usesOf("all"), each: usesOf("each"), first: usesOf("first") },
       fixed: Object.fromEntries(fixed),
-      varying: [...fixed.keys()].filter((name) => fixed.get(name) && this.#module!.mayVary(name)),
+      varying: [...varying],
       outermost: this.#isByName ? [...fixed.keys()] : [],
     };
     const isLayout = (holder: Node, key: string) =>
@@ -161,8 +165,8 @@ class Module {
     this.#byOffset = new Map(this.#own?.variables.map((it) => [it.start!, it]));
   }
 
-  mayVary(name: string): boolean {
-    return [...new Set(this.#declared(name))].some((it) => mayVary(it, this.#variables!));
+  mayVary(all: readonly Variable[]): boolean {
+    return all.some((it) => mayVary(it, this.#variables!));
   }
 
   isOutermost(name: string): boolean {
@@ -171,23 +175,21 @@ class Module {
     );
   }
 
-  changeableNamed(name: string): readonly Path[] | undefined {
+  fixedNamed(name: string): Variable[] | undefined {
     const [variable] = this.#declared(name);
-    return variable && this.#escapes!.isFixed(variable)
-      ? this.#escapes!.changeable(variable)
-      : undefined;
+    return variable && this.#escapes!.isFixed(variable) ? [variable] : undefined;
   }
 
   #declared(name: string): Variable[] {
     return [...this.#variables!.named.values()].flatMap((it) => (it?.id.name === name ? it : []));
   }
 
-  changeable(source: string, offset: number): Path[] | undefined {
-    return this.#fixedAt(source, offset)?.flatMap((it) => this.#escapes!.changeable(it));
+  changeable(all: readonly Variable[]): Path[] {
+    return all.flatMap((it) => this.#escapes!.changeable(it));
   }
 
   helperAt(source: string, offset: number): string | undefined {
-    const [only, other] = new Set(this.#fixedAt(source, offset));
+    const [only, other] = new Set(this.fixedAt(source, offset));
     const f = only && !other && this.#variables!.fixedValueOf(only.id);
     return f && "params" in f ? this.#own!.text.slice(f.start!, f.end!) : undefined;
   }
@@ -196,7 +198,7 @@ class Module {
    * What the name at this offset of a function means, wherever the module has that text. Undefined
    * if a variable may get another value.
    */
-  #fixedAt(source: string, offset: number): Variable[] | undefined {
+  fixedAt(source: string, offset: number): Variable[] | undefined {
     if (!this.#own?.text.includes(source) || this.#own.unread.includes(source)) return undefined;
     const { text } = this.#own;
     const all: Variable[] = [];

@@ -19,6 +19,8 @@ export function mayVary(variable: Variable, variables: Variables): boolean {
   const { parents, named } = variables;
   // The constants of a function are judged when it is inlined.
   if (isCode(variables.fixedValueOf(variable.id), variables)) return false;
+  const given = argumentsOf(variable, variables);
+  if (given?.every((it) => "params" in (variables.fixedValueOf(it) ?? {}))) return false;
   const reached = new Set([variable]);
   for (const each of reached) {
     for (const source of sourcesOf(each, variables)) {
@@ -34,6 +36,17 @@ export function mayVary(variable: Variable, variables: Variables): boolean {
     }
   }
   return false;
+}
+
+/** What each call gives to a parameter. Undefined if it may get other values. */
+function argumentsOf({ id, writes }: Variable, variables: Variables): Node[] | undefined {
+  const calls = new CallGraph(variables);
+  const f = writes.length === 0 ? calls.functionOf(variables.parents.get(id)!) : undefined;
+  const index = f?.params.indexOf(id as never) ?? -1;
+  const all = (index < 0 ? undefined : calls.callsOf(f!))?.map(({ arguments: given }) =>
+    given.some(({ type }) => type === "SpreadElement") ? undefined : given[index],
+  );
+  return all?.length && all.every((it) => it !== undefined) ? all : undefined;
 }
 
 /** A function, or the call of a factory that ends with one. */

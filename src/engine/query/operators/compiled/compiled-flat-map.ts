@@ -13,6 +13,8 @@ export interface Followers {
   readonly arePure: boolean;
   /** Set if none of them could tell an object from a copy. */
   readonly mayCopy: boolean;
+  /** See `MapOptions`. */
+  readonly mayFill?: boolean;
 }
 
 /** Compiled loops are kept by expression, so all tasks of a thread must get the same one. */
@@ -25,14 +27,14 @@ const known = new WeakMap<Expression, FlatMapParts | undefined>();
 export function compiledFlatMap(
   e: Expression,
   host: LoopHost,
-  { arePure, mayCopy }: Followers,
+  { arePure, mayCopy, mayFill = false }: Followers,
   used: Projection = "all",
 ): ChangeBatch | undefined {
   if (!known.has(e)) known.set(e, flatMapParts(e));
   const parts = known.get(e);
   if (parts === undefined || (parts.gives === "listed" && !arePure)) return undefined;
   if (parts.copies && !mayCopy) return undefined;
-  const map = compiledMap(parts.e, host, { mayCopy, used, gives: parts.gives });
+  const map = compiledMap(parts.e, host, { mayCopy, mayFill, used, gives: parts.gives });
   if (parts.gives === "guarded") return map;
   return (batch, base) => {
     const result = map(batch, base);

@@ -20,6 +20,7 @@ import { Layout, type Plans } from "./layout.ts";
 import { loopedLists } from "./looped-lists.ts";
 import { MapPlan, type Results } from "./map-plan.ts";
 import { fusedFilter } from "./rewrites/fused-filter.ts";
+import { testedMatch, withReadFields } from "./rewrites/read-fields.ts";
 import { withStoredSplits } from "./rewrites/split-lists.ts";
 import { bind, type LoopHost, uncut } from "./row-loop.ts";
 import { ResultParts } from "./runtime/result-parts.ts";
@@ -48,13 +49,15 @@ export interface MapOptions {
   readonly mayCopy: boolean;
   /** Other fields may be undefined. */
   readonly used?: Projection;
+  /** Set if a field that a record lacks may be undefined instead. */
+  readonly mayFill?: boolean;
   readonly gives?: Results;
   /** For "filtered": those of the filters that alone get the results. */
   readonly predicates?: readonly Expression[];
 }
 
 export function compiledMap(e: Expression, host: LoopHost, options: MapOptions): ChangeBatch {
-  const { mayCopy, used = "all", gives = "one", predicates } = options;
+  const { mayCopy, mayFill = false, used = "all", gives = "one", predicates } = options;
   const plans = plansByExpression.get(e) ?? [];
   plansByExpression.set(e, plans);
   const held: HeldResults = { bytes: 0, hasChangeable: false };
@@ -75,14 +78,16 @@ export function compiledMap(e: Expression, host: LoopHost, options: MapOptions):
       lists,
       gives,
       mayCopy,
+      mayFill,
       varied.length,
       uncut.has(e),
       usedAsText,
       ...(predicates ?? []),
     );
     const plan = layout.planIn(plans, (input) => {
-      const own = gives === "one" && !uncut.has(e) ? withStoredSplits(e) : e;
-      const whole = predicates ? fusedFilter(e, predicates, input.type) : own;
+      const read = withReadFields(e, gives === "listed" ? "all" : used, mayFill);
+      const own = gives === "one" && !uncut.has(e) ? withStoredSplits(read) : read;
+      const whole = predicates ? fusedFilter(read, predicates, input.type) : own;
       const bound = whole && bind(whole, input, e);
       return bound && new MapPlan(bound, { mayCopy, gives, varied, used });
     });
@@ -143,17 +148,22 @@ export function compiledMap(e: Expression, host: LoopHost, options: MapOptions):
   return change;
 }
 
-/** A map that drops rows which later filters would drop. It refuses batches once most rows pass. */
+/** A map that drops rows which later filters would drop. It refuses batches unless that pays. */
 export function filteringMap(
   e: Expression,
   host: LoopHost,
   options: MapOptions,
   onDropped?: (rows: number) => void,
 ): ChangeBatch {
-  const map = compiledMap(e, host, { ...options, gives: "filtered" });
+  const { predicates, ...others } = options;
+  const match = testedMatch(e, options.used ?? "all", predicates![0]!);
+  const map = match
+    ? compiledMap(match, host, { ...others, gives: "guarded" })
+    : compiledMap(e, host, { ...options, gives: "filtered" });
   let [given, passed] = [0, 0];
   return (batch, base) => {
-    const result = given < TRIED_ROWS || 2 * passed < given ? map(batch, base) : undefined;
+    const pays = match !== undefined || given < TRIED_ROWS || 2 * passed < given;
+    const result = pays ? map(batch, base) : undefined;
     if (result === undefined) return undefined;
     const count = batch.rows.length - (result.left?.length ?? 0);
     onDropped?.(count - result.rows.length);

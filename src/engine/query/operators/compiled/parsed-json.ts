@@ -8,6 +8,7 @@ import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { ParsedTexts } from "../../../../formats/json/parsed-texts.ts";
 import { type Expression, INPUT } from "../../expressions/expression.ts";
 import { fieldOf, inputUse } from "../../expressions/field-uses.ts";
+import { interpret } from "../../expressions/interpret.ts";
 import { partsOf } from "../../expressions/loops.ts";
 import { listUse, lookedAtOf, type Path } from "../../expressions/uses.ts";
 import {
@@ -16,6 +17,7 @@ import {
   isConstant,
   nodesOf,
   pathOf,
+  pathsOf,
   transform,
 } from "../../expressions/walk.ts";
 import type { WholeGraph } from "../../physical/add-writers.ts";
@@ -31,8 +33,8 @@ const SPAN_PER_ROW_MAX = 16;
 interface Rewritten {
   readonly e: Expression;
   readonly path: Path;
-  /** Whether a missing text is parsed as "{}". */
-  readonly mayLack: boolean;
+  /** Those of undefined, null and "" that are parsed as "{}", or not at all. */
+  readonly unparsed: readonly unknown[];
   readonly lookedAt: LookedAt;
 }
 
@@ -47,7 +49,7 @@ export function withParsedJson(
   compile: (e: Expression) => ChangeBatch | undefined,
 ): ChangeBatch | undefined {
   if (!rewritten.has(operator)) rewritten.set(operator, rewrite(given, operator, graph));
-  const { e, path = [], mayLack = false, lookedAt } = rewritten.get(operator) ?? {};
+  const { e, path = [], unparsed = [], lookedAt } = rewritten.get(operator) ?? {};
   const parser = lookedAt && ParsedTexts.open(lookedAt);
   const change = parser && compile(e!);
   if (parser === undefined || change === undefined) return undefined;
@@ -59,7 +61,8 @@ export function withParsedJson(
     const isSparse = !(rows.at(-1)! - rows[0]! < SPAN_PER_ROW_MAX * rows.length);
     // A filter is evaluated once for each entry of a dictionary.
     if (isSparse || (texts.codes && operator.kind === "filter")) return undefined;
-    const parsed = parser.of(texts, rows, mayLack);
+    const missing = unparsed.includes(undefined) && (texts === source || unparsed.includes(null));
+    const parsed = parser.of(texts, rows, { missing, empty: unparsed.includes("") });
     if (parsed && !odd.allows(rows, parsed.count, parsed.isNextOdd)) return undefined;
     const both = parsed && columnOf(listOf([asColumn(batch), parsed.column]));
     const result = both && change(asBatch(both, rows.subarray(0, parsed.count)), base);
@@ -97,7 +100,35 @@ function rewrite(given: Expression, operator: Operator, graph: WholeGraph): Rewr
   const wanted = isFlat ? listUse(graph.used[operator.id]!) : resultUse(graph.used, operator);
   const use = fieldOf(inputUse(e, wanted), "1");
   const lookedAt = typeof use === "object" ? lookedAtOf(use) : undefined;
-  return lookedAt?.size ? { e, path, mayLack, lookedAt } : undefined;
+  const unparsed = [undefined, null, ""].filter(
+    (it) =>
+      (mayLack && (it !== "" || text.name === "||")) ||
+      !reachedWith(given, path, it).has(calls[0]!),
+  );
+  return lookedAt?.size ? { e, path, unparsed, lookedAt } : undefined;
+}
+
+/** At least the nodes that are evaluated for a record with this value at this path. */
+function reachedWith(root: Expression, path: Path, value: unknown): Set<Expression> {
+  const record = path.reduceRight((inner, name) => ({ [name]: inner }), value);
+  const truthOf = (test: Expression) => {
+    const isDecided =
+      nodesOf(test).every((it) => /^(input|field|operator|constant)$/.test(it.kind)) &&
+      pathsOf(test).every((it) => JSON.stringify(it) === JSON.stringify(path));
+    try {
+      return isDecided ? Boolean(interpret(test, record)) : undefined;
+    } catch {
+      return undefined;
+    }
+  };
+  const reached = new Set([root]);
+  for (const e of reached) {
+    const chooses = e.kind === "operator" && /^(\?:|&&)$/.test(e.name);
+    const truth = chooses ? truthOf(e.args[0]!) : undefined;
+    for (const [at, it] of childrenOf(e).entries())
+      if (truth === undefined || at === (truth ? 1 : 2)) reached.add(it);
+  }
+  return reached;
 }
 
 /** Whether an earlier operator may have its columns where this one would put them. */

@@ -24,7 +24,8 @@ import { withTimeStates } from "./rewrites/date-states.ts";
 import { fusedLoops } from "./rewrites/fused-loops.ts";
 import { withIgnoredNulls } from "./rewrites/ignored-nulls.ts";
 import { withIndexedSearches } from "./rewrites/indexed-searches.ts";
-import { withoutMappedSplits } from "./rewrites/split-lists.ts";
+import { withoutKeyedRecords } from "./rewrites/keyed-records.ts";
+import { withoutCopies, withoutMappedSplits } from "./rewrites/split-lists.ts";
 import { BLAME, type Bound } from "./writers/cell-writer.ts";
 import type { ColumnWriter } from "./writers/column-writer.ts";
 
@@ -42,10 +43,11 @@ export const uncut: WeakSet<Expression> = new WeakSet();
  * `uncut`.
  */
 export function bind(given: Expression, input: Slot, key: Expression = given): Bound | undefined {
-  const direct = withoutMappedSplits(simplify(given, input.type, DATA), input.type);
+  const direct = withoutMappedSplits(simplify(withoutCopies(given), input.type, DATA), input.type);
   const simple = withoutChosenRecords(direct, input.type);
   const fused = fusedLoops(withIndexedSearches(withoutChosenOwners(simple, input)), input);
-  const e = withIgnoredNulls(withIndices(withTimeStates(fused, input), input), input);
+  const scalar = withoutKeyedRecords(fused, input.type);
+  const e = withIgnoredNulls(withIndices(withTimeStates(scalar, input), input), input);
   const inference = infer(e, input.type, DATA);
   const isFixed = ([name, , more]: readonly Expression[]) =>
     name?.kind === "constant" && typeof name.value === "string" && !more;

@@ -5,13 +5,22 @@
  */
 
 import { noteFastPath } from "../../../../../base/fast-paths.ts";
-import { constant, type Expression, operator } from "../../../expressions/expression.ts";
-import { childrenOf, nodesOf, transform, withChildren } from "../../../expressions/walk.ts";
+import { constant, type Expression, operator, UNDEFINED } from "../../../expressions/expression.ts";
+import {
+  childrenOf,
+  has,
+  isMissing,
+  nodesOf,
+  transform,
+  withChildren,
+} from "../../../expressions/walk.ts";
 import { type Slot, slotOf } from "../layout.ts";
+import { outcomesOf } from "./chosen-records.ts";
 
 const ON_BYTES = /^(slice|substring|startsWith|endsWith|includes|charAt|at)$/;
 
-export function withoutChosenOwners(root: Expression, input: Slot): Expression {
+export function withoutChosenOwners(given: Expression, input: Slot): Expression {
+  const root = withoutDefaultOwners(given, input);
   const choiceOf = (e: Expression) => {
     const isMethod =
       e.kind === "call" &&
@@ -36,4 +45,25 @@ export function withoutChosenOwners(root: Expression, input: Slot): Expression {
       ...args.slice(-2).map((it) => withChildren(e, childrenOf(e).with(0, it))),
     );
   });
+}
+
+/** The same for `(test ? record : {}).name` and `(test ? record : null)?.name`. */
+function withoutDefaultOwners(root: Expression, input: Slot): Expression {
+  const isRecord = (e: Expression) => slotOf(input, e)?.kind === "record";
+  const isEmpty = (e: Expression) => e.kind === "object" && e.parts.length === 0;
+  const hasDefault = (e: Expression) => {
+    const others = outcomesOf(e).filter((it) => !isRecord(it));
+    const areNone = others.every((it) => isEmpty(it) || isMissing(it));
+    return others.length > 0 && areNone && outcomesOf(e).some(isRecord);
+  };
+  const isAsked = (e: Expression) => e.kind === "field" && !(e.name in {}) && hasDefault(e.of);
+  if (!nodesOf(root).some(isAsked) || has(root, "count")) return root;
+  noteFastPath("chosen owners", 1);
+  const ofEach = (e: Expression, ask: Expression & { kind: "field" }): Expression => {
+    if (isRecord(e) || (e.kind !== "sequence" && e.kind !== "operator"))
+      return isEmpty(e) || (isMissing(e) && ask.isOptional) ? UNDEFINED : { ...ask, of: e };
+    const first = e.kind === "sequence" ? e.args.length - 1 : 1;
+    return { ...e, args: e.args.map((it, at) => (at < first ? it : ofEach(it, ask))) };
+  };
+  return transform(root, (e) => (e.kind === "field" && isAsked(e) ? ofEach(e.of, e) : e));
 }

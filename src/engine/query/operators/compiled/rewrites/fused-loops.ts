@@ -1,6 +1,6 @@
 /**
  * Joins a chain such as `list.filter(test).map(f).reduce(add, 0)` to one loop, if the items of
- * `list` are a column. Then no list is made in between.
+ * `list` are a column, or substrings. Then no list is made in between.
  */
 
 import {
@@ -23,6 +23,7 @@ import {
 } from "../../../expressions/loops.ts";
 import { childrenOf, has, nodesInBody, nodesOf, transform } from "../../../expressions/walk.ts";
 import { type Slot, slotOf } from "../layout.ts";
+import { hasSubstrings } from "./split-lists.ts";
 
 /** A list that has `value` for each item of another one which passes `test`. */
 export interface Stream extends Turn {
@@ -79,7 +80,8 @@ function fused(
   input: Slot,
   mayJoin: (link: Expression) => boolean,
 ): Expression | undefined {
-  const isColumn = (list: Expression) => slotOf(input, withoutDefault(list))?.item !== undefined;
+  const isColumn = (list: Expression) =>
+    slotOf(input, withoutDefault(list))?.item !== undefined || hasSubstrings(list);
   if (e.kind === "field" && e.name === "length" && e.of.kind === "loop") {
     const [stream, state] = [streamOf(e.of, mayJoin), variable("number")];
     if (!isColumn(stream.list) || stream.list === e.of) return undefined;

@@ -7,6 +7,7 @@ import { DATA, isPrimitive, type ValueType } from "../../../expressions/value-ty
 import {
   childrenOf,
   field,
+  isCallOf,
   nodesInBody,
   nodesOf,
   sharedObjects,
@@ -18,13 +19,26 @@ function isSplit(e: Expression): boolean {
   return e.kind === "call" && e.name === "split" && e.args.length === 2;
 }
 
+/** Whether it is a list of the parts or the matches of a text, or a slice of that. */
+export function hasSubstrings(e: Expression): boolean {
+  return isCallOf(isCallOf(e, "slice", "rest") ? e.args[0]! : e, "split", "allMatches");
+}
+
+/** In `[...text.matchAll(pattern)]`, nothing else has the list of matches. */
+export function withoutCopies(root: Expression): Expression {
+  return transform(root, (e) => {
+    const [list, more] = isCallOf(e, "spread", "Array.from") ? e.args : [];
+    return list && !more && isCallOf(list, "allMatches") ? list : e;
+  });
+}
+
 /** A list that is the result of a map, or a field of it, becomes a loop that stores its parts. */
 export function withStoredSplits(root: Expression): Expression {
   if (!nodesOf(root).some(isSplit) || sharedObjects(root).size > 0) return root;
   const visit = (e: Expression): Expression => {
     if (e.kind === "sequence") return withChildren(e, e.args.with(-1, visit(e.args.at(-1)!)));
     if (e.kind === "object") return withChildren(e, childrenOf(e).map(visit));
-    const turn = isSplit(e) && turnOf(e);
+    const turn = isSplit(isCallOf(e, "slice", "rest") ? e.args[0]! : e) && turnOf(e);
     return turn ? loop("map", { ...turn, body: turn.item, states: [] }) : e;
   };
   return visit(root);

@@ -21,13 +21,29 @@ export interface AsciiMatcher {
   readonly isAnchored: boolean;
   /** Whether it has no capture, matches no empty text, and does not look at what precedes. */
   readonly isSeparator: boolean;
+  readonly mayBeEmpty: boolean;
+  /** Set if it is one character of a class, or a whole run of them. */
+  readonly onlyClass: ByteClass | undefined;
   /** V8 is faster for a longer text. */
   readonly bytesMax: number;
   /** Whether it also takes any UTF-8, as the pattern matches only ASCII. It is slow to ask. */
   takesAnyText(): boolean;
   /** After a match, `places` has the start and the length of each capture, as a column has them. */
-  readonly matches: (bytes: DataView, start: number, end: number, places: Int32Array) => boolean;
+  readonly matches: (
+    bytes: DataView,
+    start: number,
+    end: number,
+    places: Int32Array,
+    from?: number,
+  ) => boolean;
 }
+
+export interface ByteClass {
+  readonly ranges: readonly ByteRange[];
+  readonly isRun: boolean;
+}
+
+type ByteRange = readonly [first: number, end: number];
 
 /** What follows a term. */
 interface Rest {
@@ -68,6 +84,7 @@ function compile(pattern: RegExp): AsciiMatcher | undefined {
     const whole = writer.alternatives(body, end);
     const hopeless = Uint8Array.from(ASCII, (it) => Number(!whole.mayBegin(it)));
     attempt = `${isAnchored ? "" : skipping(hopeless, "first")} ${whole.from("first")}`;
+    if (!isAnchored) attempt += writer.pastLeadingRun(body);
   } catch (error) {
     if (error === UNSUPPORTED) return undefined;
     throw error;
@@ -75,10 +92,10 @@ function compile(pattern: RegExp): AsciiMatcher | undefined {
   const make = compiled<(...tables: Uint8Array[]) => AsciiMatcher["matches"]>(
     writer.tables.map((_, at) => `table${at}`),
     `${writer.functions.join("\n")}
-    return function matches(${PARAMETERS}) {
+    return function matches(${PARAMETERS}, from = start) {
       start |= 0; end |= 0;
       ${names.map((_, at) => `places[${2 * at + 1}] = -1;`).join(" ")}
-      for (let first = start; first <= ${isAnchored ? "start" : "end"}; first++) { ${attempt} }
+      for (let first = from | 0; first <= ${isAnchored ? "start" : "end"}; first++) { ${attempt} }
       return false;
     };`,
   );
@@ -87,9 +104,21 @@ function compile(pattern: RegExp): AsciiMatcher | undefined {
   // An empty match could lie within a character.
   const takesAnyText = () => !mayBeEmpty(body) && writer.matchesOnlyAscii();
   const tables = writer.tables.map((it) => Uint8Array.of(...it, ...new Uint8Array(128)));
+  const facts = { names, bytesMax, isAnchored, isSeparator, mayBeEmpty: mayBeEmpty(body) };
   return (
-    make && { names, bytesMax, isAnchored, isSeparator, takesAnyText, matches: make(...tables) }
+    make && { ...facts, onlyClass: writer.onlyClass(body), takesAnyText, matches: make(...tables) }
   );
+}
+
+const singlePatterns = new WeakMap<RegExp, RegExp>();
+
+/** A global pattern without that flag, if it has a matcher, and no empty matches. */
+export function singleOf(pattern: RegExp): RegExp | undefined {
+  if (!pattern.global) return undefined;
+  if (!singlePatterns.has(pattern))
+    singlePatterns.set(pattern, new RegExp(pattern.source, pattern.flags.replace("g", "")));
+  const single = singlePatterns.get(pattern)!;
+  return asciiMatcher(single)?.mayBeEmpty === false ? single : undefined;
 }
 
 let beyondAscii: string | undefined;
@@ -112,6 +141,21 @@ class MatcherWriter {
   alternatives(body: Alternatives, given: Rest): Rest {
     const rest = body.length > 1 ? this.#called(given) : given;
     return either(body.map((terms) => terms.reduceRight((it, term) => this.#term(term, it), rest)));
+  }
+
+  onlyClass([terms, other]: Alternatives): ByteClass | undefined {
+    const { atom, min, max, isLazy } = (!other && terms!.length === 1 && terms![0]) || {};
+    if (atom?.kind !== "character" || min !== 1 || isLazy || (max !== 1 && max !== Infinity))
+      return;
+    return { ranges: rangesOf(this.#tableOf(atom.source)), isRun: max > 1 };
+  }
+
+  /** If `\w+=` fails at the start of a word, it fails within that word too. */
+  pastLeadingRun([terms, other]: Alternatives): string {
+    const { atom, min, max } = (!other && terms![0]) || {};
+    if (atom?.kind === "group" && min === 1 && max === 1) return this.pastLeadingRun(atom.body);
+    if (atom?.kind !== "character" || max !== Infinity) return "";
+    return `while (first < end && ${this.#test(atom.source, "first")}) first++;`;
   }
 
   /** Whether nothing beyond ASCII passes a test, as a byte in the code or in V8's own pattern. */
@@ -237,16 +281,20 @@ class MatcherWriter {
  * byte ends the move.
  */
 function skipping(table: Uint8Array, at: string): string {
-  const ranges = [...table.join("").matchAll(/1+/g)].sort((a, b) => b[0].length - a[0].length);
+  const ranges = rangesOf(table).sort((a, b) => b[1] - b[0] - (a[1] - a[0]));
   const atLeast = (limit: number) => `(word + ${((128 - limit) * 0x01010101) | 0} | 0)`;
   const within = ranges
     .slice(0, SKIPPED_RANGES_MAX)
-    .map((it) => `${atLeast(it.index)} & ~${atLeast(it.index + it[0].length)}`);
+    .map(([first, end]) => `${atLeast(first)} & ~${atLeast(end)}`);
   return `while (${at} < end - 3) {
     const word = bytes.getInt32(${at}, true), others = (word | ~(${[0, ...within].join(" | ")})) & 0x80808080;
     if (others !== 0) { ${at} += (31 - Math.clz32(others & (0 - others | 0))) >> 3; break; }
     ${at} += 4;
   }`;
+}
+
+function rangesOf(table: Uint8Array): ByteRange[] {
+  return Array.from(table.join("").matchAll(/1+/g), (it) => [it.index, it.index + it[0].length]);
 }
 
 function calling(name: string): Rest["from"] {

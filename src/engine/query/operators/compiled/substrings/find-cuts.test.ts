@@ -80,14 +80,28 @@ test.each([
   "[s.match(/^(.)(.*)$/)?.[2], s.match(/\\s(\\S*)/u)?.[1]]",
   "[s.trim().split(/\\s+/)[1], s.split(/[,=] ?|aa/).length, s.split(/\\W/).at(-1)]",
   "[/^\\w+$/.test(s), /^a/i.test(s?.split(',')[1])]",
+  "[s.split(/\\s+/).join('|'), s.split(/[,=]/).join(','), s.split(/[,.]+/).length, s.split(/a+?/)[1]]",
+  "[s.split(',', 1)[1], s.split(',', 2).at(-1), s.split(/ +/, 2).length, s.split('=', 3).join('')]",
+  "{ const [a, ...r] = s.split(','); return [a, r.join(','), r.length, r[1], r.join('é')]; }",
+  "{ const p = s.split('a'); return [p.slice(-2)[0], p.slice(1, -1).join('a'), p.slice(9).length]; }",
+  "{ const p = s.split(',').map((it) => it.trim()).filter(Boolean); return [p[1], p.length]; }",
+  "s.split(',').map((it) => it.split('=')[1]).join(',')",
+  "{ const [, ...r] = s.split(','); return { r, has: s.split('=').includes('a') }; }",
+  "s.match(PAIR).slice(1).join('=')",
+  "[s.match(/a./g)?.[1], (s.match(/\\b\\w+/g) ?? []).join(' '), s.match(/^a|\\d/g)?.length]",
+  "[...s.matchAll(/(\\w+)=(\\d)?/g)].map(([, k, v]) => k + v).join()",
+  "Array.from(s.matchAll(/(?<k>[^,]+),/g), (m) => m.groups.k).join(',')",
+  "[[...s.matchAll(/(.)=/g)][1]?.[1], [...s.matchAll(/a(.)/g)].find((m) => m[1] < 'a')?.[0]]",
+  "({ first: 1, ...s.match(PAIR)?.groups, k: 2 })",
 ])("substrings are cut from bytes in %s", (body) => expectResults(body, true));
 
 test.each([
   "[s.split(',')]",
-  "[s.split('')[1], s.split(/(,)/)[1], s.split(/,*/)[1], s.split(/^a/)[1], s.split(',', 1)[1], s.slice('1')]",
+  "[s.split('')[1], s.split(/(,)/)[1], s.split(/,*/)[1], s.split(/^a/)[1], s.split(',', 0)[0], s.slice('1')]",
   "{ const m = s.match(PAIR); return [m?.index, m?.[1]]; }",
   "[s.match(PAIR)?.groups.length, s.match(PAIR)?.groups[1], s.match(/(a)/)?.groups]",
-  "[s.match(PAIR) === undefined, s.match(/a./g)?.[1]]",
+  "[s.match(PAIR) === undefined, s.match(/a*/g)?.[1]]",
+  "[...s.matchAll(/a/g)].map((m) => m.index).join()",
 ])("strings are made in %s", (body) => expectResults(body, false));
 
 test.each([

@@ -4,18 +4,32 @@
  */
 
 import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
-import type { Expression, ExpressionOf } from "../../../expressions/expression.ts";
-import { invariantsOf } from "../../../expressions/loops.ts";
+import { type Expression, type ExpressionOf, resultOf } from "../../../expressions/expression.ts";
+import { invariantsOf, type Loop, partsOf } from "../../../expressions/loops.ts";
 import { arrayOf, nullable, orNull, STRING } from "../../../expressions/value-type.ts";
-import { childrenOf, isConstant, isMissing, isSame, nodesOf } from "../../../expressions/walk.ts";
+import {
+  childrenOf,
+  has,
+  isCallOf,
+  isConstant,
+  isMissing,
+  isSame,
+  makesList,
+  nodesOf,
+} from "../../../expressions/walk.ts";
 import { indexAt, isItem, ownerOf, type Slot, slotOf } from "../layout.ts";
 import type { Bound } from "../writers/cell-writer.ts";
-import { asciiMatcher } from "./ascii-matcher.ts";
+import { asciiMatcher, singleOf } from "./ascii-matcher.ts";
 
 /** `of` is the text or the list that it is taken from. */
 type Taken = { readonly of: Expression } & (
   | { readonly kind: "match"; readonly pattern: RegExp }
-  | { readonly kind: "split"; readonly separator: string | RegExp }
+  | { readonly kind: "split"; readonly separator: string | RegExp; readonly limit: number }
+  /** Those of a global pattern. With `hasCaptures`, each is a list. */
+  | { readonly kind: "matches"; readonly pattern: RegExp; readonly hasCaptures: boolean }
+  | { readonly kind: "slice"; readonly bounds: readonly number[] }
+  /** A `filter` or a `map`, each of whose items is `part`. */
+  | { readonly kind: "kept"; readonly loop: Loop; readonly part: Expression }
   /** `match.groups`, which counts as the list of all captures. */
   | { readonly kind: "groups" }
   /** `list ?? []`, `groups ?? {}` or `text ?? ""`. */
@@ -40,13 +54,15 @@ export class Cuts {
     const nodes = bound.stopCutting ? nodesOf(bound.e) : [];
     // A loop would cut these again in each turn.
     const left = new Set(
-      nodes.flatMap((e) => (e.kind === "loop" ? invariantsOf(e, (it) => it.kind === "call") : [])),
+      nodes.flatMap((e) =>
+        e.kind === "loop" ? invariantsOf(e, (it) => it.kind === "call" || makesList(it)) : [],
+      ),
     );
     for (let size = -1; size < left.size; ) {
       size = left.size;
       this.#all.clear();
       for (const e of nodes) if (!left.has(e) && !hasMemo(e)) this.#add(e);
-      for (const list of this.#neededWhole()) left.add(this.sourceOf(list));
+      for (const list of this.#neededWhole()) left.add(this.makerOf(list));
     }
   }
 
@@ -54,9 +70,24 @@ export class Cuts {
     return this.#all.get(e);
   }
 
-  /** The call that gives a list. */
+  /** The call or the loop that finds the parts of a list. */
+  makerOf(list: Expression): Expression {
+    const source = this.sourceOf(list);
+    const { kind, of } = this.get(source)!;
+    return kind === "item" ? this.makerOf(of) : source;
+  }
+
+  /** The list without its default, or the match of its groups. */
   sourceOf(list: Expression): Expression {
-    return list.kind === "call" ? list : this.sourceOf(this.get(list)!.of);
+    const { kind, of } = this.get(list)!;
+    return kind === "groups" || kind === "orEmpty" ? this.sourceOf(of) : list;
+  }
+
+  /** Set for a `join` of parts. */
+  separatorOf(e: Expression): string | undefined {
+    const [list, by, more] = isCallOf(e, "join") ? e.args : [];
+    const isText = by?.kind === "constant" && typeof by.value === "string" && !more;
+    return isText && this.#hasParts(list!) ? (by.value as string) : undefined;
   }
 
   /** How many parts of a split are read. Equal calls share their work. */
@@ -78,6 +109,10 @@ export class Cuts {
     return this.get(e)?.slot.item !== undefined;
   }
 
+  #hasParts(list: Expression): boolean {
+    return this.get(list)?.slot.item?.kind === "text" && !this.#areGroups(list);
+  }
+
   #areGroups(list: Expression): boolean {
     const { kind, of } = this.get(list)!;
     return kind === "groups" || (kind === "orEmpty" && this.#areGroups(of));
@@ -95,11 +130,15 @@ export class Cuts {
   }
 
   #set(e: Expression, taken: Taken): void {
-    const { index, item } = this.#slotOf(taken.of)!;
-    const text: Slot = { index, kind: "text", type: nullable(STRING), fields: new Map() };
-    const list: Slot = { ...text, kind: "objects", type: orNull(arrayOf(text.type)), item: text };
-    const isList = item ? taken.kind !== "item" : taken.kind === "match" || taken.kind === "split";
-    this.#all.set(e, { ...taken, slot: isList ? list : text });
+    this.#all.set(e, { ...taken, slot: this.#slotFor(taken) });
+  }
+
+  #slotFor(taken: Taken): Slot {
+    const of = this.#slotOf(taken.kind === "kept" ? taken.part : taken.of)!;
+    if (of.item) return taken.kind === "item" ? of.item : of;
+    const text: Slot = { index: of.index, kind: "text", type: nullable(STRING), fields: new Map() };
+    if (taken.kind === "matches" && taken.hasCaptures) return listOf(listOf(text));
+    return /^(match|matches|split|kept)$/.test(taken.kind) ? listOf(text) : text;
   }
 
   #ofText(e: Expression): Taken | undefined {
@@ -113,23 +152,25 @@ export class Cuts {
     const isNumber = (it: Expression) => this.#bound.inference.types.get(it)?.kind === "number";
     if (RANGES.test(e.name))
       return rest.every(isNumber) ? { kind: "range", of, call: e } : undefined;
-    const by = rest.length === 1 && rest[0]!.kind === "constant" ? rest[0]!.value : undefined;
-    const isIndex = typeof by === "number" && by === (by | 0);
-    if (isIndex && (e.name === "at" || (e.name === "charAt" && by >= 0)))
+    if (e.name === "split") return splitOf(of, constantsOf(rest));
+    const [by] = rest.length === 1 ? constantsOf(rest) : [];
+    if (isSmallInteger(by) && (e.name === "at" || (e.name === "charAt" && by >= 0)))
       return { kind: "character", of, index: by };
-    if (e.name === "split" && typeof by === "string" && by !== "" && isWellFormed.call(by))
-      return { kind: "split", of, separator: by };
-    if (e.name === "split" && by instanceof RegExp && asciiMatcher(by)?.isSeparator)
-      return { kind: "split", of, separator: by };
+    if (/^(match|allMatches)$/.test(e.name) && by instanceof RegExp && singleOf(by))
+      return { kind: "matches", of, pattern: by, hasCaptures: e.name !== "match" };
     const isMatch = /^(match|exec)$/.test(e.name) && by instanceof RegExp && asciiMatcher(by);
     return isMatch ? { kind: "match", of, pattern: by } : undefined;
   }
 
   #ofList(e: Expression, of: Expression): Taken | undefined {
-    const [source, areGroups] = [this.get(this.sourceOf(of))!, this.#areGroups(of)];
-    const names = source.kind === "match" ? asciiMatcher(source.pattern)!.names : [];
+    const [names, areGroups] = [this.#namesOf(of), this.#areGroups(of)];
     if (hasDefault(e, areGroups ? "object" : "array")) return { kind: "orEmpty", of };
     if (!areGroups && isItem(e)) return { kind: "item", of: ownerOf(e) };
+    if (e.kind === "loop") return areGroups ? undefined : this.#keptBy(e);
+    if (isCallOf(e, "slice", "rest") && this.#hasParts(of)) {
+      const bounds = constantsOf(e.args.slice(1));
+      return bounds.every(isSmallInteger) ? { kind: "slice", of, bounds } : undefined;
+    }
     if (e.kind !== "field" || e.name in {} || e.name === "length") return undefined;
     if (!areGroups)
       return e.name === "groups" && names.some(Boolean) ? { kind: "groups", of } : undefined;
@@ -137,6 +178,21 @@ export class Cuts {
     return index > 0 && index === names.lastIndexOf(e.name)
       ? { kind: "item", of, index }
       : undefined;
+  }
+
+  /** Those of the captures, if the list is a match. */
+  #namesOf(list: Expression): readonly (string | undefined)[] {
+    const maker = this.get(this.makerOf(list))!;
+    if (maker.kind === "match") return asciiMatcher(maker.pattern)!.names;
+    const isOne = maker.kind === "matches" && this.get(this.sourceOf(list))!.kind === "item";
+    return isOne ? asciiMatcher(singleOf(maker.pattern)!)!.names : [];
+  }
+
+  #keptBy(loop: Loop): Taken | undefined {
+    if (!/^(filter|map)$/.test(loop.name) || has(loop, "count")) return undefined;
+    const part = resultItemOf(loop);
+    const isText = this.get(part)?.slot.kind === "text";
+    return isText ? { kind: "kept", of: ownerOf(loop), loop, part } : undefined;
   }
 
   /** The lists that must be made. */
@@ -151,8 +207,10 @@ export class Cuts {
 
   #onlyAsks(user: Expression, list: Expression, at: number): boolean {
     if (user.kind === "sequence") return at < user.args.length - 1;
-    if (at > 0) return false;
+    // There a loop declares its item, which a `filter` also gives.
+    if (at > 0) return at === 1 && user.kind === "loop" && user.name !== "filter";
     if (this.get(user) || user.kind === "check") return true;
+    if (user.kind === "call") return this.separatorOf(user) !== undefined;
     if (user.kind === "field") return user.name === "length" && !this.#areGroups(list);
     if (user.kind === "loop") return user.name !== "find" && !this.#areGroups(list);
     if (user.kind !== "operator") return false;
@@ -161,6 +219,33 @@ export class Cuts {
     const isMatch = this.get(list)!.kind === "match";
     return isMatch && (name === "&&" || (/^[=!]==$/.test(name) && isConstant(other, null)));
   }
+}
+
+/** An item of the list that a `map` or a `filter` gives. */
+export function resultItemOf(e: Loop): Expression {
+  return e.name === "map" ? resultOf(partsOf(e).body) : partsOf(e).item;
+}
+
+function listOf(item: Slot): Slot {
+  return { ...item, kind: "objects", type: orNull(arrayOf(item.type)), item };
+}
+
+/** Null stands for what is no constant. */
+function constantsOf(args: readonly Expression[]): unknown[] {
+  return args.map((it) => (it.kind === "constant" ? it.value : null));
+}
+
+function isSmallInteger(value: unknown): value is number {
+  return typeof value === "number" && value === (value | 0);
+}
+
+function splitOf(of: Expression, [by, limit = 2 ** 29, ...more]: unknown[]): Taken | undefined {
+  if (!isSmallInteger(limit) || limit < 1 || more.length > 0) return undefined;
+  const isSeparator =
+    typeof by === "string"
+      ? by !== "" && isWellFormed.call(by)
+      : by instanceof RegExp && asciiMatcher(by)?.isSeparator;
+  return isSeparator ? { kind: "split", of, separator: by as string | RegExp, limit } : undefined;
 }
 
 /** Whether it is `value ?? empty` or `value || empty`. */

@@ -234,8 +234,9 @@ export class ColumnWriter extends DecimalWriter {
 
   #match(name: string, e: Expression, part: unknown): string | undefined {
     if (typeof part !== "string" || !isWellFormed.call(part)) return undefined;
-    const match = MATCHES[name]!(new TextEncoder().encode(part));
-    return this.shared(`${this.constant(match)}(${this.bytes(e)})`);
+    const bytes = new TextEncoder().encode(part);
+    const fits = name === "===" ? `${this.length(e)} === ${bytes.length} && ` : "";
+    return this.shared(`${fits}${this.constant(MATCHES[name]!(bytes))}(${this.bytes(e)})`);
   }
 
   /** Unless its bytes are matched, only a text with a literal of the pattern becomes a string. */

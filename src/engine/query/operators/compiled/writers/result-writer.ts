@@ -4,10 +4,11 @@
  */
 
 import { constant, type Expression, operator } from "../../../expressions/expression.ts";
-import { type Loop, partsOf } from "../../../expressions/loops.ts";
+import type { Loop } from "../../../expressions/loops.ts";
 import { isPrimitive } from "../../../expressions/value-type.ts";
 import { childrenOf, has, nodesOf } from "../../../expressions/walk.ts";
 import { NOTED_PERIODS, PARTS_MAX } from "../../batches/result-dictionary.ts";
+import { resultItemOf } from "../substrings/find-cuts.ts";
 import { isBySite } from "./spelt-records.ts";
 import { filteredBy, TextWriter } from "./text-writer.ts";
 
@@ -30,12 +31,9 @@ export class ResultWriter extends TextWriter {
 
   /** `parts` names a `ResultParts`, and `out` its places. */
   storeParts(e: Loop, parts: string, out: string): void {
-    const [part, turns, first] = [resultItemOf(e), this.turns(e), this.variable(`${parts}.count`)];
-    this.lasting.push(`${parts}.text = ${this.textBytes(part)};`);
-    this.repeat(e, turns, () => {
-      if (e.name === "filter") this.line(`if (!${this.truth(partsOf(e).body)}) continue;`);
-      this.line(`${parts}.add(${this.start(part)}, ${this.length(part)});`);
-    });
+    const first = this.variable(`${parts}.count`);
+    this.lasting.push(`${parts}.text = ${this.textBytes(resultItemOf(e))};`);
+    this.eachPart(e, (range) => `${parts}.add(${range});`);
     this.line(`${out}[2 * ${this.place}] = ${first};`);
     this.line(`${out}[2 * ${this.place} + 1] = ${parts}.count - ${first};`);
   }
@@ -166,11 +164,6 @@ export class ResultWriter extends TextWriter {
     );
     this.line(`${out}[${this.place}] = ${code};`);
   }
-}
-
-/** An item of the list that a `map` or a `filter` gives. */
-function resultItemOf(e: Loop): Expression {
-  return e.name === "map" ? partsOf(e).body : partsOf(e).item;
 }
 
 /** Whether it spells out its arguments, so that few results stem from few of these. */

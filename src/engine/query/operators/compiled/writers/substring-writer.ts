@@ -10,19 +10,23 @@ import {
   type Expression,
   type ExpressionOf,
   operator,
+  resultOf,
+  stepsOf,
 } from "../../../expressions/expression.ts";
+import { type Loop, partsOf } from "../../../expressions/loops.ts";
 import { TextBytes } from "../../batches/text-bytes.ts";
 import { RecentTexts } from "../../encoding/recent-texts.ts";
-import type { Slot } from "../layout.ts";
+import { ownerOf, type Slot } from "../layout.ts";
+import { Captures, NEAR_BYTES, Range } from "../substrings/cutters.ts";
+import { type Cut, Cuts, resultItemOf } from "../substrings/find-cuts.ts";
 import {
-  Captures,
-  NEAR_BYTES,
+  joinParts,
+  KeptParts,
+  Matches,
   Parts,
   PartsByPattern,
   PartsByText,
-  Range,
-} from "../substrings/cutters.ts";
-import { type Cut, Cuts } from "../substrings/find-cuts.ts";
+} from "../substrings/list-cutters.ts";
 import type { Bound } from "./cell-writer.ts";
 import { ItemWriter } from "./item-writer.ts";
 import { type Dependency, dependenciesOf } from "./memos.ts";
@@ -30,7 +34,7 @@ import { type Dependency, dependenciesOf } from "./memos.ts";
 /** Short substrings are mostly labels, which V8 hashes only once if they are the same string. */
 const LABEL_BYTES_MAX = 12;
 
-/** The names of a text's start and length in bytes, or those of a list's places and length. */
+/** The names of a text's start and length in bytes, or those of a list's cutter and length. */
 type Found = readonly [start: string, length: string];
 
 export class SubstringWriter extends ItemWriter {
@@ -75,7 +79,9 @@ export class SubstringWriter extends ItemWriter {
   }
 
   protected override start(e: Expression): string {
-    return this.#cuts.get(e)?.slot.item ? "0" : (this.#found(e)?.[0] ?? super.start(e));
+    if (!this.#cuts.get(e)?.slot.item) return this.#found(e)?.[0] ?? super.start(e);
+    const source = this.#cuts.sourceOf(e);
+    return this.#cuts.get(source)!.kind === "item" ? super.start(source) : "0";
   }
 
   protected override length(e: Expression): string {
@@ -84,7 +90,35 @@ export class SubstringWriter extends ItemWriter {
 
   protected override places(e: Expression): string {
     const cut = this.#cuts.get(e);
-    return cut ? this.#found(cut.of)![0] : super.places(e);
+    return cut ? `${this.#cutterOf(cut.of)}.places` : super.places(e);
+  }
+
+  #cutterOf(list: Expression): string {
+    return this.#found(list)?.[0] ?? `${this.#cutterOf(this.#cuts.get(list)!.of)}.captures`;
+  }
+
+  /** The arguments that stand for the parts of a list. */
+  #parts(list: Expression): string {
+    return `${this.#cutterOf(list)}.places, ${this.start(list)}, ${this.length(list)}`;
+  }
+
+  protected override write(e: Expression): string {
+    const separator = this.#cuts.separatorOf(e);
+    if (separator === undefined) return super.write(e);
+    const [list, join] = [ownerOf(e), this.constant(joinParts)];
+    this.require(list);
+    const args = [this.textBytes(list), this.#parts(list), this.constant(separator)];
+    return this.variable(`${join}(${args})`);
+  }
+
+  /** For a `map` or a `filter` that gives cuts. `add` gets the start and the length of each. */
+  protected eachPart(e: Loop, add: (range: string) => string): void {
+    const [part, { body }] = [resultItemOf(e), partsOf(e)];
+    this.repeat(e, this.turns(e), () => {
+      for (const step of stepsOf(body)) this.step(step);
+      if (e.name === "filter") this.line(`if (!${this.truth(resultOf(body))}) continue;`);
+      this.line(add(`${this.start(part)}, ${this.length(part)}`));
+    });
   }
 
   protected override at(e: Expression): string {
@@ -125,7 +159,7 @@ export class SubstringWriter extends ItemWriter {
       case "match":
         return this.#list(of, `${cut.pattern}`, () => new Captures(cut.pattern, stop));
       case "split": {
-        const [count, by] = [this.#cuts.partsRead(e), cut.separator];
+        const [count, by] = [Math.min(cut.limit, this.#cuts.partsRead(e)), cut.separator];
         return this.#list(of, `${count} ${typeof by} ${by}`, () =>
           typeof by === "string"
             ? new PartsByText(by, count, stop)
@@ -133,9 +167,23 @@ export class SubstringWriter extends ItemWriter {
         );
       }
       case "groups":
-        return this.#found(this.#cuts.sourceOf(e))!;
+        return [this.#cutterOf(of), this.length(this.#cuts.sourceOf(e))];
+      case "matches": {
+        const { pattern, hasCaptures } = cut;
+        const by = `${hasCaptures} ${this.constant(pattern)}`;
+        return this.#list(of, by, () => new Matches(pattern, hasCaptures, stop));
+      }
+      case "slice": {
+        const kept = this.constant(new KeptParts());
+        return [kept, this.variable(`${kept}.slice(${this.#parts(of)}, ${cut.bounds})`)];
+      }
+      case "kept": {
+        const [kept, count] = [this.constant(new KeptParts()), this.variable("0")];
+        this.eachPart(cut.loop, (range) => `${kept}.set(${count}++, ${range});`);
+        return [kept, count];
+      }
       case "orEmpty": {
-        const start = cut.slot.item ? this.#found(of)![0] : this.start(of);
+        const start = cut.slot.item ? this.#cutterOf(of) : this.start(of);
         return [start, this.shared(`Math.max(0, ${this.length(of)})`)];
       }
       case "character": {
@@ -152,7 +200,7 @@ export class SubstringWriter extends ItemWriter {
   #list(text: Expression, by: string, make: () => Captures | Parts): Found {
     const bytes = this.bytes(text, this.textBytes(text));
     const cutter = this.#cutter(`${bytes} ${by}`, make);
-    return [`${cutter}.places`, this.shared(`${cutter}.find(${bytes})`)];
+    return [cutter, this.shared(`${cutter}.find(${bytes})`)];
   }
 
   #range(text: Expression, method: string, args: readonly Expression[]): Found {

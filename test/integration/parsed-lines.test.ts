@@ -26,7 +26,12 @@ async function pathsOf(parse: string, calls: string): Promise<string[]> {
   taken.clear();
   const { text } = await folder.run({ job, inline: true, splitBytes: 1 << 20 });
   const expected = new Function("all", `const parse = (s) => ${parse}; return all${chain};`)(lines);
-  expect(text.split("\n").slice(0, -1).map((it) => JSON.parse(it))).toEqual(expected);
+  expect(
+    text
+      .split("\n")
+      .slice(0, -1)
+      .map((it) => JSON.parse(it)),
+  ).toEqual(expected);
   return [...taken];
 }
 
@@ -42,6 +47,7 @@ test.each([
   `{ const o = {}; ${PAIRS}.forEach(([k, v]) => { if (v) o[k] = isNaN(v) ? v : +v; }); return o; }`,
   `${PAIRS}.reduce((o, [k, ...v]) => { o[k] = v.join('='); return o; }, {})`,
   `${PAIRS}.reduce((o, [k, v]) => ({ [k]: v, ...o }), {})`,
+  `${PAIRS}.reduce((o, [k]) => { o.a++; if (k) o.first += k; return o; }, { a: 0, first: "" })`,
 ])("no object is made for %s", async (parse) => {
   for (const calls of [AT_ONCE, LATER])
     expect(await pathsOf(parse, calls)).toContain("keyed records");

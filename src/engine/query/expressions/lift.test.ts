@@ -60,6 +60,8 @@ test.each(
       's.replace(/a/g, "b").replace("c", "d")',
     ],
     ["var over = (path, key) => (r) => key(r) > 1;", "over(process.env.N, (r) => r.n)", "n > 1"],
+    ["", "(r) => /a/gi.test(r.s)", "/a/i.test(s)"],
+    ["", "(r) => Math.max(0, ...[r.n, 1])", "Math.max(0, Math.max(n, 1))"],
     ["var URL = 'a';", "(r) => r.s === URL", 's === "a"'],
     ["", "(r) => r.s.split('/').pop()", 's.split("/").at(-1)'],
     [

@@ -250,7 +250,7 @@ define("string", "match", MATCH, withPattern);
 define(undefined, "allMatches", arrayOf({ ...MATCH, isNullable: false, mayBeNull: false }), never);
 define("string", "search", NUMBER, withPattern);
 define("number", "toFixed", STRING, upTo(100));
-define("number", "toString toPrecision toLocaleString", STRING, upTo(-1));
+define("number", "toString toExponential toPrecision toLocaleString", STRING, upTo(-1));
 define("bigint", "toString", STRING, (args) => args.length === 1);
 define(
   "date",
@@ -259,7 +259,7 @@ define(
 );
 define("date", "toISOString", STRING, ([it]) => it?.kind === "date" && !it.mayBeInvalid);
 define("date", "toJSON", orNull(STRING));
-define("date", "toDateString toUTCString", STRING, upTo(-1));
+define("date", "toDateString toTimeString toUTCString", STRING, upTo(-1));
 define("date", "toLocaleString toLocaleDateString toLocaleTimeString", STRING, upTo(-1));
 /** Packages have functions of these names too, so they count only on the values of a record. */
 export const DECIMAL_METHODS: readonly string[] =
@@ -281,6 +281,7 @@ const concatenated = (...all: ValueType[]) => {
 };
 define("array", "concat", concatenated, always);
 define("array", "join", STRING, ([it, ...rest]) => printable([elementOf(it!), ...rest]));
+define("table", "hasOwnProperty", BOOLEAN, never);
 define("set", "has", BOOLEAN, always);
 define("map", "has", BOOLEAN, always);
 define("map", "get", item, always);

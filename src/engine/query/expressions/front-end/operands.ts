@@ -269,6 +269,16 @@ export class Operands {
     return this.#machine.branch(test, this.#frame, () => UNDEFINED, then);
   }
 
+  /** Each spread stands for its own extreme. */
+  #extreme(name: string, node: CallExpression | OptionalCallExpression): Value {
+    const all = node.arguments.map((it) =>
+      it.type === "SpreadElement"
+        ? extremeOf(this.#machine, name, this.#value(it.argument), node)
+        : this.#value(it),
+    );
+    return all.length === 1 ? all[0]! : callStandard(this.#machine, name, all, node);
+  }
+
   #call(node: CallExpression | OptionalCallExpression, next: Next): Value {
     const [machine, { callee, arguments: given }] = [this.#machine, node];
     // The bundler has added these.
@@ -297,9 +307,8 @@ export class Operands {
         const call = () => {
           const name = nameIn(key);
           const isExtreme = of.kind === "standard" && /^Math\.m(ax|in)$/.test(`${of.name}.${name}`);
-          const [spread, other] = given;
-          if (isExtreme && spread?.type === "SpreadElement" && !other)
-            return next(extremeOf(machine, `Math.${name}`, this.#value(spread.argument), node));
+          if (isExtreme && given.some(({ type }) => type === "SpreadElement"))
+            return next(this.#extreme(`Math.${name}`, node));
           const { values, isKnown } = this.#list(given);
           if (name === undefined && isKnown && machine.isSpeculative && of.kind === "captured")
             return next(machine.invoke(machine.member(of, key), values, node));

@@ -29,9 +29,10 @@ export class Body extends LoopStatements {
       const keepsValue = kind === "var" && !init;
       if (keepsValue && (id as Name).local && this.frame.isExact)
         throw new Inexact("has a var without a value");
-      if ((id as Name).local?.isListDraft && this.frame.isExact)
-        this.bind(id, { kind: "draft", segments: [], maker: id });
-      else if (!keepsValue) this.bind(id, init ? this.value(init) : UNDEFINED);
+      if ((id as Name).local?.isListDraft && this.frame.isExact) {
+        const isEmpty = init?.type === "ArrayExpression" && init.elements.length === 0;
+        this.bind(id, { kind: "draft", segments: isEmpty ? [] : [this.step(init)], maker: id });
+      } else if (!keepsValue) this.bind(id, init ? this.value(init) : UNDEFINED);
     }
   }
 

@@ -116,10 +116,17 @@ export function timeAt(bytes: Uint8Array, start: number, length: number, clock?:
   const time = day * DAY_MS + 1000 * seconds + ms;
   if (at + 1 === end && bytes[at] === Z) return time;
   if (at === end) return clock ? clock.timeAt(time) : Number.NaN;
-  const hours = isSql && at + 3 === end ? pairAt(bytes, at + 1, 23) : NO_PAIR;
-  const minutes = at + 6 === end ? minutesAt(bytes, at + 1) : 60 * hours;
+  if (isSql && bytes[at] === SPACE && ++at + 3 === end && isUtc(bytes, at)) return time;
+  const hours = pairAt(bytes, at + 1, 23);
+  let minutes = isSql && at + 3 === end ? 60 * hours : NO_PAIR;
+  if (at + 5 === end) minutes = 60 * hours + pairAt(bytes, at + 3, 59);
+  else if (at + 6 === end) minutes = minutesAt(bytes, at + 1);
   if (minutes < 0 || (bytes[at] !== PLUS && bytes[at] !== MINUS)) return Number.NaN;
   return time + (bytes[at] === PLUS ? -60_000 : 60_000) * minutes;
+}
+
+function isUtc(bytes: Uint8Array, at: number): boolean {
+  return bytes[at] === 0x55 && bytes[at + 1] === T && bytes[at + 2] === 0x43;
 }
 
 /** Those of `12:34`. */

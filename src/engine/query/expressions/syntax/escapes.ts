@@ -174,7 +174,7 @@ export class Escapes {
       return this.#isBeingBuilt(node) && !isReading(name) ? [[name]] : ALL;
     if (!isCall(around) || around.callee !== member) return inside(name, this.#used(member));
     // It may also be a method of the program's, which the real value shows.
-    if (givesPrimitive(name) || name === "hasOwnProperty") return NONE;
+    if (givesPrimitive(name)) return NONE;
     if (MUTATES.test(name) && this.#isBeingBuilt(node)) return [...PARTS, ...this.#used(around)];
     if (REARRANGES.test(name)) return PARTS;
     const given = GIVES_ELEMENT.test(name)

@@ -60,6 +60,7 @@ export class FunctionParser {
     };
     for (const node of variables.parents.keys()) {
       if (mayBeInline(node, variables)) (node as Inline).isInline = true;
+      dropIdleFlag(node);
       const listedBy = calledMethodOf(node) === "matchAll" && listerOf(node, variables);
       if (listedBy) (node as Listed).listedBy = listedBy;
     }
@@ -117,6 +118,13 @@ function calledMethodOf(node: Node): string | undefined {
   return isCall(node) && "object" in node.callee
     ? memberName(node.callee, node.callee.object)
     : undefined;
+}
+
+/** A literal pattern is new, so its flag "g" means nothing to one `test` or `exec`. */
+function dropIdleFlag(node: Node): void {
+  const pattern = isCall(node) && "object" in node.callee ? node.callee.object : undefined;
+  if (pattern?.type === "RegExpLiteral" && /^(test|exec)$/.test(calledMethodOf(node) ?? ""))
+    pattern.flags = pattern.flags.replace("g", "");
 }
 
 function listerOf(node: Node, { parents }: Variables): Listed["listedBy"] {

@@ -18,8 +18,7 @@ export function frameOf(node: Node, variables: Variables): Node {
 export function endOfDraft(variable: Variable, variables: Variables): Node | undefined {
   const [{ id, scope, mentions, keyword }, { parents }] = [variable, variables];
   const [list, owner] = [variables.fixedValueOf(id), variables.ownerOf(scope)];
-  if (list?.type !== "ArrayExpression" || list.elements.length > 0 || keyword === "var")
-    return undefined;
+  if (list?.type !== "ArrayExpression" || keyword === "var") return undefined;
   const { body } = owner as FunctionNode;
   const statements: Node[] = body.type === "BlockStatement" ? body.body : [];
   if (!statements.includes(parents.get(parents.get(id)!)!)) return undefined;
@@ -36,6 +35,7 @@ export function endOfDraft(variable: Variable, variables: Variables): Node | und
     );
   };
   const [pushes, others] = [mentions.filter(isPush), mentions.filter((it) => !isPush(it))];
+  if (list.elements.length > 0 && pushes.length === 0) return undefined;
   const isHere = (it: Node) => frameOf(it, variables) === frameOf(owner, variables);
   // After any other, what the list has got might never be evaluated.
   const returns = [...parents.keys()].filter(

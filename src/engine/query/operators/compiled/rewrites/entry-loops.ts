@@ -15,8 +15,9 @@ import { DATA, elementOf, formOf, type ValueType } from "../../../expressions/va
 import { childrenOf, field, isCallOf, nodesOf, transform } from "../../../expressions/walk.ts";
 import { streamOf } from "./fused-loops.ts";
 
-/** Whether a record has this name only if one of its keys is that very string. */
-export function isAskable(name: unknown): name is string {
+/** Whether it is a name that a record has only if one of its keys is that very string. */
+export function isName(key: Expression): key is { kind: "constant"; value: string } {
+  const name = key.kind === "constant" && key.value;
   return typeof name === "string" && !(name in {}) && name !== "undefined" && name !== "null";
 }
 
@@ -73,7 +74,7 @@ export function withEntryLoops(root: Expression, input: ValueType): Expression {
 /** The key of `map.get(key)` and `map.has(key)`. */
 function askedBy(e: Expression): string | undefined {
   const [, key, more] = isCallOf(e, "get", "has") ? e.args : [];
-  return key?.kind === "constant" && !more && isAskable(key.value) ? key.value : undefined;
+  return key && !more && isName(key) ? key.value : undefined;
 }
 
 function isOnlyAsked(map: Expression, root: Expression): boolean {

@@ -32,7 +32,7 @@ import {
   transform,
 } from "../../../expressions/walk.ts";
 import { outcomesOf } from "./chosen-records.ts";
-import { flowsIn, isAskable, keyedIn, withEntryLoops } from "./entry-loops.ts";
+import { flowsIn, isName, keyedIn, withEntryLoops } from "./entry-loops.ts";
 
 /** Each key is compared with each name. */
 const NAMES_MAX = 24;
@@ -65,9 +65,7 @@ function questionOf(e: Expression): { record: Expression; name: string } | undef
         : isCallOf(e, "Object.hasOwn") && e.args.length === 2
           ? e.args
           : [];
-  return key?.kind === "constant" && isAskable(key.value)
-    ? { record: record!, name: key.value }
-    : undefined;
+  return key && isName(key) ? { record: record!, name: key.value } : undefined;
 }
 
 function chosen(test: Expression, yes: Entry, no: Entry): Entry {
@@ -118,11 +116,10 @@ class Replacement {
   #isKnown(e: Expression): boolean {
     const typeOf = (it: Expression) => this.#types.get(it)!.nonNull ?? this.#types.get(it)!;
     const [, key, value] = isCallOf(e, "withEntry") ? e.args : [];
-    if (
-      key &&
-      (typeOf(key).kind !== "string" || !outcomesOf(value!).map(typeOf).every(isPrimitive))
-    )
-      return false;
+    if (key && !isName(key)) {
+      const arePrimitive = outcomesOf(value!).map(typeOf).every(isPrimitive);
+      if (typeOf(key).kind !== "string" || !arePrimitive) return false;
+    }
     const isSpreadRecord = (it: Expression) =>
       e.kind === "object" && pathOf(it) && typeOf(it).kind === "object" && !typeOf(it).isNullable;
     const isSpelt = (it: Expression) =>
@@ -139,9 +136,10 @@ class Replacement {
     const onlyAsks = (user: Expression, at: number): boolean => {
       if (user.kind === "sequence" || nextStates.has(user) || this.#questionOf(user)) return true;
       if (user.kind === "object") return user.parts[at]!.name === undefined;
+      if (isCallOf(user, "withEntry")) return at === 0;
       if (user.kind === "loop") return at > 2 && /^(for|reduce)$/.test(user.name);
       if (user.kind === "operator" && /^[=!]==?$/.test(user.name)) return user.args.some(isMissing);
-      return "args" in user && "name" in user && /^(withEntry|present|!|\?:)$/.test(user.name);
+      return "args" in user && "name" in user && /^(present|!|\?:)$/.test(user.name);
     };
     return nodes.every((user) =>
       childrenOf(user).every((it, at) => !this.#keyed.has(it) || onlyAsks(user, at)),
@@ -215,6 +213,7 @@ class Replacement {
       case "loop":
         return this.#lastEntries.get(this.#flows(e)[0]!)![at]!;
       case "call":
+        if (isName(args[1]!)) return args[1].value === name ? [args[2]!, TRUE] : inner(0);
         return chosen(operator("===", args[1]!, constant(name)), [args[2]!, TRUE], inner(0));
       case "operator":
         return chosen(args[0]!, inner(1), inner(2));

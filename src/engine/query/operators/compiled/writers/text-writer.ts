@@ -7,7 +7,7 @@ import type { Expression, ExpressionOf } from "../../../expressions/expression.t
 import { partsOf } from "../../../expressions/loops.ts";
 import { timeAt } from "../../../expressions/quick/parsers.ts";
 import { isPrimitive } from "../../../expressions/value-type.ts";
-import { childrenOf, has, isConstant } from "../../../expressions/walk.ts";
+import { childrenOf, has, isCallOf, isConstant } from "../../../expressions/walk.ts";
 import { Replacer } from "../runtime/replacer.ts";
 import { ResultTexts } from "../runtime/result-texts.ts";
 import { isDateOfValue, LOCAL_ZONE } from "../runtime/time-functions.ts";
@@ -80,10 +80,10 @@ export class TextWriter extends OutcomeWriter {
 
   #isJoinedList(e: Expression): boolean {
     const [given, separator, more] = e.kind === "call" && e.name === "join" ? e.args : [];
-    const list = given && (filteredBy(given) ?? given);
-    if (list?.kind !== "array" || more || this.hasMemo(e)) return false;
+    const items = given && itemsOf(filteredBy(given) ?? given);
+    if (items === undefined || more || this.hasMemo(e)) return false;
     const isText = separator?.kind === "constant" && typeof separator.value === "string";
-    return isText && list.args.every((it) => isPrimitive(this.type(it)));
+    return isText && items.every((it) => isPrimitive(this.type(it)));
   }
 
   #isEdit(e: Expression): boolean {
@@ -155,7 +155,7 @@ export class TextWriter extends OutcomeWriter {
   #appendList(list: Expression, separator: Expression, names: Names): void {
     const all = filteredBy(list);
     const hasBegun = this.variable("false");
-    for (const item of childrenOf(all ?? list)) {
+    this.#eachItem(all ?? list, (item) => {
       const append = () => {
         this.block(`if (${hasBegun})`, this.newName(), () =>
           this.#append(separator, "part", names),
@@ -165,6 +165,17 @@ export class TextWriter extends OutcomeWriter {
       };
       if (all) this.block(`if (${this.truth(item)})`, this.newName(), append);
       else append();
+    });
+  }
+
+  #eachItem(list: Expression, write: (item: Expression) => void): void {
+    if (list.kind === "array") return list.args.forEach(write);
+    const args = childrenOf(list);
+    if (list.kind === "call") for (const it of args) this.#eachItem(it, write);
+    else {
+      const test = this.truth(args[0]!);
+      this.block(`if (${test})`, test, () => this.#eachItem(args[1]!, write));
+      this.block("else", `!${test}`, () => this.#eachItem(args[2]!, write));
     }
   }
 
@@ -202,6 +213,15 @@ export class TextWriter extends OutcomeWriter {
       this.nulls = nulls;
     });
   }
+}
+
+/** All that a list may have, if it is chosen and concatenated from literals, as with `push`. */
+function itemsOf(e: Expression): readonly Expression[] | undefined {
+  if (e.kind === "array") return e.args;
+  const isChoice = e.kind === "operator" && e.name === "?:";
+  if (!isChoice && !isCallOf(e, "concat")) return undefined;
+  const all = childrenOf(e).slice(Number(isChoice)).map(itemsOf);
+  return all.every((it) => it !== undefined) ? all.flat() : undefined;
 }
 
 /** The literal of `[a, b].filter(Boolean)`. */

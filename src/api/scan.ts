@@ -8,8 +8,8 @@ export type RecordGuarantee =
   | {
       /** As the program declares them: `{ id: "int?" }`. */
       readonly columns: Readonly<Record<string, string>>;
-      /** Set if records have further fields: exactly those of the table's schema, or any. */
-      readonly others: "stored" | "any" | undefined;
+      /** Set if records have further fields: exactly those of the table's schema, strings, or any. */
+      readonly others: "stored" | "texts" | "any" | undefined;
     };
 
 export type Bound = number | bigint | string | boolean | Date;

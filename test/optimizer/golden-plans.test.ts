@@ -90,6 +90,10 @@ const QUERIES = {
     .map((it) => { it.net = it.amount / 2; return it; })
     .join(shops, "shop", "id").filter(([sale, shop]) => sale.net > 1 && shop.town === 1)`,
   "the totals of few groups are joined": `sales.groupBy("shop").window((of) => ({ all: of.sum("amount") }))`,
+  "a pivot with many cells is one aggregate": `sales.groupBy("shop")
+    .pivot("note", ["a", "b"], (of) => of.sum("amount"))`,
+  "a predicate on undeclared columns of CSV goes to its side": `from(csv(), { name: "sales" })
+    .join(towns, "land", "country").filter(([sale]) => Number(sale.amount) > 1)`,
   "a window after a sort keeps only its first ranks": `sales.sortBy("amount").groupBy("shop")
     .window((of) => ({ n: of.rowNumber() })).filter(({ n }) => n < 4)`,
   "a window that looks ahead needs all ranks": `sales.groupBy("shop").sortBy("amount")

@@ -77,6 +77,8 @@ export interface MeasureNode {
    */
   readonly end?: "first" | "last";
   readonly fold?: FoldNode;
+  /** In the second aggregate of a pivot: the listed value whose cell it takes. */
+  readonly pivoted?: unknown;
   /** In a window; without it, the whole group. A duration is in milliseconds. */
   readonly frame?: Frame;
   readonly distance?: number;
@@ -235,6 +237,7 @@ export type OutputNode =
     }
   | { readonly kind: "outputs"; readonly named: ReadonlyMap<string, OutputNode | DatasetNode> };
 
+/** A function of Sheaf's that has it as a property only reads its value, warns and throws. */
 export const WARN: unique symbol = Symbol.for("sheaf.warn");
 
 /** Lets a function of Sheaf's own warn, once in each task. The array model has no warnings. */

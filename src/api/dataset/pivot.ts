@@ -51,14 +51,18 @@ export function pivotOf(
   };
   const measures = [...columns].map(([name, value]): MeasureNode => {
     const isCell = (row: unknown) => isValue(field, (row as Row)[field], value);
+    const own = { name, site, pivoted: value };
     return measure.kind.startsWith("count")
-      ? { name, site, kind: "sum", by: (row) => (isCell(row) ? (row as Row)[CELL] : 0) }
-      : { name, site, kind: "minBy", by: CELL, key: (row) => (isCell(row) ? 0 : undefined) };
+      ? { ...own, kind: "sum", by: (row) => (isCell(row) ? (row as Row)[CELL] : 0) }
+      : { ...own, kind: "minBy", by: CELL, key: (row) => (isCell(row) ? 0 : undefined) };
   });
-  const f = (row: unknown, scope: unknown): boolean => {
-    const found = (row as Row)[field];
-    if (found !== undefined && found !== null && !columns.has(String(found)))
-      (scope as WarningScope)[WARN]?.(() => unlisted(field, found, [...columns.keys()]));
+  const check = (found: unknown, scope: unknown): boolean => {
+    if (found === undefined || found === null) return true;
+    const value = columns.get(String(found));
+    if (value !== undefined) return isValue(field, found, value);
+    (scope as WarningScope | undefined)?.[WARN]?.(() =>
+      unlisted(field, found, [...columns.keys()]),
+    );
     return true;
   };
   const checked: DatasetNode = {
@@ -66,8 +70,8 @@ export function pivotOf(
     method: "pivot",
     site,
     parent: cells,
-    f,
-    field: undefined,
+    f: Object.assign(check, { [WARN]: true }),
+    field,
     sides: new Map(),
   };
   return { kind: "aggregate", parent: checked, key, orders: [], measures };

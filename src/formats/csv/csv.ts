@@ -128,7 +128,7 @@ function csvFormat(settings: CsvSettings): InputFormat<Position, unknown> {
     columns: !settings.hasOthers && schema === undefined ? typesOf(columns) : undefined,
     // A schema may compute its fields from any column.
     ...(schema === undefined && {
-      guarantee: { columns: typesOf(columns), others: settings.hasOthers ? "any" : undefined },
+      guarantee: { columns: typesOf(columns), others: settings.hasOthers ? "texts" : undefined },
       schemaOf: (files) => csvSchema(files, settings),
       withFineTimes: (fields) => {
         const keepsFineTimes = columns.some(

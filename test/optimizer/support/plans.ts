@@ -13,6 +13,7 @@ import {
   HEURISTIC_RULES,
   optimize,
 } from "../../../src/engine/query/rules/optimize.ts";
+import { csv } from "../../../src/formats/csv/csv.ts";
 import { ndjson } from "../../../src/formats/json/ndjson.ts";
 import { parquet } from "../../../src/formats/parquet/parquet.ts";
 import { UNKNOWN } from "../../../src/types/data-type.ts";
@@ -25,11 +26,11 @@ export async function plansOf(
   queries: readonly string[],
   statisticsOf: StatisticsOf,
 ) {
-  const code = `const { from, ndjson, parquet } = sheaf;
+  const code = `const { csv, from, ndjson, parquet } = sheaf;
     ${prelude}
     const all = from([]).concat(${queries.join(",\n")});`;
   const all = await resolvePlan(
-    new Function("sheaf", `${code} return all;`)({ from, ndjson, parquet }),
+    new Function("sheaf", `${code} return all;`)({ csv, from, ndjson, parquet }),
     {},
   );
   const context: LiftContext = { remember: (_, compute) => compute(), bundle: { code, hash: "" } };

@@ -166,6 +166,12 @@ export function randomQuery(below: (count: number) => number): string {
     return flat(`${table().code}${below(4) ? `.groupBy(${key})` : ""}${window}`, "k", "n", "s");
   }
 
+  function pivoted(): Query {
+    const measure = one(['sum("n")', "count()", 'max("n")', "average((r) => checked(r.k))"]);
+    const pivot = `.groupBy("s").pivot("t", ["x", "é"], (of) => of.${measure})`;
+    return flat(`${table().code}${pivot}.map((r) => ({ s: r.s, k: r.x, n: r.é }))`, "k", "n", "s");
+  }
+
   function unmatched(): Query {
     const [tables, how] = [one(["ca", "ca", "ac", "cb", "ce"]), one(["leftJoin", "fullJoin"])];
     const test = one(["true", "true", "!r[1]", "r[1] === undefined", "r[1] === null", "!r[0]"]);
@@ -277,7 +283,8 @@ export function randomQuery(below: (count: number) => number): string {
         code: `((it) => it.concat(${filter({ ...query, code: "it" }).code}))(${query.code})`,
       }),
     ];
-    if (below(7) === 0) return one([ranked, totalled, unmatched, paired, unnested, twice])(query);
+    if (below(7) === 0)
+      return one([ranked, totalled, pivoted, unmatched, paired, unnested, twice])(query);
     if (below(12) === 0) return group(join(query, table()));
     const joined = () => join(query, other());
     return one([joined, joined, joined, joined, filter, filter, filter, map, group, one(rare)])(

@@ -26,6 +26,7 @@ import {
   type LogicalPlan,
   inputsOf as nodeInputs,
   nodesOf,
+  orderKeysOf,
   type PlanNode,
 } from "../../query/logical/plan.ts";
 import { type EncodedPlan, encodePlan } from "../../query/logical/serialize.ts";
@@ -100,10 +101,15 @@ async function warningsOf(
   tables: ReadonlyMap<Site, Table>,
 ) {
   const all = [...graph.expressions.values()].flatMap(expressionNodesOf);
-  if (!all.some(isStrictNullTest) || nodesOf(plan).length > OPTIMIZED_NODES_MAX) return [];
-  const { nullWarnings } = await import("../report/null-warnings.ts");
-  const expressions = await liftAll(functionsOf(nodesOf(plan)), { remember: remembered, bundle });
-  return nullWarnings(plan, expressions, (scan) => tables.get(scan)!.schema);
+  const nodes = nodesOf(plan);
+  const hasTexts = graph.sources.some(
+    ({ format: { guarantee } }) => typeof guarantee === "object" && guarantee.others === "texts",
+  );
+  const mayWarn = all.some(isStrictNullTest) || (hasTexts && nodes.flatMap(orderKeysOf).length > 0);
+  if (!mayWarn || nodes.length > OPTIMIZED_NODES_MAX) return [];
+  const { planWarnings } = await import("../report/plan-warnings.ts");
+  const expressions = await liftAll(functionsOf(nodes), { remember: remembered, bundle });
+  return await planWarnings(nodes, expressions, tables);
 }
 
 async function bindOptimized(

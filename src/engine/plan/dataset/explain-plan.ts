@@ -3,7 +3,7 @@
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { userLineOf } from "../../bundle/user-line.ts";
 import { opaqueReasons } from "../../query/expressions/print.ts";
-import { inputsOf, nodesOf, type PlanNode } from "../../query/logical/plan.ts";
+import { inputsOf, isPivoted, nodesOf } from "../../query/logical/plan.ts";
 import { printPlan } from "../../query/logical/print.ts";
 import { hasHiddenCode } from "../../query/logical/properties.ts";
 import { type BoundGraph, OPTIMIZED_NODES_MAX } from "./bind-tables.ts";
@@ -31,10 +31,8 @@ export async function explainPlan(
     place: node ? userLineOf(node.site, bundle).place : "",
     rows: (node && Math.round(cardinality.rowsOf(node))) || undefined,
   }));
-  const isPivotCheck = (it: PlanNode) => it.kind === "filter" && it.method === "pivot";
   const opaque = nodes.flatMap((node) => {
-    // Only the first aggregate of a pivot has functions of the user's.
-    if (node.method === "pivot" && [node, ...inputsOf(node)].some(isPivotCheck)) return [];
+    if (isPivoted(node)) return [];
     const evaluated = inputsOf(node).flatMap((_, port) => properties.evaluatedBy(node, port));
     const reasons = new Set(evaluated.flatMap((it) => opaqueReasons(it)));
     if (hasHiddenCode(node))

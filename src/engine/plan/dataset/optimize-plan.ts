@@ -29,6 +29,7 @@ import {
   type Optimized,
   optimize,
 } from "../../query/rules/optimize.ts";
+import { manyCellsOf } from "../../query/rules/pivot-aggregation.ts";
 import { totalsOf } from "../../query/rules/window-aggregation.ts";
 import { type ColumnUse, tableStatistics } from "./table-statistics.ts";
 
@@ -87,7 +88,7 @@ export class Optimizer {
 
   /**
    * Estimates once without statistics, to learn which of them the rows of `nodes` need, and the
-   * distinct counts and windows among `others`.
+   * distinct counts, windows and pivots among `others`.
    */
   async cardinalityOf(
     nodes: readonly PlanNode[],
@@ -103,7 +104,7 @@ export class Optimizer {
     });
     for (const node of nodes) trial.rowsOf(node);
     for (const node of others)
-      for (const ask of [largeCounts, totalsOf])
+      for (const ask of [largeCounts, totalsOf, manyCellsOf])
         ask(node, { properties: this.properties, cardinality: trial });
     const found = new Map<Site, Statistics>();
     for (const [site, columns] of wanted) {

@@ -4,7 +4,6 @@
  */
 
 import type { Site } from "../../../api/dataset/nodes.ts";
-import { type DataType, memberOf } from "../../../types/data-type.ts";
 import type { Expression } from "../../query/expressions/expression.ts";
 import { infer } from "../../query/expressions/typing.ts";
 import { formOf, mayBeNull, type ValueType } from "../../query/expressions/value-type.ts";
@@ -15,23 +14,20 @@ import {
   nodesOf,
   pathOf,
 } from "../../query/expressions/walk.ts";
-import { inputsOf, type LogicalPlan, nodesOf as planNodesOf } from "../../query/logical/plan.ts";
-import { Properties } from "../../query/logical/properties.ts";
-import { recordTypeOf } from "../../query/physical/schema/record-type.ts";
+import { inputsOf, type PlanNode } from "../../query/logical/plan.ts";
+import type { Properties } from "../../query/logical/properties.ts";
 
-export function nullWarnings(
-  plan: LogicalPlan,
-  expressions: ReadonlyMap<object, Expression>,
-  schemaOf: (scan: Site) => DataType,
-): [Site, string][] {
-  const properties = new Properties(expressions, ({ format, site }) =>
-    withoutNulls(recordTypeOf(format, schemaOf(site)), schemaOf(site)),
-  );
-  return planNodesOf(plan).flatMap((node): [Site, string][] => {
+export function nullWarnings(nodes: readonly PlanNode[], properties: Properties): [Site, string][] {
+  const filters = nodes.filter((it) => it.kind === "filter");
+  return nodes.flatMap((node): [Site, string][] => {
     const [input] = inputsOf(node);
     if (input === undefined) return [];
     const all: Expression = { kind: "array", args: properties.evaluatedBy(node) };
-    const value = missedIn(all, properties.typeOf(input));
+    const beside = filters.filter(
+      (it) => it === input || (it.parent === node && node.kind === "filter"),
+    );
+    const tests = [all, ...beside.map((it) => properties.expressionOf(it))];
+    const value = missedIn(all, properties.typeOf(input), new Set(tests.flatMap(coveredBy)));
     if (value === undefined) return [];
     const name =
       value.kind === "field" && !/^\d/.test(value.name) ? JSON.stringify(value.name) : "value";
@@ -40,26 +36,26 @@ export function nullWarnings(
   });
 }
 
-/** Only a column of JSON has nulls. */
-function withoutNulls(type: ValueType, schema: DataType): ValueType {
-  if (type.kind !== "object") return type;
-  const fields = Array.from(type.fields, ([name, it]): [string, ValueType] => {
-    const isKnown = !/^(json|encoded|unknown)$/.test(memberOf(schema, name).kind);
-    return [name, isKnown ? { ...it, mayBeNull: false } : it];
+/** The paths that it compares with `undefined` in some way. */
+function coveredBy(root: Expression): string[] {
+  return nodesOf(root).flatMap((e) => {
+    const value = childrenOf(e).find(pathOf);
+    if (e.kind !== "operator" || value === undefined || isStrictNullTest(e)) return [];
+    const covers =
+      /^(typeof|!|\?\?)$/.test(e.name) || (/^[=!]=/.test(e.name) && e.args.some(isMissing));
+    return covers ? String(pathOf(value)) : [];
   });
-  return { ...type, fields: new Map(fields) };
 }
 
-/** A part of the record that is compared with null, and in no way with `undefined`. */
-function missedIn(root: Expression, record: ValueType): Expression | undefined {
-  const [strict, covered] = [[] as Expression[], new Set<string>()];
-  for (const e of nodesOf(root)) {
-    const value = childrenOf(e).find(pathOf);
-    if (e.kind !== "operator" || value === undefined) continue;
-    if (isStrictNullTest(e)) strict.push(value);
-    else if (/^(typeof|!|\?\?)$/.test(e.name) || (/^[=!]=/.test(e.name) && e.args.some(isMissing)))
-      covered.add(String(pathOf(value)));
-  }
+/** A part of the record that is compared with null, and is not covered. */
+function missedIn(
+  root: Expression,
+  record: ValueType,
+  covered: ReadonlySet<string>,
+): Expression | undefined {
+  const strict = nodesOf(root)
+    .filter(isStrictNullTest)
+    .flatMap((e) => childrenOf(e).find(pathOf) ?? []);
   const { types } = infer(root, record);
   return strict.find((it) => {
     const type = types.get(it);

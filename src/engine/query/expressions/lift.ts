@@ -3,6 +3,7 @@
  * each thread evaluates it with its own captured values.
  */
 
+import { WARN } from "../../../api/dataset/nodes.ts";
 import { generatedFrom } from "./compile.ts";
 import { effectsOf } from "./effects.ts";
 import {
@@ -22,7 +23,15 @@ import type { ParsedFunction, RecordArgument } from "./front-end/parsed.ts";
 import { Snapshot } from "./front-end/snapshot.ts";
 import { type LoadedModule, loadedModules } from "./loaded-modules.ts";
 import type { FunctionParser } from "./syntax/parse-functions.ts";
-import { bothUses, type FieldUse, itemUse, NO_USES, type TracedUse, useAt } from "./uses.ts";
+import {
+  bothUses,
+  type FieldUse,
+  itemUse,
+  NO_EFFECTS,
+  NO_USES,
+  type TracedUse,
+  useAt,
+} from "./uses.ts";
 import { has, nodesOf, withChildren } from "./walk.ts";
 
 /** May give what `compute` has given for the same text before, which spares a thread the parser. */
@@ -72,6 +81,8 @@ const HELPERS_MAX = 200;
 let withoutModule: Known["parsed"] = new Map();
 const KEPT_MAX = 1000;
 const SHARED = [UNDEFINED, INPUT, SCOPE];
+/** Stands for a function of Sheaf's that has the property `WARN`. */
+const ONLY_WARNS: Expression = { kind: "opaque", reason: "", args: [INPUT], effects: NO_EFFECTS };
 const origins = new WeakMap<Expression, Origin>();
 const speculations = new WeakMap<Expression, Expression>();
 const byFields = new WeakMap<Expression, LiftByFields>();
@@ -115,7 +126,8 @@ async function liftWith(
   functions: readonly object[],
   context: LiftContext,
 ): Promise<Map<object, Expression>> {
-  const expressionOf = (f: object) => generatedFrom(f) ?? known.expressions.get(f);
+  const expressionOf = (f: object) =>
+    WARN in f ? ONLY_WARNS : (generatedFrom(f) ?? known.expressions.get(f));
   const closures = new Closures(known.read);
   try {
     // Each round finds the helpers of the functions that the round before has parsed.

@@ -9,7 +9,7 @@ import { formatted, formattedParts } from "./quick/locales.ts";
 import { matching } from "./quick/matching.ts";
 import { allMatches } from "./quick/parts.ts";
 import { quickSorted, quickSortedBy } from "./quick/sorts.ts";
-import { queryParameter, urlParameter, urlPart } from "./quick/urls.ts";
+import { parsedQuery, queryParameter, urlParameter, urlPart } from "./quick/urls.ts";
 import {
   arrayOf,
   BIGINT,
@@ -186,6 +186,7 @@ function requireCurrent(snapshot: { isCurrent(): boolean }): void {
 }
 define(undefined, "requireCurrent", BOOLEAN, never);
 
+define(undefined, "parsedQuery", DATA, never);
 define(undefined, "urlPart", STRING, never);
 define(undefined, "urlParameter queryParameter", orNull(STRING), never);
 
@@ -213,6 +214,7 @@ export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
     now,
     urlPart,
     urlParameter,
+    parsedQuery,
     queryParameter,
     dayIn,
     weekIn,

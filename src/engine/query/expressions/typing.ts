@@ -78,6 +78,10 @@ export class Inference {
   readonly #scope: ValueType;
   readonly #escaped = new Set<Expression>();
   readonly #variables = new Map<Expression, ValueType>();
+  readonly #loops = new Map<
+    Expression,
+    { facts: readonly Fact[]; type: ValueType; mayFail: boolean }
+  >();
   #isImpure = false;
   #failures = 0;
   #current: Expression | undefined;
@@ -224,11 +228,24 @@ export class Inference {
     return formOf(first) === "missing" ? second : union(nullable(first, false), second);
   }
 
+  /** Each state that is read refers to its loop, which is visited only once in one context. */
   #loop(e: ExpressionOf<"loop">, facts: readonly Fact[]): ValueType {
+    const [known, before] = [this.#loops.get(e), this.#failures];
+    if (known?.facts === facts && !this.hasHiddenCode) {
+      if (known.mayFail) this.#failures++;
+      return known.type;
+    }
+    const type = this.#visitLoop(e, facts);
+    this.#loops.set(e, { facts, type, mayFail: this.#failures > before });
+    return type;
+  }
+
+  #visitLoop(e: ExpressionOf<"loop">, facts: readonly Fact[]): ValueType {
     const list = this.#visit(e.args[0]!, facts);
     this.#require(formOf(list) === "array");
     this.#require(!list.isNullable, "receiver");
-    const type = typeOfLoop(e, list, this.#variables, (it) => this.#visit(it, facts));
+    // The variables have other types in each pass, so each is a context of its own.
+    const type = typeOfLoop(e, list, this.#variables, (it) => this.#visit(it, [...facts]));
     // Hidden code may have got its items.
     if (!isPlain(list) || this.hasHiddenCode)
       this.#hidden(e.args.filter(({ kind }) => kind !== "variable"));

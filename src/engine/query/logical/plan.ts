@@ -114,3 +114,17 @@ export function functionsOf(nodes: readonly PlanNode[]): UserFunction[] {
   const pickers = nodes.flatMap((node) => [...pickersOf(node), ...pickersOf(node, 1)]);
   return pickers.filter((picker) => typeof picker === "function");
 }
+
+/** Whether it is the second aggregate of a pivot, whose functions are not the user's. */
+export function isPivoted(node: PlanNode): boolean {
+  return node.kind === "aggregate" && node.measures[0]?.pivoted !== undefined;
+}
+
+/** The values by which a node orders the records of its parent, or finds the least or greatest. */
+export function orderKeysOf(node: PlanNode): Picker[] {
+  const measures = "measures" in node && !isPivoted(node) ? node.measures : [];
+  return [
+    ...("orders" in node ? node.orders.map(({ by }) => by) : []),
+    ...measures.flatMap(({ kind, by, key }) => (/^(min|max)$/.test(kind) ? by : key) ?? []),
+  ];
+}

@@ -4,7 +4,7 @@ import type { Picker } from "../../../api/dataset/nodes.ts";
 import { type Expression, INPUT } from "../expressions/expression.ts";
 import { print } from "../expressions/print.ts";
 import { field, pathOf, transform } from "../expressions/walk.ts";
-import { inputsOf, type LogicalPlan, nodesOf, type PlanNode } from "./plan.ts";
+import { inputsOf, isPivoted, type LogicalPlan, nodesOf, type PlanNode } from "./plan.ts";
 import type { Properties } from "./properties.ts";
 import { routesOf } from "./routes.ts";
 
@@ -76,9 +76,14 @@ function wordsOf(node: PlanNode, properties: Properties): (string | undefined)[]
         )
         .join(", ");
       const by = node.key && `by ${[node.key.by].flat().map(text).join(", ")}`;
+      if (isPivoted(node))
+        return ["pivot to", node.measures.map(({ name }) => name).join(", "), by];
       if ("sortsGroups" in node) return [node.kind, measures, by, "(sorts each group)"];
       return [node.kind, measures, by, "limit" in node ? `(top ${node.limit})` : undefined];
     }
+    case "filter":
+      if (node.method === "pivot") return ["check the pivot's values of", node.field];
+      return [node.method || node.kind, evaluated().join(", ")];
     case "groups":
       return [node.method, "in groups by", evaluated().join(", ")];
     default:

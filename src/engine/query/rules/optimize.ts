@@ -14,6 +14,7 @@ import { outerJoinSplitting } from "./joins/outer-join-splitting.ts";
 import { partialAggregation } from "./joins/partial-aggregation.ts";
 import { runtimeFilters } from "./joins/runtime-filters.ts";
 import { limitPushdown } from "./limit-pushdown.ts";
+import { pivotAggregation } from "./pivot-aggregation.ts";
 import { costlyPushdown, predicatePushdown } from "./predicate-pushdown.ts";
 import { quantileSharing } from "./quantile-sharing.ts";
 import { rankLimit } from "./rank-limit.ts";
@@ -51,6 +52,7 @@ export const COST_BASED_RULES: readonly Rule[] = [
   keyDeduplication,
   outerJoinSplitting,
   distinctAggregation,
+  pivotAggregation,
 ];
 
 export interface Optimized extends LogicalPlan {

@@ -30,7 +30,7 @@ import {
   withChildren,
 } from "../walk.ts";
 import { isFlat } from "./captured.ts";
-import { urlPartOf, withoutUrls } from "./urls.ts";
+import { urlPartOf, withoutQueries, withoutUrls } from "./urls.ts";
 
 /** These give a part of their first operand. */
 const LOOKS_UP = /^(\[]|get|at|valueOf)$/;
@@ -83,7 +83,7 @@ export class Builder {
 
   /** Drops the steps that make objects of constants, unless their identity may matter. */
   finish(given: Expression): Expression {
-    const root = withoutUrls(given);
+    const root = withoutQueries(withoutUrls(given));
     const shared = sharedObjects(root);
     const isIdle = (step: Expression) =>
       this.#closed.has(step) && !nodesOf(step).some((it) => shared.has(it));

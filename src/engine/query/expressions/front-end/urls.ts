@@ -2,7 +2,7 @@
 
 import { call, constant, type Expression, operator } from "../expression.ts";
 import { URL_PARTS } from "../quick/urls.ts";
-import { childrenOf, has, isCallOf, nodesOf, transform } from "../walk.ts";
+import { childrenOf, isCallOf, nodesOf, transform } from "../walk.ts";
 
 /** The text, and perhaps the base. */
 type UrlArguments = readonly Expression[];
@@ -30,22 +30,33 @@ export function urlParameterOf(
   args: readonly Expression[],
 ): Expression | undefined {
   const text = parametersOf(receiver);
-  const query = queryOf(receiver);
-  if (!(text || query) || args.length !== 1 || !/^(get|has)$/.test(method)) return undefined;
+  if (!(text || isQuery(receiver)) || args.length !== 1 || !/^(get|has)$/.test(method))
+    return undefined;
   const value = text
     ? reading("urlParameter", text, args[0]!)
-    : call("queryParameter", query!, args[0]!);
+    : call("queryParameter", receiver, args[0]!);
   return method === "get" ? value : operator("!==", value, constant(null));
 }
 
-/** The argument of `new URLSearchParams(query)`. */
-function queryOf(e: Expression): Expression | undefined {
-  const [query, more] = isCallOf(e, "new URLSearchParams") ? e.args : [];
-  return query && !more && !has(query, "opaque") ? query : undefined;
+function isQuery(e: Expression): boolean {
+  return isCallOf(e, "new URLSearchParams") && e.args.length === 1;
 }
 
-function isMade(e: Expression): boolean {
-  return (argumentsOf(e) ?? queryOf(e)) !== undefined;
+/** `URLSearchParams` that are only asked for parameters may stay their text. */
+export function withoutQueries(root: Expression): Expression {
+  const onlyAsks = (user: Expression, at: number) =>
+    user.kind === "sequence"
+      ? at < user.args.length - 1
+      : at === 0 && isCallOf(user, "queryParameter");
+  const isNeeded = (e: Expression) =>
+    e === root ||
+    nodesOf(root).some((user) =>
+      childrenOf(user).some((it, at) => it === e && !onlyAsks(user, at)),
+    );
+  if (!nodesOf(root).some(isQuery)) return root;
+  return transform(root, (e, original) =>
+    isQuery(e) && !isNeeded(original) ? call("parsedQuery", ...childrenOf(e)) : e,
+  );
 }
 
 function parametersOf(e: Expression): UrlArguments | undefined {
@@ -54,10 +65,9 @@ function parametersOf(e: Expression): UrlArguments | undefined {
 
 /** Replaces the steps that make a URL by checks of its text, unless the object is needed. */
 export function withoutUrls(root: Expression): Expression {
-  if (!nodesOf(root).some(isMade)) return root;
+  if (!nodesOf(root).some(argumentsOf)) return root;
   const checked = (step: Expression): Expression => {
     const of = step.kind === "check" && step.name !== "array" ? step.args[0]! : step;
-    if (queryOf(of)) return call("queryParameter", queryOf(of)!, constant("="));
     const text = argumentsOf(of) ?? parametersOf(of);
     return text ? reading("urlPart", text, constant("protocol")) : step;
   };
@@ -65,5 +75,5 @@ export function withoutUrls(root: Expression): Expression {
     if (e.kind !== "sequence") return e;
     return { ...e, args: [...childrenOf(e).slice(0, -1).map(checked), e.args.at(-1)!] };
   });
-  return nodesOf(result).some(isMade) ? root : result;
+  return nodesOf(result).some(argumentsOf) ? root : result;
 }

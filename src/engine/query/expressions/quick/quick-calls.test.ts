@@ -13,6 +13,7 @@ const valid = fc.date({ min: new Date("0000"), max: new Date("9999"), noInvalidD
 const time = orOther(
   fc.oneof(
     fc.noBias(valid).map((it) => it.toISOString()),
+    fc.stringMatching(/^2024-03-01[T ]12:34:56(\.\d{3})? ?([+-][0-2][0-4](:?[036]0)?|UT[CZ]|Z)?$/),
     fc.stringMatching(
       /^(0000|1900|2000|\d{4})-[01]\d-[0-3]\d([T ][0-2]\d:[0-6]\d:[0-6]\d([.,]\d\d[\dx])?[Zz]?)?$/,
     ),

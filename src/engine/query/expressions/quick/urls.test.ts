@@ -3,7 +3,7 @@ import { expect, test, vi } from "vitest";
 import { lifted } from "../../../../../test/support/lifted.ts";
 import { functionOf } from "../compile.ts";
 import { has } from "../walk.ts";
-import { queryParameter, urlParameter, urlPart } from "./urls.ts";
+import { parsedQuery, queryParameter, urlParameter, urlPart } from "./urls.ts";
 
 const PARTS = [
   "protocol",
@@ -72,7 +72,7 @@ test("the parameters of a query are those of URLSearchParams", () => {
   const names = fc.constantFrom("a", "b", "", "?a", "a=1", "a&b", "é");
   fc.assert(
     fc.property(mostly("a=1", "?", "&", "&b", "a", "=", "#"), names, (text, name) => {
-      expect(queryParameter(text, name)).toBe(new URLSearchParams(text).get(name));
+      expect(queryParameter(parsedQuery(text), name)).toBe(new URLSearchParams(text).get(name));
     }),
     { numRuns: 5000 },
   );

@@ -75,22 +75,21 @@ export function urlPart(given: string, part: Part | "href", base?: string): stri
 export function urlParameter(given: string, name: string, base?: string): string | null {
   read(given, base);
   if (parsed !== undefined) return parsed.searchParams.get(name);
-  return queryParameter(text.slice(query, fragment), name);
+  return queryParameter(parsedQuery(text.slice(query, fragment)), name);
 }
 
 /** It has nothing to decode. */
 const PLAIN_QUERY = /^[^%+\u0080-\uffff]*$/;
-let latestQuery = "";
-let parameters: URLSearchParams | undefined;
 
-/** `new URLSearchParams(given).get(name)` */
-export function queryParameter(given: string, name: string): string | null {
-  if (typeof given !== "string" || typeof name !== "string")
-    return new URLSearchParams(given).get(name);
-  if (given !== latestQuery)
-    parameters = PLAIN_QUERY.test(given) ? undefined : new URLSearchParams(given);
-  latestQuery = given;
-  if (parameters !== undefined) return parameters.get(name);
+/** `new URLSearchParams(given)`, or a plain query itself. */
+export function parsedQuery(given: string): string | URLSearchParams {
+  return typeof given === "string" && PLAIN_QUERY.test(given) ? given : new URLSearchParams(given);
+}
+
+/** The method `get` of what `parsedQuery` gives. */
+export function queryParameter(given: string | URLSearchParams, name: string): string | null {
+  if (typeof given !== "string") return given.get(name);
+  if (typeof name !== "string") return new URLSearchParams(given).get(name);
   if (name.includes("=")) return null;
   for (let start = Number(given[0] === "?"), end = 0; start < given.length; start = end + 1) {
     end = given.indexOf("&", start);

@@ -4,7 +4,7 @@ import type { InputFormat } from "../../../../api/input.ts";
 import { type DataType, memberOf } from "../../../../types/data-type.ts";
 import { EXACT_DIGITS } from "../../../../types/decimal.ts";
 import { parseColumnType, typeNamed } from "../../../../types/type-names.ts";
-import { ANY, DATA, type ValueType } from "../../expressions/value-type.ts";
+import { ANY, DATA, nullable, STRING, type ValueType } from "../../expressions/value-type.ts";
 
 /** `schema` is the table's, or a tuple of the key and that. */
 export function recordTypeOf(format: InputFormat<unknown, unknown>, schema: DataType): ValueType {
@@ -21,7 +21,8 @@ export function recordTypeOf(format: InputFormat<unknown, unknown>, schema: Data
   for (const [name, declared] of Object.entries(columns))
     fields.set(name, declaredValueType(declared, memberOf(schema, name)));
   const isOpen = stored?.some(({ mayBeAbsent }) => mayBeAbsent) ?? others !== undefined;
-  return { kind: "object", fields, isOpen };
+  const other = others === "texts" ? nullable(STRING) : DATA;
+  return { kind: "object", fields, isOpen, ...(isOpen && { others: other }) };
 }
 
 function declaredValueType(declared: string, stored: DataType): ValueType {

@@ -36,7 +36,7 @@ import { flowsIn, isName, keyedIn, withEntryLoops } from "./entry-loops.ts";
 
 /** Each key is compared with each name. */
 const NAMES_MAX = 24;
-/** Type inference visits a loop once for each of its users. */
+/** Some passes visit a loop once for each of its users. */
 const NODES_MAX = 300_000;
 const [TRUE, FALSE] = [constant(true), constant(false)];
 

@@ -1,0 +1,34 @@
+/** The warnings about a program as it is written. */
+
+import type { Site } from "../../../api/dataset/nodes.ts";
+import { type DataType, memberOf } from "../../../types/data-type.ts";
+import type { Expression } from "../../query/expressions/expression.ts";
+import { DATA, type ValueType } from "../../query/expressions/value-type.ts";
+import type { PlanNode } from "../../query/logical/plan.ts";
+import { Properties } from "../../query/logical/properties.ts";
+import { recordTypeOf } from "../../query/physical/schema/record-type.ts";
+import type { Table } from "../dataset/optimize-plan.ts";
+import { nullWarnings } from "./null-warnings.ts";
+import { orderWarnings } from "./order-warnings.ts";
+
+export async function planWarnings(
+  nodes: readonly PlanNode[],
+  expressions: ReadonlyMap<object, Expression>,
+  tables: ReadonlyMap<Site, Table>,
+): Promise<[Site, string][]> {
+  const properties = new Properties(expressions, ({ format, site }) => {
+    const { schema } = tables.get(site)!;
+    return withoutNulls(recordTypeOf(format, schema), schema);
+  });
+  return [...nullWarnings(nodes, properties), ...(await orderWarnings(nodes, properties, tables))];
+}
+
+/** Only a column of JSON has nulls. In one of CSV that is not declared, an empty cell is "". */
+function withoutNulls(type: ValueType, schema: DataType): ValueType {
+  if (type.kind !== "object") return type;
+  const fields = Array.from(type.fields, ([name, it]): [string, ValueType] => {
+    const isKnown = !/^(json|encoded|unknown)$/.test(memberOf(schema, name).kind);
+    return [name, isKnown ? { ...it, mayBeNull: false } : it];
+  });
+  return { ...type, fields: new Map(fields), others: DATA };
+}

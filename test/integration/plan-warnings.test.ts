@@ -1,0 +1,43 @@
+/** A run warns of comparisons that TypeScript accepts, and that cannot mean what they say. */
+
+import { afterAll, expect, test } from "vitest";
+import { RunFolder } from "./support/run-folder.ts";
+
+const folder = new RunFolder({
+  "in/a.csv": "kind,n,year,zip\na,9,2024,9\na,10,2023,010\nb,,2025,8\n",
+});
+afterAll(() => folder[Symbol.dispose]());
+
+let jobs = 0;
+
+async function warningsOf(options: string, calls: string): Promise<string> {
+  const job = `job-${jobs++}.js`;
+  folder.write(
+    job,
+    `import { csv, from } from "sheaf"; export default from(csv(${options}))${calls};`,
+  );
+  const { events } = await folder.run({ job, inline: true });
+  return events.flatMap((it) => (it.type === "warning" ? it.message : [])).join("\n");
+}
+
+test.each([
+  '.sortBy({ descending: "n" }).take(1)',
+  '.map((r) => ({ size: r.n })).aggregate((of) => ({ most: of.max("size") }))',
+  '.groupBy("kind").aggregate((of) => ({ year: of.minBy("year", (r) => r.n) }))',
+  '.groupBy("kind").sortBy("n").window((of) => ({ rank: of.rank() }))',
+])("numbers that are ordered as text get a warning in %s", async (calls) => {
+  expect(await warningsOf("", calls)).toContain("'n' is read as text, so '10' is less than '9'");
+  expect(await warningsOf('{ columns: { n: "string?" }, others: true }', calls)).toBe("");
+});
+
+test("words, codes, numbers of one length and converted numbers get none", async () => {
+  expect(await warningsOf("", '.sortBy("kind", "zip", "year", (r) => Number(r.n))')).toBe("");
+});
+
+test("a strict comparison with null gets a warning, unless undefined is tested too", async () => {
+  const [options, strict] = ['{ columns: { n: "int?" } }', ".filter((r) => r.n !== null)"];
+  expect(await warningsOf(options, strict)).toContain('A missing "n" is undefined here');
+  const defined = ".filter((r) => r.n !== undefined)";
+  for (const calls of [defined + strict, strict + defined])
+    expect(await warningsOf(options, calls)).toBe("");
+});

@@ -9,6 +9,7 @@ import {
   type DatasetNode,
   type GroupKey,
   isOrderedJoin,
+  type Picker,
   type SideNode,
   type Sides,
   type Site,
@@ -249,10 +250,14 @@ function fieldsOf(names: readonly string[], record: unknown): object {
 /** Each group with the key of its first record. */
 function groupsOf(
   records: readonly unknown[],
-  { by, site }: GroupKey,
+  { by, site }: GroupKey<Picker>,
 ): (readonly [object, unknown[]])[] {
   const keyOf = (record: unknown) =>
-    typeof by === "function" ? checkGroupKey(by(record), site) : fieldsOf(by, record);
+    typeof by === "function"
+      ? checkGroupKey(by(record), site)
+      : Object.fromEntries(
+          by.map((it, at) => [typeof it === "string" ? it : at, picker(it)(record)]),
+        );
   return [...grouped(records, keyOf).values()].map((group) => [keyOf(group[0]), group]);
 }
 

@@ -33,10 +33,12 @@ async function linesOf(optimize: boolean): Promise<string[]> {
 }
 
 test("each measure gives the same cells, and an unlisted value its warning", async () => {
-  const measures = "count countDistinct sum average min max first standardDeviation";
+  const measures = "count countDistinct sum average min max first last standardDeviation";
   await writeJob(
     ...measures.split(" ").map((it) => `"kind", ["a", "b"], (of) => of.${it}((r) => r.price)`),
     '"kind", ["a", "b"], (of) => of.first((r) => r.size || null)',
+    '"kind", ["a", "b"], (of) => of.maxBy("price", "size")',
+    '"kind", ["a", "b"], (of) => of.count((r) => r.size > Math.random() / 2)',
     '"size", [0, 2], (of) => of.quantile("id", 0.5)',
   );
   const [found, written] = [await linesOf(true), await linesOf(false)];

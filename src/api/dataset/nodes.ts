@@ -86,8 +86,8 @@ export interface MeasureNode {
 }
 
 /** The names of fields, or a function that returns an object. */
-export interface GroupKey {
-  readonly by: readonly string[] | UserFunction;
+export interface GroupKey<Part extends Picker = string> {
+  readonly by: readonly Part[] | UserFunction;
   readonly site: Site;
 }
 
@@ -164,7 +164,8 @@ type Unary = { readonly parent: DatasetNode } & (
     }
   | {
       readonly kind: "groups";
-      readonly key: GroupKey;
+      /** Only the optimizer lists functions, for a `distinct`. */
+      readonly key: GroupKey<Picker>;
       readonly orders: readonly SortOrder[];
       /** The function of `flatMap`, or the count of `take`. */
       readonly each: UserFunction | number;

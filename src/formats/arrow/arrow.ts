@@ -32,6 +32,10 @@ export function arrow(options?: {
   readonly columns?: undefined;
   readonly timeZone?: string;
 }): InputFormat<Position, Record<string, unknown>>;
+export function arrow<T extends object>(options?: {
+  readonly columns?: undefined;
+  readonly timeZone?: string;
+}): InputFormat<Position, T>;
 export function arrow<C extends ParquetColumns>(
   options: ParquetOptions<C> & { readonly others: true },
 ): InputFormat<Position, { [Name in keyof C]: ParquetValue<C[Name]> } & Record<string, unknown>>;

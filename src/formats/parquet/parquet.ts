@@ -73,6 +73,9 @@ export type ParquetValue<T> = ColumnValue<T>;
  * Files of any size are cut into splits. For each column that it reads, a slot holds one page and
  * the dictionary in memory. Checksums of pages are checked.
  *
+ * `parquet<Row>()` gives nested columns a type in TypeScript. Like a cast, it checks and converts
+ * nothing: declare `columns` where you can.
+ *
  * Bad records: `RECORD_INVALID` for a row without a value where the type has no question mark, and
  * for a value that its type cannot hold, such as a number with too many digits.
  *
@@ -96,6 +99,10 @@ export function parquet(options?: {
   readonly columns?: undefined;
   readonly timeZone?: string;
 }): InputFormat<Position, Record<string, unknown>>;
+export function parquet<T extends object>(options?: {
+  readonly columns?: undefined;
+  readonly timeZone?: string;
+}): InputFormat<Position, T>;
 export function parquet<C extends ParquetColumns>(
   options: ParquetOptions<C> & { readonly others: true },
 ): InputFormat<Position, { [Name in keyof C]: ParquetValue<C[Name]> } & Record<string, unknown>>;

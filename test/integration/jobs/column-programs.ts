@@ -252,6 +252,13 @@ const others = [
   table().groupBy("few", "text", "day").count(),
   table().groupBy("text").sortBy("small", "id").take(1),
   table()
+    .groupBy((row) => ({ text: row.text, odd: row.id % 2 }))
+    .sortBy("small", "id")
+    .take(2),
+  table()
+    .sortBy("small", "id")
+    .distinct("few", (row) => row.text?.slice(1)),
+  table()
     .filter((row) => row.day !== undefined && row.day >= DAY && row.day.getUTCDate() !== 3)
     .filter(({ few, small }, { count }) => {
       count("seen");

@@ -247,7 +247,10 @@ export function randomQuery(below: (count: number) => number): string {
       () => {
         const start = table();
         const order = one(['"t"', '{ descending: "n" }', "(r) => r.n % 2"]);
-        return { ...start, code: `${start.code}.sortBy(${order}).distinct("k", (r) => r.s)` };
+        return {
+          ...start,
+          code: `${start.code}.sortBy(${order}).distinct("k", (r) => r.s${one(["", "[0]"])})`,
+        };
       },
       () => {
         const order = one(['"t"', '{ descending: "n" }', "(r) => r.n % 2", '{ descending: "s" }']);

@@ -1,6 +1,6 @@
 /** Prints a logical plan as a tree, with its outputs at the top, for `explain` and for tests. */
 
-import type { Picker } from "../../../api/dataset/nodes.ts";
+import type { Picker, SortOrder } from "../../../api/dataset/nodes.ts";
 import { type Expression, INPUT } from "../expressions/expression.ts";
 import { print } from "../expressions/print.ts";
 import { field, pathOf, transform } from "../expressions/walk.ts";
@@ -54,12 +54,8 @@ function wordsOf(node: PlanNode, properties: Properties): (string | undefined)[]
     case "take":
     case "sample":
       return [node.kind, String(node.count)];
-    case "sort": {
-      const keys = evaluated().map((it, at) =>
-        node.orders[at]!.isDescending ? `${it} descending` : it,
-      );
-      return ["sortBy", keys.join(", ")];
-    }
+    case "sort":
+      return ["sortBy", ordered(evaluated(), node.orders)];
     case "join":
       return [
         node.isRuntimeFilter ? "runtime filter" : node.how,
@@ -84,11 +80,19 @@ function wordsOf(node: PlanNode, properties: Properties): (string | undefined)[]
     case "filter":
       if (node.method === "pivot") return ["check the pivot's values of", node.field];
       return [node.method || node.kind, evaluated().join(", ")];
-    case "groups":
-      return [node.method, "in groups by", evaluated().join(", ")];
+    case "groups": {
+      const [keys, name] = [evaluated(), node.method === "distinct" ? "first" : node.method];
+      const orders = keys.splice(keys.length - node.orders.length);
+      const sorted = orders.length > 0 ? `sorted by ${ordered(orders, node.orders)}` : undefined;
+      return [name, "in groups by", keys.join(", "), sorted];
+    }
     default:
       return [node.kind === "map" ? "map" : node.method || node.kind, evaluated().join(", ")];
   }
+}
+
+function ordered(keys: readonly string[], orders: readonly SortOrder[]): string {
+  return keys.map((it, at) => (orders[at]!.isDescending ? `${it} descending` : it)).join(", ");
 }
 
 /** Names the items of nested pairs by their tables: `orders.id` in place of `[0][1].id`. */

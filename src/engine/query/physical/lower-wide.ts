@@ -214,8 +214,8 @@ export function callsOf({ method, site }: DatasetNode): Call[] {
   return method === "" ? [] : [{ method, site }];
 }
 
-function groupCalls(key: GroupKey | undefined, node: DatasetNode): Call[] {
-  return key === undefined
+function groupCalls(key: GroupKey<Picker> | undefined, node: DatasetNode): Call[] {
+  return key === undefined || node.method === "distinct"
     ? callsOf(node)
     : [{ method: "groupBy", site: key.site }, ...callsOf(node)];
 }
@@ -224,10 +224,11 @@ function pickersOf(orders: readonly SortOrder[]): Picker[] {
   return orders.map(({ by }) => by);
 }
 
-function keyPickersOf({ by }: GroupKey): readonly Picker[] {
+function keyPickersOf({ by }: GroupKey<Picker>): readonly Picker[] {
   return typeof by === "function" ? [by] : by;
 }
 
-function groupingOf({ by, site }: GroupKey): Grouping {
-  return { names: typeof by === "function" ? undefined : by, site };
+function groupingOf({ by, site }: GroupKey<Picker>): Grouping {
+  const nameOf = (it: Picker, at: number) => (typeof it === "string" ? it : `(key ${at + 1})`);
+  return { names: typeof by === "function" ? undefined : by.map(nameOf), site };
 }

@@ -1,63 +1,87 @@
 /**
  * Turns the two aggregates of a pivot into one with a conditional measure for each value. That
- * costs each record a test for each value, and spares each cell a second shuffle.
+ * costs each record a test for each value, and spares each cell a second shuffle. If both
+ * must stay, the second one gets functions that can be compiled.
  */
 
-import type { MeasureNode } from "../../../api/dataset/nodes.ts";
-import { constant, operator, sequence, UNDEFINED } from "../expressions/expression.ts";
-import { isMovable } from "../expressions/tree.ts";
+import type { MeasureNode, Picker } from "../../../api/dataset/nodes.ts";
+import { constant, type Expression, operator, UNDEFINED } from "../expressions/expression.ts";
 import { typeOf } from "../expressions/typing.ts";
 import { keyKindOf } from "../expressions/value-type.ts";
 import { isPivoted, type NodeOf, type PlanNode } from "../logical/plan.ts";
+import type { Properties } from "../logical/properties.ts";
 import type { Rule, RuleContext } from "./rule.ts";
 
-/** All but `first` skip missing values, and give for none what a pivot has without a cell. */
-const MEASURES = /^(count(Distinct)?|sum|average|min|max|first|standardDeviation|quantile)$/;
+/** These skip missing values, and give for none what a pivot has without a cell. */
+const SKIPPING = /^(count(Distinct)?|sum|average|min|max|standardDeviation|quantile)$/;
 const VALUES_MAX = 64;
 const CELLS_MIN = 20_000;
 /** A cell of the two aggregates costs as much as so many tests. */
 const CELL_COST = 100;
 
+type Aggregate = NodeOf<"aggregate">;
+
 export const pivotAggregation: Rule = {
   name: "pivot aggregation",
   rewrite(node, context) {
-    const { properties, skipsNoRecord, isShared } = context;
     const cells = manyCellsOf(node, context);
-    if (node.kind !== "aggregate" || cells === undefined || !skipsNoRecord) return undefined;
-    const [check, { parent }, measure] = [
-      node.parent as NodeOf<"filter">,
-      cells,
-      cells.measures[0]!,
-    ];
-    if (isShared(check) || isShared(cells)) return undefined;
-    const found = properties.picked(check.field!, parent);
-    const value = measure.by === undefined ? undefined : properties.picked(measure.by, parent);
-    const measures = node.measures.map(({ name, pivoted }): MeasureNode => {
-      const test = operator("===", found, constant(pivoted));
-      if (measure.kind === "first") {
-        const key = properties.functionOf(operator("?:", test, constant(0), UNDEFINED));
-        return { ...measure, name, kind: "minBy", key };
-      }
-      const by = value ? sequence([value], operator("?:", test, value, UNDEFINED)) : test;
-      return { ...measure, name, by: properties.functionOf(by) };
+    if (node.kind !== "aggregate" || cells === undefined) return undefined;
+    const [{ properties }, check] = [context, node.parent as NodeOf<"filter">];
+    const own = cells.measures[0]!;
+    const isMerged = !context.isShared(check) && mayMerge(cells, node.measures.length, context);
+    const input = isMerged ? cells.parent : check;
+    const measures = node.measures.map(({ name, kind, site, pivoted }) => {
+      const test = operator("===", properties.picked(check.field!, input), constant(pivoted));
+      const ofCell: MeasureNode = {
+        name,
+        site,
+        kind: kind === "sum" ? kind : "first",
+        by: own.name,
+      };
+      return conditional(isMerged ? { ...own, name } : ofCell, test, input, properties);
     });
-    return { ...cells, parent: { ...check, parent }, key: node.key, measures };
+    if (!isMerged) return { ...node, measures };
+    return { ...cells, parent: { ...check, parent: input }, key: node.key, measures };
   },
 };
 
-/** The first aggregate of a pivot, if the rule can replace it, and that pays. */
+function mayMerge(cells: Aggregate, values: number, context: RuleContext): boolean {
+  const { properties, cardinality, skipsNoRecord, isShared } = context;
+  const { kind, end } = cells.measures[0]!;
+  const isKnown = SKIPPING.test(kind) || (/^(first|minBy|maxBy)$/.test(kind) && !end);
+  if (!isKnown || cells.orders.length > 0 || !skipsNoRecord || isShared(cells)) return false;
+  const pays = cardinality.rowsOf(cells) * CELL_COST >= cardinality.rowsOf(cells.parent) * values;
+  return pays && properties.isTransparent(cells);
+}
+
+/** The measure of the records that pass the test. */
+function conditional(
+  measure: MeasureNode,
+  test: Expression,
+  input: PlanNode,
+  properties: Properties,
+): MeasureNode {
+  const tested = (by: Picker | undefined) => {
+    const value = by === undefined ? constant(1) : properties.picked(by, input);
+    return properties.functionOf(operator("?:", test, value, UNDEFINED));
+  };
+  const { kind, by, key } = measure;
+  if (SKIPPING.test(kind))
+    return { ...measure, by: by === undefined ? properties.functionOf(test) : tested(by) };
+  return { ...measure, kind: kind === "first" ? "minBy" : kind, key: tested(key) };
+}
+
+/** The first aggregate of a pivot, if it has many cells, whose values `===` finds. */
 export function manyCellsOf(
   node: PlanNode,
   { properties, cardinality }: Pick<RuleContext, "properties" | "cardinality">,
-): NodeOf<"aggregate"> | undefined {
+): Aggregate | undefined {
   if (node.kind !== "aggregate" || !isPivoted(node)) return undefined;
   const check = node.parent;
   if (check.kind !== "filter" || check.method !== "pivot" || check.parent.kind !== "aggregate")
     return undefined;
   const [cells, values] = [check.parent, node.measures.map((it) => it.pivoted)];
-  if (cells.orders.length > 0 || !MEASURES.test(cells.measures[0]!.kind)) return undefined;
   const { parent } = cells;
-  if (!properties.evaluatedBy(cells).every((it) => isMovable(it))) return undefined;
   // A pivot also takes 7n for 7.
   const kind = keyKindOf(
     typeOf(properties.picked(check.field!, parent), properties.typeOf(parent)),
@@ -66,6 +90,5 @@ export function manyCellsOf(
     typeof it === "string" ||
     (typeof it === kind && Number.isSafeInteger(Number(it)) && kind !== "bigint");
   if (values.length > VALUES_MAX || !values.every(isExact)) return undefined;
-  const tests = cardinality.rowsOf(parent) * values.length;
-  return cardinality.rowsOf(cells) >= Math.max(CELLS_MIN, tests / CELL_COST) ? cells : undefined;
+  return cardinality.rowsOf(cells) >= CELLS_MIN ? cells : undefined;
 }

@@ -136,7 +136,7 @@ function parsed(value: unknown, text: string, kind: TypeName): unknown {
   return parse(value) ?? new BadCell(`is ${show(text)}, but "${kind}" holds ${words}`, advice);
 }
 
-function jsonValue(text: string): unknown {
+export function jsonValue(text: string): unknown {
   try {
     return parseExactly(text, BigInt);
   } catch {

@@ -3,6 +3,7 @@
 import { type Column, columnOfBigints } from "../../../api/batch.ts";
 import { copyDate } from "../../../base/fine-date.ts";
 import { exactColumn, plainKindOf } from "../../rows/exact-columns.ts";
+import { BadCell, jsonValue } from "../cells/cell-values.ts";
 import type { CsvLayout } from "../layout/csv-layout.ts";
 import type { FoundColumn } from "../layout/find-columns.ts";
 import { ROWS_NUMBERS } from "../rows/csv-kernel.ts";
@@ -24,6 +25,8 @@ export class CsvColumns {
   readonly #numbers: (NumberColumnReader | undefined)[] = [];
   /** The columns in which a value did not fit `exactColumn`. */
   readonly #unfit = new Set<ReadColumn>();
+  /** The columns of JSON as columns of text, whose quotes a kernel removes. */
+  readonly #jsonTexts = new Map<ReadColumn, ReadColumn>();
   /** Whether the option `empty` names an integer. */
   readonly #hasEmptyInteger: boolean;
 
@@ -34,6 +37,9 @@ export class CsvColumns {
     this.#cells = new PieceCells(read, layout, decoder);
     this.#texts = new TextColumns(this.#cells);
     this.#hasEmptyInteger = [...(layout.spelling.empty ?? [])].some((it) => /^-?\d+$/.test(it));
+    for (const it of layout.spelling.empty ? [] : read)
+      if (it.kind === "json")
+        this.#jsonTexts.set(it, { name: it.name, field: it.field, kind: "text" });
     NumberColumnReader.forgetTemplates(this.#cells);
   }
 
@@ -85,7 +91,10 @@ export class CsvColumns {
     if (column.kind === "boolean")
       return flagCells(this.#cells.block, this.#cells.found, column.field, decode);
     const values: unknown[] = [];
-    for (let row = 0; row < this.#cells.found.count; row++) values.push(decode(row));
+    const texts = this.#jsonTexts.get(column);
+    const json = texts && this.#texts.read(texts, address);
+    for (let row = 0; row < this.#cells.found.count; row++)
+      values.push(nestedValue(json?.at(row)) ?? decode(row));
     const isPrimitive = values.every((value) => typeof value !== "object");
     return { kind: "values", at: (row) => values[row], isPrimitive };
   }
@@ -111,4 +120,10 @@ export class CsvColumns {
     const value = folder?.value;
     return { kind: "values", at: value instanceof Date ? () => copyDate(value) : () => value };
   }
+}
+
+/** Undefined unless it is a valid object or list. */
+function nestedValue(text = ""): unknown {
+  const value = text[0] === "{" || text[0] === "[" ? jsonValue(text) : undefined;
+  return value instanceof BadCell ? undefined : value;
 }

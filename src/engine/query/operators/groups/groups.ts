@@ -120,7 +120,7 @@ export async function groupReducer(
   return {
     callsUser: typeof each === "function",
     key: () => key,
-    ...(typeof each === "number" && names && { reduceBatch: firstRecordsInBatches(each) }),
+    ...(typeof each === "number" && { reduceBatch: firstRecordsInBatches(each, !names) }),
     passesAll: each === Number.POSITIVE_INFINITY && names !== undefined,
     reduce(groups) {
       records?.close();

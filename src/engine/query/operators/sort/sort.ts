@@ -66,7 +66,11 @@ export function firstRecords(count: number): ChannelReducer {
   };
 }
 
-export function firstRecordsInBatches(count: number): NonNullable<ChannelReducer["reduceBatch"]> {
+/** With `hasKey`, each record follows the object that the function of `groupBy` has returned. */
+export function firstRecordsInBatches(
+  count: number,
+  hasKey = false,
+): NonNullable<ChannelReducer["reduceBatch"]> {
   const columns = new ColumnDecoder();
   return ({ count: groups, starts, values, bytes, decoderOf, decodersOf, takeFewer }) => {
     let rows = 0;
@@ -78,6 +82,7 @@ export function firstRecordsInBatches(count: number): NonNullable<ChannelReducer
     const decoder = decoderOf(records) ?? decodersOf(records);
     columns.begin(bytes, rowRange(0, rows));
     for (let row = 0; row < rows; row++) columns.cursors[row] = values[chosen[row]!]!;
+    if (hasKey) columns.read(decoder);
     const column = columns.read(decoder);
     if (columns.isCrowded) takeFewer();
     return [asBatch(column, rowRange(0, rows)), groups];

@@ -17,6 +17,7 @@ import {
   located,
   ndjson,
   type Position,
+  parquet,
   type SourcePosition,
   source,
   string,
@@ -46,6 +47,8 @@ const anything = ndjson();
 same<typeof anything, InputFormat<Position, unknown>>(true);
 const pages = ndjson<{ url: string }>({ lineBytesMax: 1000 });
 same<typeof pages, InputFormat<Position, { url: string }>>(true);
+const nested = parquet<{ tags: string[] }>();
+same<typeof nested, InputFormat<Position, { tags: string[] }>>(true);
 const checked = ndjson(
   v.object({ url: v.string(), size: v.pipe(v.string(), v.transform(Number)) }),
 );

@@ -63,6 +63,16 @@ test.each([
     fc.constantFrom("true", "false", "TRUE", "no", "1", "", "NA", "truer", "falser"),
     "true",
   ],
+  [
+    "json?",
+    fc
+      .oneof(
+        fc.json({ maxDepth: 2, stringUnit: "grapheme" }),
+        fc.constantFrom("", "[1", "[12345678901234567890]"),
+      )
+      .map((text) => `"${text.replaceAll('"', '""')}"`),
+    "[]",
+  ],
   ["date?", spoiled(time), "2024-03-01"],
   ...EXACT_TEXTS.map(([type, text, usual]) => [type, spoiled(text), usual] as const),
 ] as const)("a column of %s has the values of its rows", async (type, cell, usual) => {
@@ -114,7 +124,7 @@ test.each([
   returnSlotMemory(memory);
   if (process.env.SHEAF_KERNELS === "off") return;
   expect(compared).toBeGreaterThan(150);
-  if (!/boolean|38,18|uint64/.test(type)) expect(byKernel).toBeGreaterThan(10);
+  if (!/boolean|json|38,18|uint64/.test(type)) expect(byKernel).toBeGreaterThan(10);
 });
 
 test.each(["int", "number?", "float", "bigint", "decimal(14,2)"])(

@@ -4,7 +4,8 @@
 
 import type { Expression, ExpressionOf } from "./expression.ts";
 import { exitOf, type Loop, methodOf, partsOf } from "./loops.ts";
-import { BINARY, globalNamed, isMethod, UNARY } from "./standard.ts";
+import { BINARY, UNARY } from "./operations.ts";
+import { globalNamed, isMethod } from "./standard.ts";
 
 type Callable = (...args: unknown[]) => unknown;
 type Evaluate = (e: Expression) => unknown;

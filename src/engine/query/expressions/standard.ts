@@ -1,10 +1,11 @@
 /**
- * The allow-list: the operators, functions and methods that an expression may use. All are
+ * The allow-list: the functions and methods that an expression may use. All are
  * deterministic, and change nothing. To add one, add its name to a line below.
  */
 
 import { dayIn, monthIn, weekIn } from "../../../api/calendar.ts";
 import { Decimal } from "../../../types/decimal.ts";
+import { BINARY } from "./operations.ts";
 import { formatted, formattedParts } from "./quick/locales.ts";
 import { matching } from "./quick/matching.ts";
 import { allMatches } from "./quick/parts.ts";
@@ -331,40 +332,3 @@ export const MUTATES =
 export const REARRANGES = /^(keys|values|entries|concat|flat)$/;
 /** The operators whose value is one of their operands, which they may not all evaluate. */
 export const SELECTS = /^(&&|\|\||\?\?|\?:)$/;
-
-/** The operands may have any type. "`" joins the two parts of a template string. */
-export const BINARY: Readonly<Record<string, (a: number, b: number) => unknown>> = {
-  "+": (a, b) => a + b,
-  "-": (a, b) => a - b,
-  "*": (a, b) => a * b,
-  "/": (a, b) => a / b,
-  "%": (a, b) => a % b,
-  "**": (a, b) => a ** b,
-  "&": (a, b) => a & b,
-  "|": (a, b) => a | b,
-  "^": (a, b) => a ^ b,
-  "<<": (a, b) => a << b,
-  ">>": (a, b) => a >> b,
-  ">>>": (a, b) => a >>> b,
-  "<": (a, b) => a < b,
-  "<=": (a, b) => a <= b,
-  ">": (a, b) => a > b,
-  ">=": (a, b) => a >= b,
-  "===": (a, b) => a === b,
-  "!==": (a, b) => a !== b,
-  // biome-ignore lint/suspicious/noDoubleEquals: it is the user's operator
-  "==": (a, b) => a == b,
-  // biome-ignore lint/suspicious/noDoubleEquals: it is the user's operator
-  "!=": (a, b) => a != b,
-  "`": (a, b) => `${a}${b}`,
-  "[]": (a: unknown, b) => (a as unknown[])[b],
-  in: (a, b: unknown) => a in (b as object),
-};
-
-export const UNARY: Readonly<Record<string, (a: number) => unknown>> = {
-  "!": (a) => !a,
-  "-": (a) => -a,
-  "+": (a) => +a,
-  "~": (a) => ~a,
-  typeof: (a) => typeof a,
-};

@@ -16,7 +16,7 @@ import {
   type Property,
   UNDEFINED,
 } from "../expression.ts";
-import { BINARY } from "../standard.ts";
+import { BINARY } from "../operations.ts";
 import { ANY_EFFECTS, NO_EFFECTS } from "../uses.ts";
 import { isMissing } from "../walk.ts";
 import { assign, update } from "./assignments.ts";

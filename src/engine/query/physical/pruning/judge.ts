@@ -19,7 +19,8 @@ import {
   INPUT,
 } from "../../expressions/expression.ts";
 import { interpret } from "../../expressions/interpret.ts";
-import { BINARY, SELECTS } from "../../expressions/standard.ts";
+import { BINARY } from "../../expressions/operations.ts";
+import { SELECTS } from "../../expressions/standard.ts";
 import { infer } from "../../expressions/typing.ts";
 import { BOOLEAN, DATA, typeOfValue, union, type ValueType } from "../../expressions/value-type.ts";
 import { childrenOf, field, has, withChildren } from "../../expressions/walk.ts";

@@ -12,7 +12,9 @@ const folder = new RunFolder({ "in/a.csv": ["id,kind,size,price", ...lines].join
 afterAll(() => folder[Symbol.dispose]());
 
 async function writeJob(...pivots: string[]): Promise<void> {
-  const all = pivots.map((it) => `groups.pivot(${it})`).reduce((a, b) => `${a}.concat(${b})`);
+  const all = pivots
+    .map((it) => `groups${it.includes("last") ? '.sortBy("size")' : ""}.pivot(${it})`)
+    .reduce((a, b) => `${a}.concat(${b})`);
   folder.write(
     "job.ts",
     `import { csv, from } from "sheaf";
@@ -39,6 +41,7 @@ test("each measure gives the same cells, and an unlisted value its warning", asy
     '"kind", ["a", "b"], (of) => of.first((r) => r.size || null)',
     '"kind", ["a", "b"], (of) => of.maxBy("price", "size")',
     '"kind", ["a", "b"], (of) => of.count((r) => r.size > Math.random() / 2)',
+    '"kind", ["a", "b"], (of) => of.last("size")',
     '"size", [0, 2], (of) => of.quantile("id", 0.5)',
   );
   const [found, written] = [await linesOf(true), await linesOf(false)];

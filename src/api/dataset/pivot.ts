@@ -21,7 +21,7 @@ type Row = Readonly<Record<string, unknown>>;
 type Aggregate = Extract<NodeFields, { kind: "aggregate" }>;
 
 /** The field between the two aggregates. */
-const CELL = "(cell)";
+export const CELL = "(cell)";
 
 /** Returns the second aggregate. @throws SheafError `JOB_INVALID`. */
 export function pivotOf(

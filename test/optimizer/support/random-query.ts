@@ -168,8 +168,14 @@ export function randomQuery(below: (count: number) => number): string {
 
   function pivoted(): Query {
     const measure = one(['sum("n")', "count()", 'max("n")', "average((r) => checked(r.k))"]);
-    const pivot = `.groupBy("s").pivot("t", ["x", "é"], (of) => of.${measure})`;
-    return flat(`${table().code}${pivot}.map((r) => ({ s: r.s, k: r.x, n: r.é }))`, "k", "n", "s");
+    const [calls, cell] = below(3)
+      ? ["", measure]
+      : ['.sortBy("id")', one(['first("id")', 'last("id")'])];
+    const rows = below(3)
+      ? table().code
+      : 'a.join(c, "k", "k").map(([x, y]) => ({ ...x, t: y.t }))';
+    const pivot = `.groupBy("s", "k")${calls}.pivot("t", ["x", "é"], (of) => of.${cell})`;
+    return flat(`${rows}${pivot}.map((r) => ({ s: r.s, k: r.x, n: r.é }))`, "k", "n", "s");
   }
 
   function unmatched(): Query {

@@ -5,6 +5,7 @@
  */
 
 import type { MeasureNode, Picker } from "../../../api/dataset/nodes.ts";
+import { CELL } from "../../../api/dataset/pivot.ts";
 import { constant, type Expression, operator, UNDEFINED } from "../expressions/expression.ts";
 import { typeOf } from "../expressions/typing.ts";
 import { keyKindOf } from "../expressions/value-type.ts";
@@ -28,7 +29,10 @@ export const pivotAggregation: Rule = {
     if (node.kind !== "aggregate" || cells === undefined) return undefined;
     const [{ properties }, check] = [context, node.parent as NodeOf<"filter">];
     const own = cells.measures[0]!;
-    const isMerged = !context.isShared(check) && mayMerge(cells, node.measures.length, context);
+    const isMerged =
+      !context.isShared(check) &&
+      isAsWritten(cells, node, check.field!) &&
+      mayMerge(cells, node.measures.length, context);
     const input = isMerged ? cells.parent : check;
     const measures = node.measures.map(({ name, kind, site, pivoted }) => {
       const test = operator("===", properties.picked(check.field!, input), constant(pivoted));
@@ -36,7 +40,7 @@ export const pivotAggregation: Rule = {
         name,
         site,
         kind: kind === "sum" ? kind : "first",
-        by: own.name,
+        by: CELL,
       };
       return conditional(isMerged ? { ...own, name } : ofCell, test, input, properties);
     });
@@ -44,6 +48,17 @@ export const pivotAggregation: Rule = {
     return { ...cells, parent: { ...check, parent: input }, key: node.key, measures };
   },
 };
+
+/** Other rules may have added measures, changed the key, or split the aggregate around a join. */
+function isAsWritten({ key, measures }: Aggregate, second: Aggregate, field: string): boolean {
+  const names = [...new Set([second.key!.by, field].flat())];
+  const hasKey = JSON.stringify(key?.by) === JSON.stringify(names);
+  return (
+    hasKey &&
+    measures.length === 1 &&
+    (measures[0]!.kind !== "sum" || measures[0]!.isNullable === true)
+  );
+}
 
 function mayMerge(cells: Aggregate, values: number, context: RuleContext): boolean {
   const { properties, cardinality, skipsNoRecord, isShared } = context;
@@ -81,11 +96,8 @@ export function manyCellsOf(
   if (check.kind !== "filter" || check.method !== "pivot" || check.parent.kind !== "aggregate")
     return undefined;
   const [cells, values] = [check.parent, node.measures.map((it) => it.pivoted)];
-  const { parent } = cells;
   // A pivot also takes 7n for 7.
-  const kind = keyKindOf(
-    typeOf(properties.picked(check.field!, parent), properties.typeOf(parent)),
-  );
+  const kind = keyKindOf(typeOf(properties.picked(check.field!, cells), properties.typeOf(cells)));
   const isExact = (it: unknown) =>
     typeof it === "string" ||
     (typeof it === kind && Number.isSafeInteger(Number(it)) && kind !== "bigint");

@@ -70,7 +70,7 @@ test.each([
         fc.json({ maxDepth: 2, stringUnit: "grapheme" }),
         fc.constantFrom("", "[1", "[12345678901234567890]"),
       )
-      .map((text) => `"${text.replaceAll('"', '""')}"`),
+      .map((text) => `"${text.replaceAll('"', '""')}"${" ".repeat(text.length % 2)}`),
     "[]",
   ],
   ["date?", spoiled(time), "2024-03-01"],

@@ -34,12 +34,12 @@ export class CsvColumns {
   constructor(read: readonly ReadColumn[], layout: CsvLayout, decoder: RowDecoder) {
     this.names = read.map(({ name }) => name);
     this.#read = read;
-    this.#cells = new PieceCells(read, layout, decoder);
-    this.#texts = new TextColumns(this.#cells);
-    this.#hasEmptyInteger = [...(layout.spelling.empty ?? [])].some((it) => /^-?\d+$/.test(it));
     for (const it of layout.spelling.empty ? [] : read)
       if (it.kind === "json")
         this.#jsonTexts.set(it, { name: it.name, field: it.field, kind: "text" });
+    this.#cells = new PieceCells([...read, ...this.#jsonTexts.values()], layout, decoder);
+    this.#texts = new TextColumns(this.#cells);
+    this.#hasEmptyInteger = [...(layout.spelling.empty ?? [])].some((it) => /^-?\d+$/.test(it));
     NumberColumnReader.forgetTemplates(this.#cells);
   }
 

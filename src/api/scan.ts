@@ -12,6 +12,15 @@ export type RecordGuarantee =
       readonly others: "stored" | "texts" | "any" | undefined;
     };
 
+/** The `others` of a format's guarantee. */
+export function otherFieldsOf({
+  guarantee,
+}: {
+  readonly guarantee?: RecordGuarantee | undefined;
+}): string | undefined {
+  return typeof guarantee === "object" ? guarantee.others : undefined;
+}
+
 export type Bound = number | bigint | string | boolean | Date;
 
 /** What statistics say about a field in some rows, in terms of the values that functions get. */

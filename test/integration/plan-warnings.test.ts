@@ -1,4 +1,4 @@
-/** A run warns of comparisons that TypeScript accepts, and that cannot mean what they say. */
+/** A run warns of names and comparisons that TypeScript accepts, and that cannot mean what they say. */
 
 import { afterAll, expect, test } from "vitest";
 import { RunFolder } from "./support/run-folder.ts";
@@ -32,6 +32,27 @@ test.each([
 
 test("words, codes, numbers of one length and converted numbers get none", async () => {
   expect(await warningsOf("", '.sortBy("kind", "zip", "year", (r) => Number(r.n))')).toBe("");
+});
+
+test.each([
+  ".groupBy(({ Kind }) => ({ Kind })).count()",
+  '.filter((r) => r.Kind === "a")',
+  '.map((r) => r).join(from([{ id: "a" }]), (r) => r.Kind, "id")',
+  '.join(from([{ id: "a" }]), "kind", "id").map(([r]) => [r.Kind])',
+])("a column that the file lacks gets a warning in %s", async (calls) => {
+  expect(await warningsOf("", calls)).toContain(
+    "'a.csv' has no column 'Kind', so it is undefined. Did you mean 'kind'?",
+  );
+});
+
+test.each([
+  ".map((r) => r.kind ?? r.Kind)",
+  '.map(({ Kind = "a" }) => Kind)',
+  ".map((r) => ({ ...r, Kind: 1 })).groupBy(({ Kind }) => ({ Kind })).count()",
+  ".map((r) => { r.Kind = 1; r.more = r.Kind; return r; }).groupBy(({ Kind }) => ({ Kind })).count()",
+  '.concat(from([{ Kind: "a" }])).groupBy(({ Kind }) => ({ Kind })).count()',
+])("a field that is optional or added gets none in %s", async (calls) => {
+  expect(await warningsOf("", calls)).toBe("");
 });
 
 test("a strict comparison with null gets a warning, unless undefined is tested too", async () => {

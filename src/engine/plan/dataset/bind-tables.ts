@@ -7,6 +7,7 @@
 
 import type { Site } from "../../../api/dataset/nodes.ts";
 import type { InputFile } from "../../../api/input.ts";
+import { otherFieldsOf } from "../../../api/scan.ts";
 import { remembered } from "../../../base/cache/code-cache.ts";
 import { type Settings, settingOf } from "../../../base/settings.ts";
 import { type Destination, isTyped } from "../../../formats/records/destination.ts";
@@ -93,19 +94,26 @@ export async function bindTables(
       schema: await tableOf(source, files[index]!, needsArrow),
     });
   const bound = await bindOptimized(written, tables, settings);
-  return { ...bound, warnings: await warningsOf(written, tables) };
+  return { ...bound, warnings: await warningsOf(written, bound) };
 }
 
+/** Most programs start without the code that looks for warnings. */
 async function warningsOf(
   { plan, graph, bundle }: WrittenProgram,
-  tables: ReadonlyMap<Site, Table>,
+  { graph: { operators, sources, used }, tables }: BoundGraph,
 ) {
   const all = [...graph.expressions.values()].flatMap(expressionNodesOf);
   const nodes = nodesOf(plan);
-  const hasTexts = graph.sources.some(
-    ({ format: { guarantee } }) => typeof guarantee === "object" && guarantee.others === "texts",
-  );
-  const mayWarn = all.some(isStrictNullTest) || (hasTexts && nodes.flatMap(orderKeysOf).length > 0);
+  const mayMisread = operators.some((it) => {
+    const table = it.kind === "source" ? tables.get(sources[it.source]!.site) : undefined;
+    const [others, use] = [table && otherFieldsOf(table.source.format), used[it.id]!];
+    if (others === undefined || table?.schema.kind !== "struct") return false;
+    const names = new Set(table.schema.fields.map(({ name }) => name));
+    const mayLack =
+      typeof use === "object" ? [...use.keys()].some((name) => !names.has(name)) : nodes.length > 1;
+    return mayLack || (others === "texts" && nodes.flatMap(orderKeysOf).length > 0);
+  });
+  const mayWarn = mayMisread || all.some(isStrictNullTest);
   if (!mayWarn || nodes.length > OPTIMIZED_NODES_MAX) return [];
   const { planWarnings } = await import("../report/plan-warnings.ts");
   const expressions = await liftAll(functionsOf(nodes), { remember: remembered, bundle });

@@ -37,7 +37,7 @@ export function nullWarnings(nodes: readonly PlanNode[], properties: Properties)
 }
 
 /** The paths that it compares with `undefined` in some way. */
-function coveredBy(root: Expression): string[] {
+export function coveredBy(root: Expression): string[] {
   return nodesOf(root).flatMap((e) => {
     const value = childrenOf(e).find(pathOf);
     if (e.kind !== "operator" || value === undefined || isStrictNullTest(e)) return [];

@@ -8,8 +8,8 @@ import type { PlanNode } from "../../query/logical/plan.ts";
 import { Properties } from "../../query/logical/properties.ts";
 import { recordTypeOf } from "../../query/physical/schema/record-type.ts";
 import type { Table } from "../dataset/optimize-plan.ts";
+import { columnWarnings } from "./column-warnings.ts";
 import { nullWarnings } from "./null-warnings.ts";
-import { orderWarnings } from "./order-warnings.ts";
 
 export async function planWarnings(
   nodes: readonly PlanNode[],
@@ -20,7 +20,7 @@ export async function planWarnings(
     const { schema } = tables.get(site)!;
     return withoutNulls(recordTypeOf(format, schema), schema);
   });
-  return [...nullWarnings(nodes, properties), ...(await orderWarnings(nodes, properties, tables))];
+  return [...nullWarnings(nodes, properties), ...(await columnWarnings(nodes, properties, tables))];
 }
 
 /** Only a column of JSON has nulls. In one of CSV that is not declared, an empty cell is "". */

@@ -1,0 +1,130 @@
+/**
+ * Warnings about columns that a program has not declared, so that TypeScript cannot check them: a
+ * table lacks one, or its numbers are strings, of which "10" comes before "9".
+ */
+
+import type { Site } from "../../../api/dataset/nodes.ts";
+import { otherFieldsOf } from "../../../api/scan.ts";
+import { show } from "../../../base/wording/show.ts";
+import { effectsOf } from "../../query/expressions/effects.ts";
+import type { Expression } from "../../query/expressions/expression.ts";
+import { has, nodesOf, pathOf } from "../../query/expressions/walk.ts";
+import { inputsOf, orderKeysOf, type PlanNode, pickersOf } from "../../query/logical/plan.ts";
+import type { Properties } from "../../query/logical/properties.ts";
+import { routesOf } from "../../query/logical/routes.ts";
+import { fieldAdvice } from "../../query/physical/schema/field-names.ts";
+import type { Table } from "../dataset/optimize-plan.ts";
+import { tableStatistics } from "../dataset/table-statistics.ts";
+import { coveredBy } from "./null-warnings.ts";
+
+/** With a leading zero, it is a code. */
+const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?$/;
+
+/** Each column takes a sample of its table. */
+const SAMPLES_MAX = 8;
+
+interface Column {
+  readonly table: Table;
+  readonly name: string;
+  /** Of the first call that reads it. */
+  readonly site: Site;
+}
+
+export async function columnWarnings(
+  nodes: readonly PlanNode[],
+  properties: Properties,
+  tables: ReadonlyMap<Site, Table>,
+): Promise<[Site, string][]> {
+  const [lacking, ordered] = [new Map<string, Column>(), new Map<string, Column>()];
+  const columnOf = (node: PlanNode, port: number, value: Expression): Column | undefined => {
+    const [scan, name] = undeclaredColumn(inputsOf(node)[port]!, value, properties) ?? [];
+    return scan && { table: tables.get(scan)!, name: name!, site: node.site };
+  };
+  for (const node of nodes.toReversed()) {
+    for (const port of inputsOf(node).keys())
+      for (const value of functionsAt(node, port, properties).flatMap(requiredFields)) {
+        const it = columnOf(node, port, value);
+        if (it && namesOf(it.table)?.includes(it.name) === false) lacking.set(it.name, it);
+      }
+    for (const by of orderKeysOf(node)) {
+      const it = columnOf(node, 0, properties.picked(by, inputsOf(node)[0]!));
+      if (it && otherFieldsOf(it.table.source.format) === "texts") ordered.set(it.name, it);
+    }
+  }
+  const warnings: [Site, string][] = [];
+  for (const column of [...lacking.values(), ...ordered.values()].slice(0, SAMPLES_MAX)) {
+    const { table, name, site } = column;
+    const wanted = new Map([[name, "values"] as const]);
+    const { sample } = await tableStatistics(table.source.format, table.files, wanted);
+    const cells = sample.flatMap((it) => (it as Record<string, string>)[name] ?? []);
+    const message =
+      lacking.get(name) === column ? ofLacking(column, cells) : ofOrdered(column, cells);
+    if (message) warnings.push([site, message]);
+  }
+  return warnings;
+}
+
+/** Later files may have it. */
+function ofLacking({ table, name }: Column, cells: readonly string[]): string | undefined {
+  if (cells.length > 0) return undefined;
+  const file = table.files.find(({ sizeBytes }) => sizeBytes > 0)?.name;
+  const advice = fieldAdvice(name, namesOf(table)!);
+  return `The file ${show(file)} has no column ${show(name)}, so it is undefined. ${advice}`;
+}
+
+function ofOrdered({ name }: Column, cells: readonly string[]): string | undefined {
+  const pair = misorderedIn(cells);
+  if (pair === undefined) return undefined;
+  return (
+    `The column ${show(name)} is read as text, so ${show(pair[0])} is less than ${show(pair[1])}. ` +
+    'Declare it in csv({ columns }): as "number" to compare numbers, or as "string".'
+  );
+}
+
+function namesOf({ schema }: Table): string[] | undefined {
+  return schema.kind === "struct" ? schema.fields.map(({ name }) => name) : undefined;
+}
+
+/** A task itself warns of a field that is given by its name. */
+function functionsAt(node: PlanNode, port: number, properties: Properties): Expression[] {
+  const pickers = pickersOf(node, port);
+  return properties.evaluatedBy(node, port).filter((_, at) => typeof pickers[at] === "function");
+}
+
+/** The fields that it reads without a default. Opaque code may have added them. */
+function requiredFields(root: Expression): Expression[] {
+  if (has(root, "opaque") && effectsOf(root).changes) return [];
+  const optional = new Set(coveredBy(root));
+  for (const e of nodesOf(root))
+    if (e.kind === "operator" && /^(\?\?|\|\|)$/.test(e.name))
+      for (const it of e.args) optional.add(String(pathOf(it)));
+  return nodesOf(root).filter((e) => pathOf(e)?.length && !optional.has(String(pathOf(e))));
+}
+
+function undeclaredColumn(
+  node: PlanNode,
+  value: Expression,
+  properties: Properties,
+): [scan: Site, name: string] | undefined {
+  const [name, inner] = pathOf(value) ?? [];
+  if (node.kind !== "files") {
+    const mayFollow =
+      name !== undefined && inputsOf(node).length > 0 && properties.isReadOnly(node);
+    const [route, other] = mayFollow ? routesOf(node, value, properties) : [];
+    return route && !other
+      ? undeclaredColumn(route.input, route.expression, properties)
+      : undefined;
+  }
+  const { guarantee } = node.format;
+  if (typeof guarantee !== "object" || !guarantee.others || node.withKeys) return undefined;
+  return name !== undefined && !inner && !(name in guarantee.columns)
+    ? [node.site, name]
+    : undefined;
+}
+
+/** If all are numbers or empty: two whose order as texts is not theirs. */
+function misorderedIn(cells: readonly string[]): readonly [string, string] | undefined {
+  const texts = cells.filter((it) => it !== "").sort();
+  const at = texts.findIndex((it, i) => Number(it) > Number(texts[i + 1]));
+  return at >= 0 && texts.every((it) => NUMBER.test(it)) ? [texts[at]!, texts[at + 1]!] : undefined;
+}

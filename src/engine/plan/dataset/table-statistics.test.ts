@@ -76,5 +76,6 @@ test("recordTypeOf gives the JavaScript types of declared columns", () => {
     ["b", { kind: "date", isNullable: true }],
     ["c", { kind: "data", isNullable: false }],
   ]);
-  expect(recordTypeOf(format, UNKNOWN)).toEqual({ kind: "object", fields, isOpen: true });
+  const others = { kind: "string", isNullable: true };
+  expect(recordTypeOf(format, UNKNOWN)).toEqual({ kind: "object", fields, isOpen: true, others });
 });

@@ -37,6 +37,7 @@ test("words, codes, numbers of one length and converted numbers get none", async
 test.each([
   ".groupBy(({ Kind }) => ({ Kind })).count()",
   '.filter((r) => r.Kind === "a")',
+  ".map((r) => (r.Kind ? 1 : 0))",
   '.map((r) => r).join(from([{ id: "a" }]), (r) => r.Kind, "id")',
   '.join(from([{ id: "a" }]), "kind", "id").map(([r]) => [r.Kind])',
 ])("a column that the file lacks gets a warning in %s", async (calls) => {
@@ -47,6 +48,8 @@ test.each([
 
 test.each([
   ".map((r) => r.kind ?? r.Kind)",
+  ".map((r) => (r.Kind ? Number(r.Kind) : 0))",
+  '.map((r) => ("Kind" in r ? r.Kind : r.kind))',
   '.map(({ Kind = "a" }) => Kind)',
   ".map((r) => ({ ...r, Kind: 1 })).groupBy(({ Kind }) => ({ Kind })).count()",
   ".map((r) => { r.Kind = 1; r.more = r.Kind; return r; }).groupBy(({ Kind }) => ({ Kind })).count()",

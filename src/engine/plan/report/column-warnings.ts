@@ -94,11 +94,20 @@ function functionsAt(node: PlanNode, port: number, properties: Properties): Expr
 /** The fields that it reads without a default. Opaque code may have added them. */
 function requiredFields(root: Expression): Expression[] {
   if (has(root, "opaque") && effectsOf(root).changes) return [];
-  const optional = new Set(coveredBy(root));
-  for (const e of nodesOf(root))
-    if (e.kind === "operator" && /^(\?\?|\|\|)$/.test(e.name))
-      for (const it of e.args) optional.add(String(pathOf(it)));
+  const optional = new Set([...coveredBy(root), ...nodesOf(root).flatMap(optionalPaths)]);
   return nodesOf(root).filter((e) => pathOf(e)?.length && !optional.has(String(pathOf(e))));
+}
+
+/** The path `a` of `r.a ?? b`, `r.a || b`, `"a" in r` and `r.a ? f(r.a) : b`. */
+function optionalPaths(e: Expression): string[] {
+  if (e.kind !== "operator") return [];
+  const [first, second] = e.args;
+  const paths = e.args.map((it) => String(pathOf(it)));
+  if (e.name === "??" || e.name === "||") return paths;
+  if (e.name === "in" && first?.kind === "constant")
+    return [String(pathOf(second!)?.concat(String(first.value)))];
+  const guarded = e.name === "?:" ? nodesOf(second!) : [];
+  return guarded.map((it) => String(pathOf(it))).filter((path) => path === paths[0]);
 }
 
 function undeclaredColumn(

@@ -104,6 +104,7 @@ async function warningsOf(
 ) {
   const all = [...graph.expressions.values()].flatMap(expressionNodesOf);
   const nodes = nodesOf(plan);
+  const hasOrder = nodes.some((it) => orderKeysOf(it).length > 0);
   const mayMisread = operators.some((it) => {
     const table = it.kind === "source" ? tables.get(sources[it.source]!.site) : undefined;
     const [others, use] = [table && otherFieldsOf(table.source.format), used[it.id]!];
@@ -111,7 +112,7 @@ async function warningsOf(
     const names = new Set(table.schema.fields.map(({ name }) => name));
     const mayLack =
       typeof use === "object" ? [...use.keys()].some((name) => !names.has(name)) : nodes.length > 1;
-    return mayLack || (others === "texts" && nodes.flatMap(orderKeysOf).length > 0);
+    return mayLack || (others === "texts" && hasOrder);
   });
   const mayWarn = mayMisread || all.some(isStrictNullTest);
   if (!mayWarn || nodes.length > OPTIMIZED_NODES_MAX) return [];

@@ -58,21 +58,21 @@ export async function columnWarnings(
     const { sample } = await tableStatistics(table.source.format, table.files, wanted);
     const cells = sample.flatMap((it) => (it as Record<string, string>)[name] ?? []);
     const message =
-      lacking.get(name) === column ? ofLacking(column, cells) : ofOrdered(column, cells);
+      lacking.get(name) === column ? lackWarning(column, cells) : orderWarning(column, cells);
     if (message) warnings.push([site, message]);
   }
   return warnings;
 }
 
 /** Later files may have it. */
-function ofLacking({ table, name }: Column, cells: readonly string[]): string | undefined {
+function lackWarning({ table, name }: Column, cells: readonly string[]): string | undefined {
   if (cells.length > 0) return undefined;
   const file = table.files.find(({ sizeBytes }) => sizeBytes > 0)?.name;
   const advice = fieldAdvice(name, namesOf(table)!);
   return `The file ${show(file)} has no column ${show(name)}, so it is undefined. ${advice}`;
 }
 
-function ofOrdered({ name }: Column, cells: readonly string[]): string | undefined {
+function orderWarning({ name }: Column, cells: readonly string[]): string | undefined {
   const pair = misorderedIn(cells);
   if (pair === undefined) return undefined;
   return (

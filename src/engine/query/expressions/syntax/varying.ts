@@ -21,9 +21,11 @@ export function mayVary(variable: Variable, variables: Variables): boolean {
   if (isCode(variables.fixedValueOf(variable.id), variables)) return false;
   const given = argumentsOf(variable, variables);
   if (given?.every((it) => "params" in (variables.fixedValueOf(it) ?? {}))) return false;
-  const reached = new Set([variable]);
+  const [reached, seen] = [new Set([variable]), new Set<Node>()];
   for (const each of reached) {
-    for (const source of sourcesOf(each, variables)) {
+    for (const source of new Set(sourcesOf(each, variables))) {
+      if (seen.has(source)) continue;
+      if (each !== variable) seen.add(source);
       if (source.type === "ImportDeclaration") {
         if (!source.source.value.startsWith("sheaf-runtime:")) return true;
         continue;

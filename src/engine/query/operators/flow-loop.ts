@@ -34,10 +34,14 @@ export class FlowLoop {
   #origins = 0;
   /** Batches shrink while many of their rows wait for calls, since these are held as records. */
   #rowsMax = ORIGINS_MAX;
+  /** So many may wait anyway, for one call of `mapBatches`. */
+  readonly #originsMax: number;
 
   constructor(task: FlowTask, spec: MapTaskSpec | ReduceTaskSpec) {
     const { context, progress, graph } = task;
     this.#task = task;
+    const sizes = graph.operators.map((it) => (it.kind === "calls" && it.batchRecords) || 0);
+    this.#originsMax = Math.max(ORIGINS_MAX, ...sizes);
     this.#split = spec.kind === "map" ? spec.split : { index: 0, segments: [], sizeBytes: 0 };
     const reader = { content: (bytesMax: number) => this.#reader!.content(bytesMax) };
     const sink = { collect: NOTHING, collectNumber: NOTHING };
@@ -110,7 +114,7 @@ export class FlowLoop {
       take(batch, base);
       this.#base = undefined;
       if (this.#origins > 0) batchesOf(this.#reader!)!.showRow(last);
-      const growth = Math.min(2, ORIGINS_MAX / this.#origins);
+      const growth = Math.min(2, this.#originsMax / this.#origins);
       this.#rowsMax = Math.min(BATCH_ROWS_MAX, Math.ceil(growth * this.#rowsMax));
     };
   }

@@ -258,9 +258,9 @@ test("lists stay columns through a sort and into NDJSON", async () => {
   expect(await linesOf(table.sortBy((it) => -it.id))).toBe(asLines(orders.toReversed()));
 });
 
-test("a measure is compiled beside an opaque one, unless that may change what it reads", async () => {
+test("a measure is compiled beside an opaque one, and sees what that has changed", async () => {
   let taken = 0;
-  onFastPath("split pickers", (rows) => {
+  onFastPath("foreign calls", (rows) => {
     taken += rows;
   });
   const least = ({ lines }: Order) => lines.sort((a, b) => a.units - b.units)[0]?.units ?? -1;

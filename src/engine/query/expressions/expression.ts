@@ -70,7 +70,17 @@ export type Expression =
       readonly isYield?: boolean;
       /** Set if it is a generator that yields the items of its only argument, which is exact. */
       readonly isGenerator?: boolean;
+      /** Set for a call that generated code can make; see `front-end/foreign-calls.ts`. */
+      readonly foreign?: ForeignKind;
+      /** Set if it stands for this object or function, of which nothing is known. */
+      readonly reference?: { readonly value: unknown };
     };
+
+/**
+ * The arguments of a foreign call begin with its callee, or with a receiver and a key. They end
+ * with the *survey*, which is not evaluated: it shows what the callee does with the others.
+ */
+export type ForeignKind = "call" | "method" | "new";
 
 type ListMethod = "some" | "every" | "find" | "findIndex" | "filter" | "map" | "flatMap" | "reduce";
 type LoopName = ListMethod | "for" | "collect";

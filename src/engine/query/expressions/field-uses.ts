@@ -116,6 +116,10 @@ function useIn(e: Expression, wanted: Wanted, record: "any" | "own" | "data"): W
     case "operator":
       return together(e.args.map((it, at) => of(it, useOfOperand(e, at, wanted))));
     default: {
+      if (e.kind === "opaque" && e.foreign)
+        return together(
+          e.args.map((it, at) => of(it, at < e.args.length - 1 ? undefined : "kept")),
+        );
       if (isCallOf(e, "Boolean")) return together(e.args.map((it) => of(it, NO_USES)));
       const asks = e.kind === "call" && e.args.length === 1 && READS_DATE.test(e.name);
       return together(e.args.map((it) => of(it, asks ? "asked" : "kept")));

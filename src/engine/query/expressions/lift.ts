@@ -71,8 +71,11 @@ export interface Origin {
   readonly isSealed: boolean;
 }
 
-/** A "guarded" expression is speculative, and also takes each `Snapshot` for a constant. */
-type Mode = "exact" | "speculative" | "guarded";
+/**
+ * A "guarded" expression is speculative, and also takes each `Snapshot` for a constant. A "calling"
+ * one is exact, and has foreign calls.
+ */
+type Mode = "exact" | "speculative" | "guarded" | "calling";
 
 const byBundle = new WeakMap<BundleText, Promise<Known>>();
 /** A helper may lead into a large package. */
@@ -85,6 +88,7 @@ const SHARED = [UNDEFINED, INPUT, SCOPE];
 const ONLY_WARNS: Expression = { kind: "opaque", reason: "", args: [INPUT], effects: NO_EFFECTS };
 const origins = new WeakMap<Expression, Origin>();
 const speculations = new WeakMap<Expression, Expression>();
+const withCalls = new WeakMap<Expression, () => Expression | undefined>();
 const byFields = new WeakMap<Expression, LiftByFields>();
 
 /** Gives a speculative expression for records with these fields. It may have opaque parts. */
@@ -157,8 +161,9 @@ function lift(f: object, known: Known, closures: Closures): string[] {
     if (speculative.missing.length > 0) return speculative.missing;
     const isExact = !has(yieldedBy(speculative.e) ?? speculative.e, "opaque");
     if (isExact) speculations.set(e, speculative.e);
+    withCalls.set(e, () => liftAgain(f, known, "calling", () => undefined));
   }
-  if (asksForFields) byFields.set(e, (fieldsAt) => liftByFields(f, known, mode, fieldsAt));
+  if (asksForFields) byFields.set(e, (fieldsAt) => liftAgain(f, known, mode, fieldsAt));
   known.expressions.set(f, e);
   const origin = { f, nodes: nodesOf(e), captures, hasVarying, isSealed: known.isSealed };
   for (const node of origin.nodes)
@@ -168,7 +173,7 @@ function lift(f: object, known: Known, closures: Closures): string[] {
 }
 
 /** It runs within a task, which cannot wait for the parser. */
-function liftByFields(
+function liftAgain(
   f: object,
   known: Known,
   mode: Mode,
@@ -212,7 +217,8 @@ function evaluate(f: object, known: Known, closures: Closures, mode: Mode, field
     lookUp,
     fieldsAt,
     isSealed: known.isSealed,
-    isSpeculative: mode !== "exact",
+    isSpeculative: mode === "speculative" || mode === "guarded",
+    keepsCalls: mode === "calling",
     guard: mode === "guarded" ? guard : undefined,
   };
   const e =
@@ -284,4 +290,9 @@ export function speculationOf(e: Expression): Expression | undefined {
 /** For the whole expression of a function that goes through the fields of its record. */
 export function liftByFieldsOf(e: Expression): LiftByFields | undefined {
   return byFields.get(e);
+}
+
+/** For the whole expression of an opaque function; see `front-end/foreign-calls.ts`. */
+export function liftWithCallsOf(e: Expression): (() => Expression | undefined) | undefined {
+  return withCalls.get(e);
 }

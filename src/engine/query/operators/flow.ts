@@ -266,11 +266,11 @@ export class Flow {
       return ways.add(push, uses && asRecords);
     const looksUp = operator.sides.some(({ node }) => node.kind === "map");
     const mayPay = operator.kind === "filter" || looksUp || ways.takerOf(next) !== undefined;
-    const change =
-      mayPay &&
-      narrowBatches(task, operator, scope, laterFunctions(this.#parts, operator), this.profile);
-    const taker = change ? ways.changing(operator, change, next, asRecords) : uses && asRecords;
-    return ways.add(push, taker);
+    const stages = mayPay
+      ? narrowBatches(task, operator, scope, laterFunctions(this.#parts, operator), this.profile)
+      : [];
+    if (stages.length === 0) return ways.add(push, uses && asRecords);
+    return ways.add(push, ways.staged(operator, stages, next, asRecords));
   }
 
   /** Set if a `flatMap` may pause: no other operator gives several records for one. */

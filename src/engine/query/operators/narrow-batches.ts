@@ -3,8 +3,7 @@
 import { types } from "node:util";
 import { type Batch, type Column, NO_COLUMN } from "../../../api/batch.ts";
 import type { Picker } from "../../../api/dataset/nodes.ts";
-import { type Expression, INPUT, UNDEFINED } from "../expressions/expression.ts";
-import type { FieldsAt } from "../expressions/front-end/machine.ts";
+import type { Expression } from "../expressions/expression.ts";
 import {
   bothUses,
   type FieldUse,
@@ -14,37 +13,36 @@ import {
   useAt,
 } from "../expressions/uses.ts";
 import { DATA } from "../expressions/value-type.ts";
-import { has, nodesOf, pathOf, transform } from "../expressions/walk.ts";
-import { compilableAt } from "../physical/function-facts.ts";
-import { functionsAt, type Graph, type Operator, type OperatorOf } from "../physical/operators.ts";
+import { has, nodesOf } from "../expressions/walk.ts";
+import { functionsAt, type Graph, type Operator } from "../physical/operators.ts";
 import { projectionOf } from "../physical/projections.ts";
 import { mayTellLacking } from "../physical/used-fields.ts";
 import { filterLoop } from "./batches/batch-loops.ts";
-import { backingOff, type ChangeBatch, mappedOf } from "./batches/batch-ways.ts";
+import { backingOff, type ChangeBatch, mappedOf, type Stage } from "./batches/batch-ways.ts";
 import { BatchedMap, type MappedFunction } from "./batches/batched-map.ts";
 import { asBatch, columnOf, listOf } from "./batches/columns.ts";
-import { bothParts, type SplitPickers } from "./batches/split-pickers.ts";
 import type { LaterFunctions } from "./branches.ts";
 import { compiledFilter } from "./compiled/compiled-filter.ts";
 import { compiledFlatMap } from "./compiled/compiled-flat-map.ts";
 import { compiledMap, filteringMap } from "./compiled/compiled-map.ts";
+import { aroundCalls } from "./compiled/foreign/around-calls.ts";
 import { Layout, type Plans } from "./compiled/layout.ts";
 import { withListedFields } from "./compiled/listed-fields.ts";
 import { withParsedJson } from "./compiled/parsed-json.ts";
 import type { FlowTask } from "./flow-task.ts";
 import { withSideLookups } from "./join/side-lookups.ts";
 import { settled } from "./narrow.ts";
+import { combined, expressionOf, expressionWithCalls, type Narrow } from "./narrow-expressions.ts";
 import type { Profile } from "./profile.ts";
 
-type Narrow = OperatorOf<"map" | "flatMap" | "filter">;
-
+/** Each stage gets the rows that those before it have refused. */
 export function narrowBatches(
   task: FlowTask,
   operator: Narrow,
   scope: object,
   later: LaterFunctions,
   profile: Profile,
-): ChangeBatch | undefined {
+): Stage[] {
   const [{ graph, progress }, { isLast, arePure, predicates }] = [task, later];
   const asWritten = callingBatches(task, operator, scope, later);
   const e = expressionOf(graph, operator);
@@ -53,7 +51,7 @@ export function narrowBatches(
   const isObserved = (it: Expression | undefined) =>
     types.isProxy(Date.now) && it && readsClock(it);
   if (graph.isOptimized === false || functions.some((f) => isObserved(graph.compilable.get(f))))
-    return asWritten;
+    return stagesOf([asWritten]);
   const host = { progress, scope };
   const used = operator.pickers ? "all" : projectionOf(graph.used[operator.id]!);
   const mayFill = used !== "all" && !mayTellLacking(graph, operator);
@@ -78,13 +76,25 @@ export function narrowBatches(
   const listsFields = operator.field === undefined && functions.some((f) => graph.byFields.has(f));
   const listing =
     listsFields && withListedFields(operator, (it) => combined(graph, operator, it), compile);
-  if (e === undefined) {
-    const split = isLast ? splitPickers(graph, operator) : undefined;
-    const called = split && callingBatches(task, split.opaque, scope, later);
-    const both =
-      called && bothParts(split, backingOff(compiledMap(split.e, host, { mayCopy })), called);
-    return firstOf([listing && backingOff(listing), both, asWritten]);
-  }
+  // `--cache` and `--audit` replace standard functions, and find their callers in the stack.
+  const withCalls = types.isProxy(Date.now) ? undefined : expressionWithCalls(graph, operator);
+  const calling =
+    withCalls &&
+    aroundCalls(withCalls, operator, {
+      ...{ progress, scope, id: operator.id, isLast: mayCopy, mayRunAhead: isLast || arePure },
+      isPure: functions.every((f) => graph.effects.get(f)!.isPure),
+      isRepeatable: functions.every((f) => isRepeatable(graph, f)),
+      compile: (rest) =>
+        operator.kind === "map"
+          ? compiledMap(rest, host, { mayCopy, mayFill, used })
+          : compile(rest),
+    });
+  const withOthers = (...ways: Ways): Stage[] =>
+    calling
+      ? [...stagesOf(ways), calling, ...stagesOf([asWritten])]
+      : stagesOf([...ways, asWritten]);
+  const listed = listing && backingOff(listing);
+  if (e === undefined) return withOthers(listed);
   const waysFor = (copies: boolean) =>
     [
       withParsedJson(e, operator, graph, compiler(copies)),
@@ -92,16 +102,17 @@ export function narrowBatches(
       compiler(copies)(e),
     ].map((it) => it && backingOff(it));
   const [parsing, joining, compiled] = waysFor(mayCopy);
-  if (compiled === undefined) return listing ? backingOff(listing) : undefined;
+  if (compiled === undefined) return withOthers(listed);
   const mayTry = !mayCopy && arePure && !has(e, "count");
-  return firstOf([
-    listing && backingOff(listing),
-    mayTry && unlessCompared(firstOf(waysFor(true))!, later),
-    parsing,
-    joining,
-    compiled,
-    asWritten,
-  ]);
+  const copied = mayTry && unlessCompared(firstOf(waysFor(true))!, later);
+  return withOthers(listed, copied, parsing, joining, compiled);
+}
+
+type Ways = readonly (ChangeBatch | undefined | false)[];
+
+function stagesOf(ways: Ways): Stage[] {
+  const change = firstOf(ways);
+  return change ? [{ change }] : [];
 }
 
 /**
@@ -118,75 +129,15 @@ function unlessCompared(change: ChangeBatch, { mayCompare }: LaterFunctions): Ch
 }
 
 /** Gives each batch to the first way that takes it. */
-function firstOf(given: readonly (ChangeBatch | undefined | false)[]): ChangeBatch | undefined {
+function firstOf(given: Ways): ChangeBatch | undefined {
   const ways = given.flatMap((it) => it || []);
   if (ways.length < 2) return ways[0];
   return (batch, base) =>
     ways.reduce<ReturnType<ChangeBatch>>((result, way) => result ?? way(batch, base), undefined);
 }
 
-/** Compiled loops are kept by expression, so all tasks of a thread must get the same one. */
-const expressions = new WeakMap<Operator, Expression | undefined>();
-
-/** All that an operator computes of a record; undefined if a function must run as written. */
-function expressionOf(graph: Graph, operator: Narrow): Expression | undefined {
-  if (!expressions.has(operator)) expressions.set(operator, combined(graph, operator));
-  return expressions.get(operator);
-}
-
 function readsClock(e: Expression): boolean {
   return nodesOf(e).some((it) => it.kind === "call" && it.name === "now");
-}
-
-const splits = new WeakMap<Operator, SplitPickers | undefined>();
-
-/** Undefined unless some pickers are opaque, and others compute a value that can be compiled. */
-function splitPickers(graph: Graph, operator: Narrow): SplitPickers | undefined {
-  const { pickers = [] } = operator;
-  if (splits.has(operator)) return splits.get(operator);
-  const isCompiled = (by: Picker | undefined) => {
-    const e = typeof by === "function" ? compilableAt(graph, operator, by) : undefined;
-    return e !== undefined && !pathOf(e);
-  };
-  const only = (wanted: boolean) =>
-    pickers.map((by) => (isCompiled(by) === wanted ? by : undefined));
-  const opaque = { ...operator, pickers: only(false) };
-  const e =
-    pickers.some(isCompiled) && combined(graph, { ...operator, pickers: only(true), getters: [] });
-  const uses = opaque.pickers
-    .filter((by) => typeof by === "function")
-    .map((f) => graph.returns.get(f)?.uses ?? "kept")
-    .reduce<FieldUse | undefined>(bothUses, NO_USES);
-  splits.set(operator, e && typeof uses === "object" ? { e, opaque, uses } : undefined);
-  return splits.get(operator);
-}
-
-function combined(graph: Graph, operator: Narrow, fieldsAt?: FieldsAt): Expression | undefined {
-  const { f, field, pickers, getters } = operator;
-  const functions = pickers?.filter((by) => typeof by === "function") ?? functionsAt(operator);
-  const all = new Map(functions.map((it) => [it, compilableAt(graph, operator, it, fieldsAt)]));
-  if (all.size === 0 || [...all.values()].includes(undefined)) return undefined;
-  const of = (it: object) => all.get(it)!;
-  const named = (name: string): Expression => ({
-    kind: "field",
-    of: INPUT,
-    name,
-    isOptional: true,
-  });
-  if (field !== undefined)
-    return transform(of(f), (it) => (it.kind === "input" ? named(field) : it));
-  if (pickers === undefined) return of(f);
-  const values = pickers.map((by) =>
-    typeof by === "string" ? named(by) : by ? of(by) : UNDEFINED,
-  );
-  const row: Expression = {
-    kind: "array",
-    args: getters!.length > pickers.length ? [...values, INPUT] : values,
-  };
-  // A picker gets no second argument.
-  return has(row, "count")
-    ? undefined
-    : transform(row, (it) => (it.kind === "scope" ? UNDEFINED : it));
 }
 
 /** Calls the user's functions in a loop. */

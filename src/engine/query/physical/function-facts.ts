@@ -10,6 +10,7 @@ import {
   type LiftByFields,
   liftAll,
   liftByFieldsOf,
+  liftWithCallsOf,
   type Remember,
   speculationOf,
   tracedUseOf,
@@ -25,6 +26,7 @@ export interface Facts {
   readonly expressions: Map<object, Expression>;
   readonly compilable: Map<object, Expression>;
   readonly byFields: Map<object, LiftByFields>;
+  readonly withCalls: Map<object, () => Expression | undefined>;
   readonly uses: Map<object, FieldUses>;
   readonly returns: Map<object, Returned>;
   readonly effects: Map<object, Effects>;
@@ -40,6 +42,7 @@ export async function factsOf(
     expressions: new Map(),
     compilable: new Map(),
     byFields: new Map(),
+    withCalls: new Map(),
     uses: new Map(),
     returns: new Map(),
     effects: new Map(),
@@ -70,6 +73,8 @@ export async function factsOf(
     const [speculative, lift] = [speculationOf(lifted), liftByFieldsOf(lifted)];
     const own = exact(speculative ? foldVarying(speculative) : e);
     if (own) facts.compilable.set(f, own);
+    const withCalls = liftWithCallsOf(lifted);
+    if (withCalls) facts.withCalls.set(f, withCalls);
     if (lift === undefined) continue;
     facts.byFields.set(f, (fieldsAt) => {
       const found = lift(fieldsAt);

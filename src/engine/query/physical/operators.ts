@@ -252,6 +252,8 @@ export interface Graph {
   readonly compilable: ReadonlyMap<object, Expression>;
   /** For those that go through the fields of their record: such an expression, given the names. */
   readonly byFields: ReadonlyMap<object, LiftByFields>;
+  /** For opaque ones: lifts them with foreign calls (`expressions/front-end/foreign-calls.ts`). */
+  readonly withCalls: ReadonlyMap<object, () => Expression | undefined>;
   /** The fields that they use, where that is known. */
   readonly uses: ReadonlyMap<object, FieldUses>;
   /** What such functions return. */

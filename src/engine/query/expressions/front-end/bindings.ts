@@ -14,8 +14,9 @@ import {
 } from "../expression.ts";
 import { globalNamed, isMethod, SELECTS, SIGNATURES, STANDARD_GLOBALS } from "../standard.ts";
 import { ANY_EFFECTS, NO_EFFECTS, type Path, READS, READS_ACTIVE } from "../uses.ts";
-import { has } from "../walk.ts";
+import { field, has } from "../walk.ts";
 import { effectsOfReading, isClass } from "./captured.ts";
+import { referenceTo } from "./foreign-calls.ts";
 import {
   type Frame,
   isExpression,
@@ -28,7 +29,7 @@ import { addEntry, changeDraft } from "./object-drafts.ts";
 import type { FieldTarget, Name } from "./parsed.ts";
 
 export function read(
-  { build }: Machine,
+  { build, foreign }: Machine,
   program: Program,
   { name, local }: Name,
   frame: Frame,
@@ -45,10 +46,11 @@ export function read(
     if (/^(undefined|NaN|Infinity)$/.test(name)) return constant(globalNamed(name));
     if (STANDARD_GLOBALS.has(name) || /^(process|console|\w+(8|16|32|64)Array)$/.test(name))
       return { kind: "standard", name };
+    if (foreign && name in globalThis) return build.step(field(referenceTo(globalThis), name));
   }
   if (typeof found !== "object") return build.opaque(`uses "${name}"`, [], READS_ACTIVE);
   if (program.isSealed) return captured(name, found.value, []);
-  const { fixed, varying } = frame.parsed;
+  const { fixed, imported, varying } = frame.parsed;
   const source = varying.includes(name) ? found.source : undefined;
   // Another thread may have chosen another function.
   const isChosen = source && typeof found.value === "function" && !isClass(found.value);
@@ -56,6 +58,8 @@ export function read(
     const changeable = isGuarded(program, found.value, fixed[name]!) ? [] : fixed[name]!;
     return captured(name, found.value, changeable, source);
   }
+  if (foreign && (Object.hasOwn(fixed, name) || imported.includes(name)))
+    return referenceTo(found.value);
   if (typeof found.value === "function")
     return build.opaque(`calls "${name}", whose code is not followed`, [], ANY_EFFECTS);
   // A variable without a value is about to get any.

@@ -14,6 +14,7 @@ import { Builder } from "./builder.ts";
 import { callStandard } from "./calls.ts";
 import { type Captured, effectsOfReading, isClass, isFlat, propertyOf } from "./captured.ts";
 import { entryOf, forEachSide, presenceOf } from "./choices.ts";
+import { ForeignCalls, referenceTo } from "./foreign-calls.ts";
 import { escaped, memberOfInstance } from "./instances.ts";
 import { generatorOf, joined } from "./list-drafts.ts";
 import { speltParts } from "./literals.ts";
@@ -63,7 +64,7 @@ export function evaluateFunction(
   args: readonly Expression[],
   program: Program,
 ): Expression {
-  for (const isLarge of program.isSpeculative ? [false] : [false, true]) {
+  for (const isLarge of program.isSpeculative || program.keepsCalls ? [false] : [false, true]) {
     const findings: Findings = {
       escaping: new Set(),
       inexact: new Map(),
@@ -96,12 +97,18 @@ class Evaluator implements Machine {
   /** Two functions may have the same syntax, and other variables. */
   #recursing: object | undefined;
   #visits = 0;
+  readonly #foreign: ForeignCalls | undefined;
 
   constructor(program: Program, findings: Findings) {
     this.#program = program;
     this.#findings = findings;
     this.isSpeculative = program.isSpeculative === true;
     this.build = new Builder(findings.escaping);
+    this.#foreign = program.keepsCalls ? new ForeignCalls(this) : undefined;
+  }
+
+  get foreign(): ForeignCalls | undefined {
+    return this.#stack.length === this.#foreign?.depth ? this.#foreign : undefined;
   }
 
   isRecord(id: number): boolean {
@@ -127,9 +134,9 @@ class Evaluator implements Machine {
 
   value(node: Node, frame: Frame): Value {
     if (++this.#visits > VISITS_MAX) throw new RangeError(TOO_LARGE);
-    return node.type === "Identifier"
-      ? read(this, this.#program, node, frame)
-      : new Operands(this, frame).evaluate(node);
+    if (node.type === "Identifier") return read(this, this.#program, node, frame);
+    const value = new Operands(this, frame).evaluate(node);
+    return this.foreign?.ordered(value) ?? value;
   }
 
   expression(node: Node, frame: Frame): Expression {
@@ -147,9 +154,9 @@ class Evaluator implements Machine {
     if (value.kind === "captured") {
       const effects = effectsOfReading(value.value, value.changeable);
       const why = effects === READS ? "which may change" : "which is not plain data";
-      return effects
-        ? build.opaque(`reads "${value.name}", ${why}`, [], effects)
-        : constant(value.value);
+      if (!effects) return constant(value.value);
+      const reason = `reads "${value.name}", ${why}`;
+      return this.foreign ? referenceTo(value.value) : build.opaque(reason, [], effects);
     }
     const unknown = value.node.params.map(() => build.opaque("", []));
     const result = build.region(() => this.settle(this.#apply(value, unknown, value.node, false)));

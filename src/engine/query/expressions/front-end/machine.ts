@@ -8,7 +8,7 @@
  */
 
 import type { Function as FunctionNode, Node } from "@babel/types";
-import { type Expression, type Source, UNDEFINED } from "../expression.ts";
+import { type Expression, type ForeignKind, type Source, UNDEFINED } from "../expression.ts";
 import type { Path } from "../uses.ts";
 import type { Builder } from "./builder.ts";
 import type { Captured } from "./captured.ts";
@@ -97,6 +97,8 @@ export interface Program {
   /** Set if no captured value changes, whatever `ParsedFunction.fixed` says. */
   readonly isSealed?: boolean;
   readonly isSpeculative?: boolean;
+  /** See `foreign-calls.ts`. */
+  readonly keepsCalls?: boolean;
   /** Takes plain data that may change. True if the expression will bail out once it has. */
   readonly guard?: ((value: object) => boolean) | undefined;
   parsed(f: object): ParsedFunction | undefined;
@@ -112,9 +114,19 @@ export class Inexact extends Error {}
 /** Nothing can be said about the function. */
 export class Unreadable extends Error {}
 
+/** See `foreign-calls.ts`. */
+export interface Foreign {
+  /** Notes that it is evaluated here, before any later call. */
+  ordered<V extends Value>(value: V): V;
+  /** What `follow` gives if that is exact, and otherwise a foreign call. */
+  call(kind: ForeignKind, operands: readonly Value[], follow: () => Value): Value;
+}
+
 export interface Machine {
   readonly build: Builder;
   readonly isSpeculative: boolean;
+  /** Set while the code that is being evaluated may make foreign calls. */
+  readonly foreign: Foreign | undefined;
   /** Whether this local of the code that is being evaluated is the lifted function's parameter. */
   isRecord(id: number): boolean;
   value(node: Node, frame: Frame): Value;

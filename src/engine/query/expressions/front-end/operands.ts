@@ -28,6 +28,7 @@ import { append, YIELDED } from "./list-drafts.ts";
 import { listOfSegments, SPREADS } from "./literals.ts";
 import { checkReturned } from "./local-dates.ts";
 import {
+  type Foreign,
   type Frame,
   Inexact,
   isExpression,
@@ -66,16 +67,12 @@ export class Operands {
         return constant(BigInt(node.value));
       case "RegExpLiteral":
         return callStandard(machine, "new RegExp", [node.pattern, node.flags].map(constant), node);
-      case "TemplateLiteral": {
-        const parts = node.expressions.flatMap((it, at) => {
+      case "TemplateLiteral":
+        return node.expressions.reduce((before, it, at) => {
+          const text = this.#ordered(build.make(operator("`", before, this.#expression(it))));
           const { cooked } = node.quasis[at + 1]!.value;
-          return [this.#expression(it), ...(cooked ? [constant(cooked)] : [])];
-        });
-        return parts.reduce(
-          (a, b) => build.make(operator("`", a, b)),
-          constant(node.quasis[0]!.value.cooked),
-        );
-      }
+          return cooked ? build.make(operator("`", text, constant(cooked))) : text;
+        }, constant(node.quasis[0]!.value.cooked));
       case "ArrayExpression": {
         const segments = node.elements.map((it): Expression => {
           const value = it
@@ -83,7 +80,8 @@ export class Operands {
             : UNDEFINED;
           const items = it && it.type !== "SpreadElement" ? [value] : machine.iterated(value);
           if (items) return { kind: "array", args: items.map((item) => machine.settle(item)) };
-          return it ? call("spread", machine.settle(value)) : build.opaque(SPREADS, []);
+          if (!it) return build.opaque(SPREADS, []);
+          return this.#ordered(call("spread", machine.settle(value)));
         });
         return listOfSegments(build, segments, node);
       }
@@ -125,9 +123,11 @@ export class Operands {
           this.#value(node.callee),
           this.#list(node.arguments),
         ];
-        if (callee.kind === "standard")
-          return callStandard(machine, `new ${callee.name}`, values, node);
-        return instanceOf(machine, isKnown ? callee : machine.settle(callee), values, node);
+        return this.#called("new", [callee, ...values], () =>
+          callee.kind === "standard"
+            ? callStandard(machine, `new ${callee.name}`, values, node)
+            : instanceOf(machine, isKnown ? callee : machine.settle(callee), values, node),
+        );
       }
       case "TaggedTemplateExpression": {
         const owner = "object" in node.tag ? [node.tag.object] : [];
@@ -161,6 +161,14 @@ export class Operands {
 
   #expression(node: Node): Expression {
     return this.#machine.expression(node, this.#frame);
+  }
+
+  #ordered<V extends Value>(value: V): V {
+    return this.#machine.foreign?.ordered(value) ?? value;
+  }
+
+  #called(...given: Parameters<Foreign["call"]>): Value {
+    return this.#machine.foreign?.call(...given) ?? given[2]();
   }
 
   #unknown(reason: string, values: readonly Value[]): Expression {
@@ -289,10 +297,11 @@ export class Operands {
     if (callee.type !== "MemberExpression" && callee.type !== "OptionalMemberExpression")
       return this.#link(node, callee, (f) => {
         const invoke = () => {
+          this.#ordered(f);
           const { values, isKnown } = this.#list(given);
           const isPlain = isKnown || f.kind === "standard";
           const result = isPlain
-            ? machine.invoke(f, values, node)
+            ? this.#called("call", [f, ...values], () => machine.invoke(f, values, node))
             : this.#unknown("", [f, ...values]);
           checkReturned(given, this.#frame, result);
           return next(result);
@@ -303,6 +312,7 @@ export class Operands {
       throw new Unreadable("calls a chain in parentheses");
     return this.#link(callee, callee.object, (of) => {
       const invoke = () => {
+        this.#ordered(of);
         const key = keyOf(machine, callee.property, callee.computed, this.#frame);
         const call = () => {
           const name = nameIn(key);
@@ -315,11 +325,11 @@ export class Operands {
           const isPlain =
             name !== undefined &&
             (isKnown || of.kind === "standard" || (name === "push" && isExpression(of)));
-          return next(
+          const follow = () =>
             isPlain
               ? callMethod(machine, of, name, values, node, this.#frame)
-              : this.#unknown("calls a method that is not known", [of, key, ...values]),
-          );
+              : this.#unknown("calls a method that is not known", [of, key, ...values]);
+          return next(this.#called("method", [of, key, ...values], follow));
         };
         return node.optional ? this.#ifPresent(machine.member(of, key), call) : call();
       };

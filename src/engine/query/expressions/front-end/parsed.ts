@@ -15,6 +15,8 @@ export interface ParsedFunction {
   readonly fixed: Readonly<Record<string, readonly Path[]>>;
   /** Those of them that may have other values in other threads. */
   readonly varying: readonly string[];
+  /** The names that mean an export of a package or of Node, and keep their values. */
+  readonly imported: readonly string[];
   /** Its free names that no inner scope of the module declares, if they were asked for. */
   readonly outermost: readonly string[];
   /** For the function of a group. */

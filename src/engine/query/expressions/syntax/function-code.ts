@@ -50,14 +50,16 @@ export function ownCodeOf(
   const [text, large] = [files.filter((it) => !isLarge(it)).join(""), files.filter(isLarge)];
   for (const file of large.filter((it) => !/^.*\.json\n/.test(it)))
     for (const [word] of file.matchAll(/[\p{ID_Continue}$]{1,1000}/gu)) foreign.add(word);
-  const root =
-    text.length > CHARS_MAX.module
-      ? undefined
-      : parsed(text, (...given) => parse(...given).program);
-  const tree = root && treeOf(root);
+  const tree = text.length > CHARS_MAX.module ? undefined : moduleTree(text);
   if (!tree || foreign.has("eval") || tree.variables.some(({ name }) => name === "eval"))
     return undefined;
   return { ...tree, text, foreign, unread: [...packages, ...large].join("") };
+}
+
+/** Undefined if it is no valid module. */
+export function moduleTree(text: string): CodeTree | undefined {
+  const root = parsed(text, (...given) => parse(...given).program);
+  return root && treeOf(root);
 }
 
 export function treeOf(root: Node): CodeTree {

@@ -16,6 +16,7 @@ import { constructorOf } from "./constructors.ts";
 import { isDraft } from "./drafts.ts";
 import { Escapes } from "./escapes.ts";
 import { functionTree, isCall, memberName, ownCodeOf } from "./function-code.ts";
+import { isFixedImport } from "./imports.ts";
 import { endOfDraft, frameOf } from "./pushed-lists.ts";
 import { lentMentionsOf } from "./set-dates.ts";
 import { type HelperAt, tracedUsesOf } from "./traced/traced-uses.ts";
@@ -53,7 +54,7 @@ export class FunctionParser {
     if (root === undefined) return null;
     const variables = new Variables(tree);
     const fixed = new Map<string, readonly Path[] | undefined>();
-    const varying = new Set<string>();
+    const [varying, imported] = [new Set<string>(), [] as string[]];
     const note = ({ name }: Name, meant: readonly Variable[] | undefined) => {
       fixed.set(name, meant && this.#module!.changeable(meant));
       if (meant && this.#module!.mayVary(meant)) varying.add(name);
@@ -92,7 +93,9 @@ export class FunctionParser {
       } else if ((!STANDARD_GLOBALS.has(id.name) || id.name === "URL") && !fixed.has(id.name)) {
         // Many programs have a constant of that name.
         this.#module ??= new Module(this.#code);
-        note(id, this.#module.fixedAt(text, id.start! - tree.root.start!));
+        const offset = id.start! - tree.root.start!;
+        note(id, this.#module.fixedAt(text, offset));
+        if (this.#module.isImportAt(text, offset)) imported.push(id.name);
       }
     }
     const usesOf = (given: RecordArgument) =>
@@ -102,6 +105,7 @@ export class FunctionParser {
       tracedUses: { all: usesOf("all"), each: usesOf("each"), first: usesOf("first") },
       fixed: Object.fromEntries(fixed),
       varying: [...varying],
+      imported,
       outermost: this.#isByName ? [...fixed.keys()] : [],
     };
     const isLayout = (holder: Node, key: string) =>
@@ -165,6 +169,7 @@ class Module {
   readonly #variables: Variables | undefined;
   readonly #escapes: Escapes | undefined;
   readonly #byOffset: ReadonlyMap<number, Identifier>;
+  readonly #varies = new Map<Variable, boolean>();
 
   constructor(code: string) {
     this.#own = ownCodeOf(code);
@@ -174,7 +179,10 @@ class Module {
   }
 
   mayVary(all: readonly Variable[]): boolean {
-    return all.some((it) => mayVary(it, this.#variables!));
+    return all.some((it) => {
+      if (!this.#varies.has(it)) this.#varies.set(it, mayVary(it, this.#variables!));
+      return this.#varies.get(it);
+    });
   }
 
   isOutermost(name: string): boolean {
@@ -207,14 +215,25 @@ class Module {
    * if a variable may get another value.
    */
   fixedAt(source: string, offset: number): Variable[] | undefined {
+    const all = this.#mentionsAt(source, offset)?.map((it) => it && this.#variables!.named.get(it));
+    const isFixed = (it: Variable | undefined): it is Variable =>
+      it !== undefined && this.#escapes!.isFixed(it);
+    return all?.every(isFixed) ? all : undefined;
+  }
+
+  /** Whether that name is an import which keeps its value. */
+  isImportAt(source: string, offset: number): boolean {
+    const isFixed = (id: Identifier | undefined) =>
+      id !== undefined && isFixedImport(id, this.#variables!, this.#own!.unread);
+    return this.#mentionsAt(source, offset)?.every(isFixed) === true;
+  }
+
+  #mentionsAt(source: string, offset: number): (Identifier | undefined)[] | undefined {
     if (!this.#own?.text.includes(source) || this.#own.unread.includes(source)) return undefined;
     const { text } = this.#own;
-    const all: Variable[] = [];
-    for (let at = text.indexOf(source); at >= 0; at = text.indexOf(source, at + 1)) {
-      const variable = this.#variables!.named.get(this.#byOffset.get(at + offset)!);
-      if (!variable || !this.#escapes!.isFixed(variable)) return undefined;
-      all.push(variable);
-    }
+    const all: (Identifier | undefined)[] = [];
+    for (let at = text.indexOf(source); at >= 0; at = text.indexOf(source, at + 1))
+      all.push(this.#byOffset.get(at + offset));
     return all;
   }
 }

@@ -29,6 +29,12 @@ interface ChangedBatch extends Batch {
   readonly origins?: Int32Array;
 }
 
+/** One way of an operator's batches. With `rest`, its results pass that before they go on. */
+export interface Stage {
+  readonly change: ChangeBatch;
+  readonly rest?: { readonly change: ChangeBatch; plain(record: unknown, next: Push): void };
+}
+
 /** The result of a map, which may have come only to the first `count` of these rows. */
 export function mappedOf(
   result: Batch,
@@ -147,6 +153,22 @@ export class BatchWays {
       if (take !== undefined) noteFastPath("batch", batch.rows.length);
       if (take?.(batch, base) !== true) asRecords(batch, base);
     };
+  }
+
+  /** The taker that tries these stages in turn, and then `last`. */
+  staged(operator: Operator, stages: readonly Stage[], next: Push, last: Taker): Taker {
+    const through = ({ change, plain }: NonNullable<Stage["rest"]>): Push => {
+      const push: Push = (record) => plain(record, next);
+      return this.add(
+        push,
+        this.changing(operator, change, next, this.asRecords(operator.id, push)),
+      );
+    };
+    return stages.reduceRight(
+      (otherwise, { change, rest }) =>
+        this.changing(operator, change, rest ? through(rest) : next, otherwise),
+      last,
+    );
   }
 
   /**

@@ -45,6 +45,7 @@ export function rewrite(graph: Graph, { casts, twins, scales }: Rewrites): Graph
     expressions: new Map(graph.expressions),
     compilable: new Map(graph.compilable),
     byFields: new Map(graph.byFields),
+    withCalls: new Map(graph.withCalls),
     uses: new Map(graph.uses),
     returns: new Map(graph.returns),
     effects: new Map(graph.effects),

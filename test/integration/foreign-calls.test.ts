@@ -3,6 +3,8 @@
  * happen once each and in their order, as without the optimizer.
  */
 
+import { readFileSync } from "node:fs";
+import { globSync } from "tinyglobby";
 import { expect, test } from "vitest";
 import { onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
@@ -123,3 +125,33 @@ test.each([
   await expectAsWritten(`rows.filter((r) => ${body})`);
   expect(tested).toBeCloseTo(rows, -2);
 });
+
+test.each([
+  ["a call", "refuse(r.id)", 1],
+  ["the first call of a batch", "refuse(r.id + 2000)", 1],
+  ["a third of the calls", "refuse(r.id % 3 || 2000)", ROWS / 3],
+  ["the rest", "new Date(r.id === 2990 ? NaN : 0).toISOString(), last: next()", 1],
+])(
+  "a record is skipped if %s fails, after as many calls as without batches",
+  async (_, value, bad) => {
+    using folder = folderFor(`rows.map((r) => ({ id: r.id, calls: next(), v: ${value} }))`);
+    const noting = `import { subscribe } from "node:diagnostics_channel";
+import { appendFileSync } from "node:fs";
+subscribe("sheaf:fast-path", ({ path, rows }) => {
+  if (path === "foreign calls") appendFileSync(${JSON.stringify(folder.at("called"))}, "x".repeat(rows));
+});`;
+    folder.write("job.ts", `${folder.read("job.ts")}\n${noting}`);
+    const options = { slots: 1, splitBytes: 2 ** 24, skipBadRecords: ROWS };
+    const [expected, found] = [
+      await folder.run({ ...options, optimize: false }),
+      await folder.run(options),
+    ];
+    const badOf = ({ result }: typeof found) =>
+      globSync("_bad/*", { cwd: result.output, absolute: true }).map((it) =>
+        readFileSync(it, "utf8"),
+      );
+    expect([found.text, badOf(found)]).toEqual([expected.text, badOf(expected)]);
+    expect(found.result.counters.task.MAP_SKIPPED_RECORDS).toBe(bad);
+    expect(folder.read("called").length).toBeGreaterThan(bad === 1 ? ROWS / 2 : 0);
+  },
+);

@@ -59,6 +59,36 @@ test.each([
   expect(JSON.parse((await folder.run(OPTIONS)).text)).toEqual({ n });
 });
 
+test.each([
+  ["a chain", "first.map(count).filter(isCurrent)"],
+  [
+    "a join",
+    "first.map(count).leftJoin(from([{ id: 0 }]), 'id', 'id').map(([r]) => r).filter(isCurrent)",
+  ],
+  ["branches", "first.map(count).concat(first.filter((r) => r.id + 2 === 2 * calls)).select('id')"],
+])("the operators before those that take turns in %s get batches", async (_, query) => {
+  using folder = folderFor(`((first, count, isCurrent) => ${query})(
+    rows.map((r) => ({ id: r.id + r.file.indexOf("a") })).filter((r) => r.id % 2 === 0),
+    (r) => ({ id: r.id, n: ++calls }),
+    (r) => r.n === calls,
+  ).aggregate((of) => ({ n: of.count() }))`);
+  const { text } = await folder.run({ ...OPTIONS, optimize: false });
+  const compiled = counted("compiled loop");
+  expect((await folder.run(OPTIONS)).text).toBe(text);
+  expect(JSON.parse(text).n).toBeGreaterThanOrEqual(ROWS / 2);
+  expect(compiled.rows).toBeGreaterThan(0.9 * ROWS);
+});
+
+test("the fields that a function passes on as a rest stay columns", async () => {
+  using folder = folderFor(
+    `rows.map(({ file, ...rest }) => ({ ...rest, n: ++calls, file: file.length })).write({ format: "ndjson" })`,
+  );
+  // A task that may skip a record gives such a function records.
+  const { text } = await folder.run({ slots: 1, splitBytes: 2 ** 24, skipBadRecords: 1 });
+  const collected = counted("collected in loops");
+  expect([(await folder.run(OPTIONS)).text, collected.rows]).toEqual([text, 0]);
+});
+
 test("the excerpts of a batch do not keep their texts in memory", async () => {
   using folder = folderFor(
     `rows.map((r) => ({ text: Buffer.alloc(2e5, r.file).toString().slice(0, 40), heap: process.memoryUsage().heapUsed }))

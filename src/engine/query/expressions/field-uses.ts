@@ -9,6 +9,7 @@ import {
   type Expression,
   type ExpressionOf,
   INPUT,
+  type Property,
   resultOf,
   sequence,
   stepsOf,
@@ -26,7 +27,7 @@ import {
   type Returned,
   usesEachItem,
 } from "./uses.ts";
-import { has, isCallOf, isMissing, pathOf, transform } from "./walk.ts";
+import { has, isCallOf, isMissing, pathOf, spliced, transform } from "./walk.ts";
 
 /** Undefined for a value that is only evaluated. */
 type Wanted = FieldUse | undefined;
@@ -167,13 +168,10 @@ function useOfOperand(
  */
 export function returnedBy(e: Expression): Returned | undefined {
   const [steps, result] = [stepsOf(e), resultOf(e)];
-  const isSpelt =
-    result.kind === "object" &&
-    result.parts.every(
-      ({ name, value, except }) => name !== undefined || (pathOf(value) && !except?.length),
-    );
-  const all = isSpelt
-    ? result.parts
+  const parts = result.kind === "object" ? spliced(result) : undefined;
+  const isSpelt = parts?.every(({ name, value }) => name !== undefined || pathOf(value));
+  const all: readonly Property[] = isSpelt
+    ? parts!
     : result.kind === "array"
       ? result.args.map((value, at) => ({ name: String(at), value }))
       : [{ value: result }];

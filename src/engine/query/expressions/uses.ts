@@ -29,9 +29,14 @@ export type Path = readonly string[];
 export interface Returned {
   readonly kind: "object" | "list" | "value";
   /**
-   * A part with a `path` is that value of the record. One of an object without a name is spread.
+   * A part with a `path` is that value of the record. One of an object without a name is spread,
+   * but for the fields in `except`.
    */
-  readonly parts: readonly { readonly name?: string; readonly path?: Path | undefined }[];
+  readonly parts: readonly {
+    readonly name?: string;
+    readonly path?: Path | undefined;
+    readonly except?: readonly string[];
+  }[];
   /** What it does with its record, apart from these paths. */
   readonly uses: FieldUses;
   /** Whether its body is the returned expression alone. */

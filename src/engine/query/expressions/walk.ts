@@ -1,6 +1,6 @@
 /** The structure of expressions, without their types. */
 
-import type { Expression, ExpressionOf, Source } from "./expression.ts";
+import type { Expression, ExpressionOf, Property, Source } from "./expression.ts";
 import { givesPrimitive, isMethod, SELECTS } from "./standard.ts";
 import type { Path } from "./uses.ts";
 
@@ -71,6 +71,15 @@ export function sizeOf(root: Expression): number {
 
 export function field(of: Expression, name: string): Expression {
   return { kind: "field", of, name };
+}
+
+/** The parts of a literal, with those of the literals that it spreads. */
+export function spliced({ parts }: ExpressionOf<"object">): Property[] {
+  return parts.flatMap((it) =>
+    it.name === undefined && it.value.kind === "object" && !it.except?.length
+      ? spliced(it.value)
+      : it,
+  );
 }
 
 /** Set for a chain of fields on the input, optional or not. */

@@ -67,8 +67,22 @@ function functionsAfter(linked: Linked, { id }: Operator): object[] {
   );
 }
 
+/**
+ * Whether the readers of an operator must get single records, since functions from there on take
+ * turns. Batches go on through a filter, a map or a join that has no part in this.
+ */
+export function endsBatches(linked: Linked, operator: Operator): boolean {
+  if (!mustTakeTurns(linked, operator)) return false;
+  const { graph, work } = linked.task;
+  const [link, other] = linked.links.filter(([from]) => from === operator.id);
+  const reader = graph.operators[link![1]]!;
+  if (other || work.shuffles.includes(reader.id) || !/^(map|filter|join)$/.test(reader.kind))
+    return true;
+  return effectsIn(graph, functionsAt(reader)).some((it) => it.reads || !it.isPure || it.changes);
+}
+
 /** Whether a function after this operator may change what another one of the task reads. */
-export function mustTakeTurns(linked: Linked, operator: Operator): boolean {
+function mustTakeTurns(linked: Linked, operator: Operator): boolean {
   const { graph, work } = linked.task;
   const folds = linked.links.some(([, to]) => {
     const reader = graph.operators[to]!;

@@ -10,8 +10,8 @@ import { STORE_ID } from "../../task/attempt-metrics.ts";
 import type { TaskFiles } from "../../task/task-files.ts";
 import type { Operator, OperatorOf } from "../physical/operators.ts";
 import { BatchWays } from "./batches/batch-ways.ts";
-import { checkedTaker, leavesNoTrace } from "./batches/careful-batches.ts";
-import { type Branch, intoBranches, laterFunctions, mustTakeTurns } from "./branches.ts";
+import { checkedTaker, leavesNoTrace, mayRetryAlone } from "./batches/careful-batches.ts";
+import { type Branch, endsBatches, intoBranches, laterFunctions } from "./branches.ts";
 import { Calls } from "./calls.ts";
 import {
   CollectingSink,
@@ -102,7 +102,11 @@ export class Flow {
       const connect = (edge: Edge) => this.#into(reader, port, edge);
       branches.push({ push: await this.#measured(from, to, connect), reader });
     }
+    const takesTurns = endsBatches(this.#parts, operator);
+    // A collector would hold records back from their turn.
+    if (takesTurns) this.#ways.nearest.length = known;
     this.#ways.collectors.set(operator.id, this.#ways.nearest.slice(known));
+    if (takesTurns) for (const { push } of branches) this.#ways.remove(push);
     if (branches.length === 1) return branches[0]!.push;
     this.#hasBranches = true;
     const all = intoBranches(this.#parts, operator, branches);
@@ -138,7 +142,7 @@ export class Flow {
   /** The way of an operator's batches into `push`. Undefined if the task needs single records. */
   batchesInto(push: Push, operator: Operator): TakeBatch | undefined {
     if (!this.#allowsBatches) return undefined;
-    return mustTakeTurns(this.#parts, operator) ? undefined : this.#ways.into(push, operator);
+    return endsBatches(this.#parts, operator) ? undefined : this.#ways.into(push, operator);
   }
 
   get #allowsBatches(): boolean {
@@ -262,12 +266,15 @@ export class Flow {
     const push = picks ? sink.picking(task.graph, operator, plain) : plain;
     const uses = usesOf(task.graph, operator);
     const asRecords = ways.asRecords(operator.id, push, uses);
-    if (this.#isCareful && !leavesNoTrace(task.graph, operator))
+    const isSilent = !this.#isCareful || leavesNoTrace(task.graph, operator);
+    // In the caller's thread, a record is tried only once.
+    if (!isSilent && (this.mayPause || pacer || !mayRetryAlone(task.graph, operator)))
       return ways.add(push, uses && asRecords);
     const looksUp = operator.sides.some(({ node }) => node.kind === "map");
     const mayPay = operator.kind === "filter" || looksUp || ways.takerOf(next) !== undefined;
-    const stages = mayPay
-      ? narrowBatches(task, operator, scope, laterFunctions(this.#parts, operator), this.profile)
+    const later = mayPay && laterFunctions(this.#parts, operator);
+    const stages = later
+      ? narrowBatches(task, operator, scope, later, this.profile, !isSilent)
       : [];
     if (stages.length === 0) return ways.add(push, uses && asRecords);
     return ways.add(push, ways.staged(operator, stages, next, asRecords));

@@ -35,16 +35,20 @@ import { settled } from "./narrow.ts";
 import { combined, expressionOf, expressionWithCalls, type Narrow } from "./narrow-expressions.ts";
 import type { Profile } from "./profile.ts";
 
-/** Each stage gets the rows that those before it have refused. */
+/**
+ * Each stage gets the rows that those before it have refused. With `maySkip`, the operator is opaque
+ * and its task may skip a record.
+ */
 export function narrowBatches(
   task: FlowTask,
   operator: Narrow,
   scope: object,
   later: LaterFunctions,
   profile: Profile,
+  maySkip: boolean,
 ): Stage[] {
   const [{ graph, progress }, { isLast, arePure, predicates }] = [task, later];
-  const asWritten = callingBatches(task, operator, scope, later);
+  const asWritten = maySkip ? undefined : callingBatches(task, operator, scope, later);
   const e = expressionOf(graph, operator);
   const functions = functionsAt(operator);
   // `--cache` and `--audit` wrap the clock, and must see the user's own call.
@@ -82,6 +86,7 @@ export function narrowBatches(
     withCalls &&
     aroundCalls(withCalls, operator, {
       ...{ progress, scope, id: operator.id, isLast: mayCopy, mayRunAhead: isLast || arePure },
+      maySkip,
       isPure: functions.every((f) => graph.effects.get(f)!.isPure),
       isRepeatable: functions.every((f) => isRepeatable(graph, f)),
       compile: (rest) =>

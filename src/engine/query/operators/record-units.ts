@@ -79,13 +79,13 @@ export class RecordUnits {
 
   /** Wraps a function that gets the rows of a batch, at most one for each input record. */
   readonly eachOf =
-    (push: Push): Push =>
+    (push: Push, hasFailed: () => boolean): Push =>
     (record) => {
       const { guard, current } = this.#source;
       if (this.isDone) return;
       if (guard === undefined) return push(record);
       const saved = guard.saver.save(record, false);
-      for (let tries = 1; ; tries++) {
+      for (let tries = hasFailed() ? 2 : 1; ; tries++) {
         this.#context.save();
         try {
           return this.run(push, tries === 1 ? record : saved());

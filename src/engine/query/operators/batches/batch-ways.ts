@@ -26,6 +26,8 @@ export type ChangeBatch = (batch: Batch, base: number) => ChangedBatch | undefin
 interface ChangedBatch extends Batch {
   readonly left?: Int32Array | undefined;
   readonly refusesNext?: boolean;
+  /** Set if a function has failed for that row, which counts as its first try. */
+  readonly hasTriedNext?: boolean;
   readonly origins?: Int32Array;
 }
 
@@ -100,6 +102,8 @@ export interface Collector {
   close(): void;
 }
 
+type EachOf = (push: Push, hasFailed: () => boolean) => Push;
+
 export class BatchWays {
   /** By operator: the nearest collectors after the one that was connected last. */
   readonly collectors: Map<number, readonly Collector[]> = new Map();
@@ -112,9 +116,11 @@ export class BatchWays {
    * Set if the task may skip a record, or stop at one. Rows that become records then pass it,
    * and so do those of a batch in which a function has thrown.
    */
-  readonly #eachOf: ((push: Push) => Push) | undefined;
+  readonly #eachOf: EachOf | undefined;
+  /** Set while a row becomes a record whose first try has failed. */
+  #hasFailed = false;
 
-  constructor(progress: ProgressCells, eachOf?: (push: Push) => Push) {
+  constructor(progress: ProgressCells, eachOf?: EachOf) {
     this.#eachOf = eachOf;
     this.#progress = progress;
   }
@@ -129,11 +135,17 @@ export class BatchWays {
     return push;
   }
 
+  /** From now on, `push` gets only records. */
+  remove(push: Push): void {
+    this.#takers.delete(push);
+  }
+
   /**
    * Gives the rows of batches to `push` one by one. With `uses`, they may have only these fields.
    */
   asRecords(id: number, push: Push, uses?: FieldUses): Taker {
-    const loop = recordsLoop(this.#progress, id, this.#eachOf?.(push) ?? push, uses);
+    const each = this.#eachOf?.(push, () => this.#hasFailed) ?? push;
+    const loop = recordsLoop(this.#progress, id, each, uses);
     const collectors = this.collectors.get(id) ?? [];
     if (collectors.length === 0) return loop;
     return (batch, base) => {
@@ -192,7 +204,9 @@ export class BatchWays {
         if (left === undefined) return true;
         if (refusesNext) {
           noteFastPath("refused rows", 1);
+          this.#hasFailed = result.hasTriedNext === true;
           otherwise!(withRows(whole, left.subarray(0, 1)), base);
+          this.#hasFailed = false;
         }
         batch = withRows(whole, left.subarray(refusesNext ? 1 : 0));
         if (batch.rows.length === 0) return true;

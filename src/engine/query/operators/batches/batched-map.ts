@@ -6,6 +6,7 @@
 
 import { type Batch, type Column, withRows } from "../../../../api/batch.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
+import { isCausedByRecord } from "../../../task/record-failure.ts";
 import { bothUses, type FieldUses, NO_USES, type Returned, useAt } from "../../expressions/uses.ts";
 import { changeableColumns, hasAll, type Loop, loopOf } from "./batch-loops.ts";
 import {
@@ -40,6 +41,8 @@ export interface MapOptions {
   readonly isLast: boolean;
   /** Whether no later function of the task could notice the effects of these. */
   readonly mayRunAhead?: boolean;
+  /** Set if the results end before a row whose function throws. */
+  readonly endsAtError?: boolean;
 }
 
 /** The values of a result by name; "" for a single one. Undefined stands for a computed one. */
@@ -51,6 +54,13 @@ interface Plan {
   readonly loop: Loop | undefined;
   readonly results: readonly ResultColumn[];
   readonly names: readonly (readonly string[])[];
+}
+
+interface Mapped {
+  readonly columns: Column[];
+  readonly rows: Int32Array;
+  /** Set if the function has thrown for the row after these. */
+  readonly hasFailed: boolean;
 }
 
 /** With more, the records have no common shape. */
@@ -76,7 +86,7 @@ export class BatchedMap {
    * A column for each function, and their rows: the first of the batch, if the results are large.
    * Undefined if no function was called, and records must be made.
    */
-  columnsOf(batch: Batch, base: number): { columns: Column[]; rows: Int32Array } | undefined {
+  columnsOf(batch: Batch, base: number): Mapped | undefined {
     const found = this.#functions.map(({ returned }) => find(returned, batch));
     if (found.includes(undefined) || this.#held.hasChangeable) return undefined;
     const all = found as Found[];
@@ -105,28 +115,46 @@ export class BatchedMap {
       for (const each of this.#plans.values())
         for (const result of each?.results ?? []) result.clear();
     this.#held.bytes = 0;
-    const { rows, computed } =
-      this.#onceForEach(plan, batch, base) ?? computedOf(plan, batch, base);
+    const { rows, computed, hasFailed } =
+      this.#onceForEach(plan, batch, base) ?? this.#computed(plan, batch, base);
     const columns = this.#functions.map(({ returned: { kind } }, index) => {
       const names = plan.names[index]!;
       const columns = names.map((name) => all[index]!.get(name) ?? computed.shift()!);
       if (kind === "value") return columns[0]!;
       return columnOf(kind === "list" ? listOf(columns) : { names, columns });
     });
-    return { columns, rows };
+    return { columns, rows, hasFailed };
   }
 
   /** Undefined unless one call can stand for all rows with the same values. */
   #onceForEach(plan: Plan, batch: Batch, base: number): Computed | undefined {
     const distinct = plan.loop && this.#distinct?.of(batch, plan.uses);
     if (distinct === undefined) return undefined;
-    const { rows, computed } = computedOf(plan, withRows(batch, distinct), base);
+    const { rows, computed } = this.#computed(plan, withRows(batch, distinct), base);
     const firsts = this.#distinct!.firsts.subarray(0, batch.rows.at(-1)! + 1);
     if (rows.length === distinct.length && !computed.some(hasObjects))
-      return { rows: batch.rows, computed: computed.map((it) => gathered(it, firsts)) };
+      return {
+        rows: batch.rows,
+        computed: computed.map((it) => gathered(it, firsts)),
+        hasFailed: false,
+      };
     this.#distinct = undefined;
     this.#held.bytes = 0;
     return undefined;
+  }
+
+  #computed({ loop, results }: Plan, batch: Batch, base: number): Computed {
+    const { progress, endsAtError } = this.#options;
+    let [count, hasFailed] = [batch.rows.length, false];
+    for (const result of results) result.begin();
+    try {
+      count = loop?.(batch, base) ?? count;
+    } catch (error) {
+      if (!endsAtError || !isCausedByRecord(error)) throw error;
+      [count, hasFailed] = [batch.rows.indexOf(progress.read().ordinal - base), true];
+    }
+    const rows = batch.rows.subarray(0, count);
+    return { rows, computed: results.map((result) => result.take(rows)), hasFailed };
   }
 
   #plan(found: readonly Found[], areColumns: readonly boolean[][]): Plan | undefined {
@@ -172,12 +200,7 @@ export class BatchedMap {
 interface Computed {
   readonly rows: Int32Array;
   readonly computed: Column[];
-}
-
-function computedOf({ loop, results }: Plan, batch: Batch, base: number): Computed {
-  for (const result of results) result.begin();
-  const rows = loop ? batch.rows.subarray(0, loop(batch, base)) : batch.rows;
-  return { rows, computed: results.map((result) => result.take(rows)) };
+  readonly hasFailed: boolean;
 }
 
 /** Whether two of these columns stand for the same objects. */
@@ -191,7 +214,7 @@ export function repeatsObject(columns: readonly Column[]): boolean {
 /** Undefined if the fields of a spread value are not known. */
 function find({ kind, parts }: Returned, batch: Batch): Found | undefined {
   const found: Found = new Map();
-  for (const { name, path } of parts) {
+  for (const { name, path, except } of parts) {
     const column = path && columnAt(batch, path);
     if (name !== undefined || kind === "value") {
       found.set(name ?? "", column);
@@ -199,7 +222,8 @@ function find({ kind, parts }: Returned, batch: Batch): Found | undefined {
     }
     const fields = column && fieldsOf(column);
     if (fields === undefined) return undefined;
-    for (const [index, each] of fields.names.entries()) found.set(each, fields.columns[index]);
+    for (const [index, each] of fields.names.entries())
+      if (!except?.includes(each)) found.set(each, fields.columns[index]);
   }
   return found;
 }

@@ -21,6 +21,15 @@ export function leavesNoTrace({ expressions }: Graph, operator: Operator): boole
   return operator.kind !== "flatMap" && functionsAt(operator).every(isSilent);
 }
 
+/**
+ * Whether its foreign calls may run ahead of a record that is skipped. A row whose call throws then
+ * goes on as a record, and no other row is called again.
+ */
+export function mayRetryAlone({ expressions }: Graph, operator: Operator): boolean {
+  const hasNoCount = (f: object) => !has(expressions.get(f)!, "count", "scope");
+  return operator.kind !== "flatMap" && functionsAt(operator).every(hasNoCount);
+}
+
 /** Declines a batch of which the sink would refuse a row after it has taken others. */
 export function checkedTaker(sink: Sink, take: Taker): Taker {
   return (batch, base) => !sink.callsUser && fits(sink, batch) && take(batch, base);

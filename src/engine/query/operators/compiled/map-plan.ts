@@ -21,7 +21,15 @@ import {
   stepsOf,
 } from "../../expressions/expression.ts";
 import { isPrimitive } from "../../expressions/value-type.ts";
-import { childrenOf, has, isSame, makesList, nodesOf, sourcesOf } from "../../expressions/walk.ts";
+import {
+  childrenOf,
+  has,
+  isSame,
+  makesList,
+  nodesOf,
+  sourcesOf,
+  spliced,
+} from "../../expressions/walk.ts";
 import type { Projection } from "../../physical/projections.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
 import { columnOf, columnOfShapes, listOf, someOf, withNested } from "../batches/columns.ts";
@@ -40,7 +48,7 @@ import {
   stored,
 } from "./writers/encodings.ts";
 import { ResultWriter } from "./writers/result-writer.ts";
-import { type Place, type Spelt, SpeltRecords, spliced } from "./writers/spelt-records.ts";
+import { type Place, type Spelt, SpeltRecords } from "./writers/spelt-records.ts";
 
 /** What an expression gives for a row. For "filtered", see `rewrites/fused-filter.ts`. */
 export type Results = "one" | "filtered" | FlatMapParts["gives"];

@@ -12,7 +12,13 @@ import type { Expression } from "../../../expressions/expression.ts";
 import type { FieldUse } from "../../../expressions/uses.ts";
 import type { OperatorOf } from "../../../physical/operators.ts";
 import { hasAll } from "../../batches/batch-loops.ts";
-import { backingOff, type ChangeBatch, mappedOf, type Stage } from "../../batches/batch-ways.ts";
+import {
+  backingOff,
+  type ChangeBatch,
+  mappedOf,
+  OddRows,
+  type Stage,
+} from "../../batches/batch-ways.ts";
 import { BatchedMap, type MapOptions } from "../../batches/batched-map.ts";
 import {
   asBatch,
@@ -33,6 +39,8 @@ type Narrow = OperatorOf<"map" | "flatMap" | "filter">;
 
 export interface CallOptions extends MapOptions {
   readonly scope: object;
+  /** Set if a row whose call throws is left to the user's function, which may be tried again. */
+  readonly maySkip: boolean;
   readonly isPure: boolean;
   readonly isRepeatable: boolean;
   readonly compile: (rest: Expression) => ChangeBatch | undefined;
@@ -56,29 +64,35 @@ export function aroundCalls(e: Expression, operator: Narrow, options: CallOption
   const { f, kind, field, sides, site } = operator;
   const plans = plansByExpression.get(e) ?? [];
   plansByExpression.set(e, plans);
-  const { progress, scope, isPure, isRepeatable } = options;
+  const { progress, scope, isPure, isRepeatable, maySkip } = options;
   const hasResources = sides.some(({ node }) => node.kind === "resource");
   const all = new Map<Split, Running>();
   const start = (split: Split): Running => {
     const parts = Array.from({ length: split.count }, (_, at) => ({ name: String(at) }));
     const uses = new Map<string, FieldUse>().set("0", split.uses).set("1", "kept");
     const returned = { kind: "list", parts, uses, isAll: false } as const;
-    const calls = new BatchedMap([{ f: split.calls, returned, isPure, isRepeatable }], options);
-    const operands: ChangeBatch =
-      split.operands.args.length > 0
-        ? backingOff(compiledMap(split.operands, options, { mayCopy: true }))
-        : ({ rows }) => ({ ...listOf([]), rows });
+    const own = { f: split.calls, returned, isPure, isRepeatable };
+    const calls = new BatchedMap([own], { ...options, endsAtError: maySkip });
+    const operands: ChangeBatch = split.operands
+      ? backingOff(compiledMap(split.operands, options, { mayCopy: true }))
+      : ({ rows }) => ({ ...listOf([]), rows });
     return { split, operands, calls, rest: options.compile(split.rest) };
   };
   const asWritten = (record: unknown) => () =>
     f(field === undefined ? record : (record as Record<string, unknown>)[field], scope);
   let now: Running | undefined;
   let given: Batch | undefined;
+  const odd = new OddRows();
+  let hasFailedOften = false;
   const change: ChangeBatch = (batch, base) => {
     const records = asColumn(batch);
     if (sharesObjects(records)) return undefined;
-    const split = new Layout(batch).planIn(plans, (input) => {
-      const found = splitCalls(e, input, { hasResources, isFilter: kind === "filter" });
+    if (hasFailedOften) {
+      hasFailedOften = false;
+      return undefined;
+    }
+    const split = new Layout(batch, undefined, maySkip).planIn(plans, (input) => {
+      const found = splitCalls(e, input, { hasResources, isFilter: kind === "filter", maySkip });
       return found && { ...found, restOf: functionOf(found.rest) };
     });
     if (split === undefined || (split.copies && !options.isLast)) return undefined;
@@ -100,7 +114,10 @@ export function aroundCalls(e: Expression, operator: Narrow, options: CallOption
     if (called === undefined) return undefined;
     noteFastPath("foreign calls", called.rows.length);
     if (operands.columns.length > 0) noteFastPath("foreign operands", called.rows.length);
-    return mappedOf(pairsOf(records, called.columns[0]!, called.rows), batch.rows);
+    const { columns, rows, hasFailed } = called;
+    hasFailedOften = !odd.allows(batch.rows, rows.length, hasFailed);
+    const pairs = pairsOf(records, columns[0]!, rows);
+    return { ...mappedOf(pairs, batch.rows, rows.length, hasFailed), hasTriedNext: hasFailed };
   };
   const plain = (pair: unknown, next: Push): void => {
     const [record] = pair as unknown[];
@@ -118,10 +135,10 @@ export function aroundCalls(e: Expression, operator: Narrow, options: CallOption
     const result = now!.rest!(pairs, base);
     return result && kind === "filter" ? narrowedTo(given!, result.rows) : result;
   };
-  const tried = backingOff(change);
+  const unlessRefused = backingOff(change);
   return {
     // The function itself is quicker for one row that a speculative loop has left.
-    change: (batch, base) => (batch.rows.length > 1 ? tried(batch, base) : undefined),
+    change: (batch, base) => (batch.rows.length > 1 ? unlessRefused(batch, base) : undefined),
     rest: { change: rest, plain },
   };
 }

@@ -28,6 +28,8 @@ const [RECORD, VALUES] = [field(INPUT, "0"), field(INPUT, "1")];
 export class CallsWriter extends CodeWriter {
   isPossible = true;
   readonly operands: Expression[] = [];
+  /** The nodes that only the rest evaluates. */
+  readonly postponed: Expression[] = [];
   /** Those in the list that the function gives. */
   readonly values: Expression[] = [];
   /** The nodes that the function evaluates for their effects or their truth. */
@@ -70,8 +72,11 @@ export class CallsWriter extends CodeWriter {
   /** Writes the foreign parts of `e`. Returns the rest, which has its value only if that is used. */
   place(e: Expression, isUsed: boolean): Expression {
     const foreign = this.#foreign;
-    if (!foreign.has(e))
-      return foreign.holdsShared(e) && isUsed ? this.#placeHolder(e) : this.#moved(e);
+    if (!foreign.has(e)) {
+      if (foreign.holdsShared(e) && isUsed) return this.#placeHolder(e);
+      this.postponed.push(e);
+      return this.#moved(e);
+    }
     if (e.kind === "throw" || !foreign.isSpelt(e)) {
       const name = this.value(e);
       if (isUsed && e.kind !== "throw") return this.#listed(e, name);

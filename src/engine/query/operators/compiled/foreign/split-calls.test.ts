@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { lifted } from "../../../../../../test/support/lifted.ts";
 import { rowRange, valueAt } from "../../../../../api/batch.ts";
 import { functionOf } from "../../../expressions/compile.ts";
+import { UNDEFINED } from "../../../expressions/expression.ts";
 import { liftWithCallsOf } from "../../../expressions/lift.ts";
 import { asColumn, columnOf } from "../../batches/columns.ts";
 import { Layout } from "../layout.ts";
@@ -131,7 +132,11 @@ test("a split function is the function", async () => {
     const split = e && new Layout(BATCH).planIn([], (input) => splitCalls(e, input));
     if (split === undefined) continue;
     splits++;
-    const [operands, rest, scope] = [functionOf(split.operands), functionOf(split.rest), { count }];
+    const [operands, rest, scope] = [
+      functionOf(split.operands ?? UNDEFINED),
+      functionOf(split.rest),
+      { count },
+    ];
     const calls = (record: () => unknown) =>
       split.calls([record(), operands(record(), scope)], scope);
     const expected = [resultsOf((record) => f(record(), scope)), takeLog()];

@@ -1,9 +1,4 @@
-import {
-  type Expression,
-  type ExpressionOf,
-  sequence,
-  UNDEFINED,
-} from "../../../expressions/expression.ts";
+import { type Expression, sequence, UNDEFINED } from "../../../expressions/expression.ts";
 import { fieldUsesOf } from "../../../expressions/field-uses.ts";
 import {
   evaluatedNodesOf,
@@ -22,7 +17,8 @@ import { addCertain, type Calls, CallsWriter } from "./calls-writer.ts";
 import { ForeignNodes } from "./foreign-nodes.ts";
 
 export interface SplitCalls {
-  readonly operands: ExpressionOf<"array">;
+  /** It gives a list. */
+  readonly operands: Expression | undefined;
   /** It gets a list of the record and of the operands. */
   readonly calls: Calls;
   /** The length of the lists that it gives. */
@@ -39,7 +35,7 @@ export interface SplitCalls {
 export function splitCalls(
   e: Expression,
   input: Slot,
-  { hasResources = false, isFilter = false } = {},
+  { hasResources = false, isFilter = false, maySkip = false } = {},
 ): SplitCalls | undefined {
   if (!isEvaluable(e)) return undefined;
   const [foreign, nodes] = [new ForeignNodes(hasResources), [...evaluatedNodesOf(e)]];
@@ -78,7 +74,11 @@ export function splitCalls(
     // A filter passes on its record itself.
     if (isFilter && (copies || operands.length === 0)) return undefined;
     const calls = nodes.some(mayRefuse) || foreign.spreadsLate(e) ? undefined : writer.compile();
-    const list = { kind: "array", args: operands } as const;
+    // A record that is skipped must not have had a call which its failure would have prevented.
+    const checks = maySkip ? writer.postponed : [];
+    const args = operands.length > 0 ? operands : [UNDEFINED];
+    const list =
+      operands.length + checks.length > 0 ? sequence(checks, { kind: "array", args }) : undefined;
     return calls && { operands: list, calls, count: values.length, uses, rest, copies };
   }
 }

@@ -12,7 +12,6 @@ import {
   type Expression,
   type ExpressionOf,
   operator,
-  type Property,
   resultOf,
   sequence,
   stepsOf,
@@ -49,15 +48,6 @@ const EMPTY: Spelt = { shapes: [[]], code: ZERO, fields: new Map(), objects: [] 
 /** A choice that `ResultWriter` resolves: it has a value for each place that makes a record. */
 export function isBySite(e: Expression): e is ExpressionOf<"call"> & { name: "bySite" } {
   return e.kind === "call" && e.name === "bySite";
-}
-
-/** The parts of a literal, with those of the literals that it spreads. */
-export function spliced({ parts }: ExpressionOf<"object">): Property[] {
-  return parts.flatMap((it) =>
-    it.name === undefined && it.value.kind === "object" && !it.except?.length
-      ? spliced(it.value)
-      : it,
-  );
 }
 
 /** It adds the nodes that it makes to the inference. */

@@ -75,6 +75,7 @@ test.each([
   "rows.aggregate((of) => ({ a: of.max(timeOf), b: of.sum(dayOf), c: of.max(timeOf) }))",
   "rows.groupBy((r) => { let k; try { k = next() % 5; } finally { next(); } return { k }; }).count().sortBy('k')",
   "from(text()).map((line) => ({ id: line.split(',')[0], size: measure(line).size, n: line.length }))",
+  "rows.map((r) => { const out = { id: r.id }; if (next() % 2) out.x = 1; if (r.n) out.a = 1; if (r.id % 5) out.b = 2; return out; })",
   // The loop refuses a string that it would have to cut within a character.
   "rows.map((r) => ({ k: next(), half: (r.id % 900 ? r.file : '😀').slice(0, 1).length }))",
 ])("%s", async (query) => {
@@ -95,6 +96,7 @@ test.each([
 
 test.each([
   "rows.map((r) => ({ id: r.id, k: refuse(r.id) }))",
+  "rows.map((r) => ({ text: (r.id === 2000 ? r.n : 1).toFixed(), k: refuse(r.id) }))",
   "rows.map((r) => ({ id: r.id, k: (r.id === 2000 ? either(2) : path).sep }))",
   "rows.map((r) => ({ k: next(), day: new Date(r.id === 2000 ? NaN : 0).toISOString() }))",
 ])("an error has the line and the record of %s", async (query) => {
@@ -103,6 +105,13 @@ test.each([
   const textOf = ({ message }: Error) => message.replace(/sheaf replay .*/, "");
   expect(error.message).toMatch(/job\.ts:11[\s\S]*2000,a2000/);
   expect(textOf((await folder.fail(OPTIONS)).error)).toBe(textOf(error));
+});
+
+test("an error that a second call does not repeat has the line of its operator", async () => {
+  using folder = folderFor("rows.map((r) => ({ id: r.id, k: refuse(next() - 1) }))");
+  expect((await folder.fail(OPTIONS)).error.message).toMatch(
+    /not 2000[\s\S]*job\.ts:11[\s\S]*2000,a2000/,
+  );
 });
 
 test("a count within its arguments happens once", async () => {

@@ -77,7 +77,7 @@ export type Expression =
     };
 
 /**
- * The arguments of a foreign call begin with its callee, or with a receiver and a key. They end
+ * The arguments of a foreign call begin with its callee, and for a method its receiver. They end
  * with the *survey*, which is not evaluated: it shows what the callee does with the others.
  */
 export type ForeignKind = "call" | "method" | "new";

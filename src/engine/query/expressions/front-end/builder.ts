@@ -65,6 +65,12 @@ export class Builder {
     return e;
   }
 
+  /** Gives a function that adds a step at this point, before those that have followed. */
+  mark(): (e: Expression) => void {
+    const [steps, { length }] = [this.#steps, this.#steps];
+    return (e) => void steps.splice(length, 0, e);
+  }
+
   /** Keeps the steps of `evaluate` apart from those around it. */
   apart<T>(evaluate: () => T): [steps: Expression[], result: T] {
     this.#outerSteps.push(this.#steps);

@@ -10,6 +10,7 @@ import {
   type Expression,
   type ExpressionOf,
   type ForeignKind,
+  operator,
   resultOf,
   sequence,
 } from "../expression.ts";
@@ -32,7 +33,12 @@ export class ForeignCalls implements Foreign {
     return value;
   }
 
-  call(kind: ForeignKind, operands: readonly Value[], follow: () => Value): Value {
+  call(
+    kind: ForeignKind,
+    operands: readonly Value[],
+    follow: () => Value,
+    lookUp?: (step: Expression) => void,
+  ): Value {
     const { build } = this.#machine;
     const isReal = (it: Value) => isExpression(it) || /^(captured|standard)$/.test(it.kind);
     if (!operands.every(isReal)) return follow();
@@ -53,6 +59,10 @@ export class ForeignCalls implements Foreign {
     const opened = survey && mayGiveLiteral(survey) && this.#opened(follow);
     if (opened) return opened;
     const args = operands.map((it) => this.#operand(it));
+    if (lookUp) {
+      args.splice(0, 2, operator("[]", args[0]!, args[1]!), args[0]!);
+      lookUp(args[0]!);
+    }
     const call = foreignCall(kind, args, survey ?? build.opaque("", args));
     build.escape([call]);
     return build.step(call);

@@ -118,8 +118,16 @@ export class Unreadable extends Error {}
 export interface Foreign {
   /** Notes that it is evaluated here, before any later call. */
   ordered<V extends Value>(value: V): V;
-  /** What `follow` gives if that is exact, and otherwise a foreign call. */
-  call(kind: ForeignKind, operands: readonly Value[], follow: () => Value): Value;
+  /**
+   * What `follow` gives if that is exact, and otherwise a foreign call. The operands of a method
+   * begin with its receiver and its key, and `lookUp` adds a step before its arguments.
+   */
+  call(
+    kind: ForeignKind,
+    operands: readonly Value[],
+    follow: () => Value,
+    lookUp?: (step: Expression) => void,
+  ): Value;
 }
 
 export interface Machine {

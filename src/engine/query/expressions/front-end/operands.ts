@@ -319,7 +319,7 @@ export class Operands {
           const isExtreme = of.kind === "standard" && /^Math\.m(ax|in)$/.test(`${of.name}.${name}`);
           if (isExtreme && given.some(({ type }) => type === "SpreadElement"))
             return next(this.#extreme(`Math.${name}`, node));
-          const { values, isKnown } = this.#list(given);
+          const [lookUp, { values, isKnown }] = [machine.build.mark(), this.#list(given)];
           if (name === undefined && isKnown && machine.isSpeculative && of.kind === "captured")
             return next(machine.invoke(machine.member(of, key), values, node));
           const isPlain =
@@ -329,7 +329,9 @@ export class Operands {
             isPlain
               ? callMethod(machine, of, name, values, node, this.#frame)
               : this.#unknown("calls a method that is not known", [of, key, ...values]);
-          return next(this.#called("method", [of, key, ...values], follow));
+          // An optional call has read its method already.
+          if (node.optional) return next(follow());
+          return next(this.#called("method", [of, key, ...values], follow, lookUp));
         };
         return node.optional ? this.#ifPresent(machine.member(of, key), call) : call();
       };

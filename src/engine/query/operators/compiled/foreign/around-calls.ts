@@ -5,6 +5,8 @@
  */
 
 import { type Batch, type Column, valueAt } from "../../../../../api/batch.ts";
+import type { Site } from "../../../../../api/dataset/nodes.ts";
+import { stackOf } from "../../../../../api/defined-in.ts";
 import { noteFastPath } from "../../../../../base/fast-paths.ts";
 import { isCausedByRecord } from "../../../../task/record-failure.ts";
 import { functionOf } from "../../../expressions/compile.ts";
@@ -109,7 +111,7 @@ export function aroundCalls(e: Expression, operator: Narrow, options: CallOption
     try {
       called = now.calls.columnsOf(pairsOf(own, asColumn(operands), batch.rows), base);
     } catch (error) {
-      throw ownError(error, asWritten(valueAt(records, progress.read().ordinal - base)));
+      throw ownError(error, site, asWritten(valueAt(records, progress.read().ordinal - base)));
     }
     if (called === undefined) return undefined;
     noteFastPath("foreign calls", called.rows.length);
@@ -125,7 +127,7 @@ export function aroundCalls(e: Expression, operator: Narrow, options: CallOption
     try {
       result = now!.split.restOf(pair, scope);
     } catch (error) {
-      throw ownError(error, asWritten(record));
+      throw ownError(error, site, asWritten(record));
     }
     if (kind === "flatMap") for (const each of iterableOf(result, site)) next(each);
     else if (kind === "map") next(result);
@@ -148,16 +150,18 @@ function pairsOf(one: Column, other: Column, rows: Int32Array): Batch {
 }
 
 /**
- * The error of the user's function has its line, and its names. If the function has a state, its
- * second call may fail in another way or not at all.
+ * The error of the user's function has its line and its names, and may come from an earlier
+ * statement. If the function has a state, its second call may fail for that reason, or not at all.
+ * The first error then gets the line of the operator, unless it has one of its own.
  */
-function ownError(error: unknown, call: () => unknown): unknown {
+function ownError(error: unknown, site: Site, call: () => unknown): unknown {
   if (!isCausedByRecord(error) || !(error instanceof Error)) return error;
   try {
     call();
   } catch (own) {
     const isSame = own instanceof Error && own.message === error.message;
-    if (isSame || (own instanceof TypeError && error instanceof TypeError)) return own;
+    if (isSame || own instanceof TypeError || own instanceof RangeError) return own;
   }
+  Reflect.set(error, "stack", error.stack + stackOf(site).replace(/^.*/, ""));
   return error;
 }

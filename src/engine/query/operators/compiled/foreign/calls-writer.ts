@@ -28,7 +28,7 @@ const [RECORD, VALUES] = [field(INPUT, "0"), field(INPUT, "1")];
 export class CallsWriter extends CodeWriter {
   isPossible = true;
   readonly operands: Expression[] = [];
-  /** The nodes that only the rest evaluates. */
+  /** What only the rest evaluates, under the conditions that are not foreign. */
   readonly postponed: Expression[] = [];
   /** Those in the list that the function gives. */
   readonly values: Expression[] = [];
@@ -41,6 +41,7 @@ export class CallsWriter extends CodeWriter {
   /** The node of the rest for each node, so that shared ones stay shared. */
   readonly #placed = new Map<Expression, Expression>();
   readonly #spelt = new Map<Expression, Expression | undefined>();
+  readonly #truths = new Map<Expression, Expression>();
   readonly #written = new Set<Expression>();
 
   /** The steps of `kept` must stay (`tree.ts`). The primitives in `early` may be operands. */
@@ -106,14 +107,24 @@ export class CallsWriter extends CodeWriter {
     );
   }
 
-  #placeChoice({ args: [test, yes, no] }: ExpressionOf<"operator">, isUsed: boolean): Expression {
-    const [name, truth] = [this.truth(test!), operator("!", operator("!", test!))];
-    const sides: Expression[] = [];
-    const own = this.#foreign.has(test!) || this.#foreign.holdsShared(test!);
-    const placed = own ? this.#listed(truth, this.value(truth)) : this.#moved(test!);
+  #placeChoice({ args }: ExpressionOf<"operator">, isUsed: boolean): Expression {
+    const test = args[0]!;
+    // A literal that is placed twice is made once, so its tests keep their places in the list.
+    if (!this.#truths.has(test)) this.#truths.set(test, operator("!", operator("!", test)));
+    const [name, truth] = [this.truth(test), this.#truths.get(test)!];
+    const isForeign = this.#foreign.has(truth);
+    const placed = isForeign ? this.#listed(truth, this.value(truth)) : this.#moved(test);
     this.evaluated.push(truth);
-    this.block(`if (${name})`, name, () => sides.push(this.place(yes!, isUsed)));
-    this.block("else", `!${name}`, () => sides.push(this.place(no!, isUsed)));
+    const sides = [test, operator("!", test)].map((condition, at) => {
+      let side = UNDEFINED;
+      const first = this.postponed.length;
+      this.block(at ? "else" : `if (${name})`, at ? `!${name}` : name, () => {
+        side = this.place(args[at + 1]!, isUsed);
+      });
+      const own = sequence(this.postponed.splice(first), UNDEFINED);
+      this.postponed.push(isForeign ? own : operator("?:", condition, own, UNDEFINED));
+      return side;
+    });
     return operator("?:", placed, ...sides);
   }
 
@@ -160,7 +171,10 @@ export class CallsWriter extends CodeWriter {
     if (e.reference) return this.constant(e.reference.value);
     const [first, ...others] = operandsOf(e).map((it) => this.value(it));
     if (!isForeignCall(e)) return first!;
-    if (e.foreign === "method") return this.variable(`${first}[${others[0]}](${others.slice(1)})`);
+    if (e.foreign === "method")
+      return this.variable(
+        `${this.constant(Reflect.apply)}(${first}, ${others[0]}, [${others.slice(1)}])`,
+      );
     return this.variable(`${e.foreign === "new" ? "new " : ""}${first}(${others})`);
   }
 }

@@ -23,7 +23,8 @@ function twice(n) { return 2 * n; }
 function wrap(n, it) { return { n: note(n), m: twice(it.n) }; }
 function fails(n) { if (note(n) % 7 === 0) throw new Error("seven"); return n; }
 class Counter { n = 0; next(by) { note(by); return (this.n += by); } }
-var counter = new Counter(), cache = new Map();`;
+var counter = new Counter(), cache = new Map();
+var lazy = { get next() { note("get"); return twice; } };`;
 
 const numbers = (...values: number[]) =>
   ({ kind: "number", values: Float64Array.from(values), mayLack: false }) as const;
@@ -70,7 +71,13 @@ const GRAMMAR = {
       "($n + $n)",
     ],
     ...["($n ? $n : $n)", "($n && $n)", "($n || $n)", "Math.max($n, $n)", "(x += $n)", "$o?.n"],
-    ...["new Counter().next($n)", `note(\`\${$o}\${$n}\`)`, "note([...list, $n])", "note($o)"],
+    ...[
+      "new Counter().next($n)",
+      "lazy.next($n)",
+      `note(\`\${$o}\${$n}\`)`,
+      "note([...list, $n])",
+      "note($o)",
+    ],
     ...["[$n, $n].map((it) => it + $n)[1]", "(count('c', $n), $n)", "note(r.at > day)"],
   ],
   o: [
@@ -80,12 +87,17 @@ const GRAMMAR = {
   r: [
     ...["{ ...r, p: $n }", "{ p: $n, q: $o, t: $n }", "{ p: $n, ...r, at: day }", "[$n, r, $o]"],
     ...["{ list, own, p: $n }", "($n ? $r : $r)", "{ inner: $r, ...($n ? { p: $n } : {}) }"],
-    "wrap($n, $o)",
+    ...["wrap($n, $o)", "out", "{ ...out, p: $n }", "{ out, p: $n }"],
   ],
   s: [
     ...["$n;", "x = $n;", "if ($n) x = $n; else $s", "if ($n) return $r;", "cache.set($n, $n);"],
     ...["{ const y = $o; $s x = y.n; }", "for (const k of [1, 2]) x += k * $n;", "{ $s $s }"],
     ...["{ const { n = $n } = $o; x += n; }", "if ($n > 30) throw new Error('large');"],
+    ...[
+      "if ($n) out = { ...out, a: $n };",
+      "if ($n) out = { ...out, b: 1 };",
+      "out = { ...out, c: $n ? 1 : 2 };",
+    ],
     "switch ($n) { case 0: x = $n; break; case 1: $s default: $s }",
   ],
 };
@@ -100,7 +112,7 @@ function sourceOf(form: string, choose: () => number, depth = 0): string {
 }
 
 const FUNCTION = `(r, { count }) => {
-  let x = r.a; const own = { n: r.b }, list = [r.a], day = new Date(r.b); $s $s return $r; }`;
+  const own = { n: r.b }, list = [r.a], day = new Date(r.b); let x = r.a, out = { z: $n ? 1 : 2 }; $s $s if (r.b) out = { ...out, d: 1 }; $s return $r; }`;
 
 const RESET = "() => { scratch.n = counter.n = 0; cache.clear(); return log.splice(0); }";
 const SOURCES = fc

@@ -11,7 +11,7 @@ import { keptValues } from "../../../expressions/tree.ts";
 import { Inference } from "../../../expressions/typing.ts";
 import type { FieldUse } from "../../../expressions/uses.ts";
 import { DATA, formOf, isPrimitive } from "../../../expressions/value-type.ts";
-import { transform } from "../../../expressions/walk.ts";
+import { isCallOf, transform } from "../../../expressions/walk.ts";
 import type { Slot } from "../layout.ts";
 import { addCertain, type Calls, CallsWriter } from "./calls-writer.ts";
 import { ForeignNodes } from "./foreign-nodes.ts";
@@ -65,15 +65,15 @@ export function splitCalls(
     const uses = isPrimitive(input.type) ? "kept" : ofFields;
     if (uses === undefined || !writer.isPossible) return undefined;
     if (foreign.share([...given, ...values], uses, input)) continue;
-    // Destructuring takes any iterable, and its check only arrays.
-    const mayRefuse = (it: Expression) =>
-      it.kind === "check" &&
-      it.name === "array" &&
-      (foreign.has(it) || formOf(types.get(it.args[0]!)!) !== "array");
+    // Destructuring takes any iterable, and its check only arrays. `x++` converts `x` twice.
+    const isInexact = (it: Expression) =>
+      it.kind === "check" && it.name === "array"
+        ? foreign.has(it) || formOf(types.get(it.args[0]!)!) !== "array"
+        : isCallOf(it, "stepped") && foreign.has(it);
     const copies = foreign.shared.length > 0;
     // A filter passes on its record itself.
     if (isFilter && (copies || operands.length === 0)) return undefined;
-    const calls = nodes.some(mayRefuse) || foreign.spreadsLate(e) ? undefined : writer.compile();
+    const calls = nodes.some(isInexact) || foreign.spreadsLate(e) ? undefined : writer.compile();
     // A record that is skipped must not have had a call which its failure would have prevented.
     const checks = maySkip ? writer.postponed : [];
     const args = operands.length > 0 ? operands : [UNDEFINED];

@@ -85,7 +85,10 @@ export function narrowBatches(
   const calling =
     withCalls &&
     aroundCalls(withCalls, operator, {
-      ...{ progress, scope, id: operator.id, isLast: mayCopy, mayRunAhead: isLast || arePure },
+      ...host,
+      id: operator.id,
+      isLast: mayCopy,
+      mayRunAhead: isLast || arePure,
       maySkip,
       isPure: functions.every((f) => graph.effects.get(f)!.isPure),
       isRepeatable: functions.every((f) => isRepeatable(graph, f)),

@@ -180,9 +180,10 @@ export class CallsWriter extends CodeWriter {
 }
 
 /** Adds the nodes that are evaluated whenever `e` is. */
-export function addCertain(all: Set<Expression>, e: Expression): void {
-  if (all.has(e)) return;
+export function addCertain(all: Set<Expression>, e: Expression): Set<Expression> {
+  if (all.has(e)) return all;
   all.add(e);
   const selects = e.kind === "loop" || (e.kind === "operator" && SELECTS.test(e.name));
   for (const it of selects ? e.args.slice(0, 1) : operandsOf(e)) addCertain(all, it);
+  return all;
 }

@@ -1,3 +1,14 @@
+/**
+ * Splits an expression with foreign calls into three parts. Only the second runs row by row.
+ *
+ *     operands   the values that the second part needs of every record, and that are not foreign
+ *     calls      a generated function that evaluates the foreign nodes in their order
+ *     rest       builds the result from the record and the values of these nodes
+ *
+ * What always holds: the last two fail only where the user's function does, so no row that they
+ * have begun needs that function, which would repeat its calls.
+ */
+
 import { type Expression, sequence, UNDEFINED } from "../../../expressions/expression.ts";
 import { fieldUsesOf } from "../../../expressions/field-uses.ts";
 import {
@@ -41,44 +52,54 @@ export function splitCalls(
   const [foreign, nodes] = [new ForeignNodes(hasResources), [...evaluatedNodesOf(e)]];
   const given = nodes.filter(isForeignCall).flatMap(operandsOf);
   const { types } = new Inference(e, input.type, DATA);
-  const kept = keptValues(e, types);
-  const early = new Set<Expression>();
-  addCertain(early, e);
-  for (const it of early)
-    if (
-      !/^(call|operator|loop|sequence)$/.test(it.kind) ||
-      !isPrimitive(types.get(it) ?? DATA) ||
-      mayNotEnd(it)
-    )
-      early.delete(it);
+  const marks = { kept: keptValues(e, types), early: earlyValuesOf(e, types) };
   // Each round may show that foreign code gets more objects.
   for (;;) {
     if (!isFilter && !foreign.isSpelt(e)) return undefined;
-    const writer = new CallsWriter(foreign, input, { kept, early });
+    const writer = new CallsWriter(foreign, input, marks);
     const rest = writer.place(e, true);
-    const { evaluated, values, operands } = writer;
-    const ofFields = fieldUsesOf(
-      transform(sequence(evaluated, { kind: "array", args: values }), (it, original) =>
-        operands.includes(original) ? UNDEFINED : it,
-      ),
-    );
-    const uses = isPrimitive(input.type) ? "kept" : ofFields;
+    const uses = isPrimitive(input.type) ? "kept" : usesOf(writer);
     if (uses === undefined || !writer.isPossible) return undefined;
-    if (foreign.share([...given, ...values], uses, input)) continue;
-    // Destructuring takes any iterable, and its check only arrays. `x++` converts `x` twice.
-    const isInexact = (it: Expression) =>
-      it.kind === "check" && it.name === "array"
-        ? foreign.has(it) || formOf(types.get(it.args[0]!)!) !== "array"
-        : isCallOf(it, "stepped") && foreign.has(it);
+    if (foreign.share([...given, ...writer.values], uses, input)) continue;
     const copies = foreign.shared.length > 0;
     // A filter passes on its record itself.
-    if (isFilter && (copies || operands.length === 0)) return undefined;
-    const calls = nodes.some(isInexact) || foreign.spreadsLate(e) ? undefined : writer.compile();
+    if (isFilter && (copies || writer.operands.length === 0)) return undefined;
+    if (nodes.some((it) => isInexact(it, foreign, types)) || foreign.spreadsLate(e))
+      return undefined;
     // A record that is skipped must not have had a call which its failure would have prevented.
-    const checks = maySkip ? writer.postponed : [];
-    const args = operands.length > 0 ? operands : [UNDEFINED];
-    const list =
-      operands.length + checks.length > 0 ? sequence(checks, { kind: "array", args }) : undefined;
-    return calls && { operands: list, calls, count: values.length, uses, rest, copies };
+    const operands = listOf(writer.operands, maySkip ? writer.postponed : []);
+    const calls = writer.compile();
+    return calls && { operands, calls, count: writer.values.length, uses, rest, copies };
   }
+}
+
+/** The computed primitives that every record needs. */
+function earlyValuesOf(root: Expression, types: Inference["types"]): Set<Expression> {
+  const isEarly = (e: Expression) =>
+    /^(call|operator|loop|sequence)$/.test(e.kind) &&
+    isPrimitive(types.get(e) ?? DATA) &&
+    !mayNotEnd(e);
+  return new Set([...addCertain(new Set(), root)].filter(isEarly));
+}
+
+function usesOf({ evaluated, values, operands }: CallsWriter): FieldUse | undefined {
+  const all = sequence(evaluated, { kind: "array", args: values });
+  return fieldUsesOf(
+    transform(all, (e, original) => (operands.includes(original) ? UNDEFINED : e)),
+  );
+}
+
+/** Destructuring takes any iterable, and its check only arrays. `x++` converts `x` twice. */
+function isInexact(e: Expression, foreign: ForeignNodes, types: Inference["types"]): boolean {
+  if (e.kind !== "check" || e.name !== "array") return isCallOf(e, "stepped") && foreign.has(e);
+  return foreign.has(e) || formOf(types.get(e.args[0]!)!) !== "array";
+}
+
+/** A compiled map gives no empty lists. */
+function listOf(
+  values: readonly Expression[],
+  steps: readonly Expression[],
+): Expression | undefined {
+  if (values.length + steps.length === 0) return undefined;
+  return sequence(steps, { kind: "array", args: values.length > 0 ? values : [UNDEFINED] });
 }

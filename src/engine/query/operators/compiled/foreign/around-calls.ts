@@ -70,8 +70,12 @@ export function aroundCalls(e: Expression, operator: Narrow, options: CallOption
   const hasResources = sides.some(({ node }) => node.kind === "resource");
   const all = new Map<Split, Running>();
   const start = (split: Split): Running => {
-    const parts = Array.from({ length: split.count }, (_, at) => ({ name: String(at) }));
-    const uses = new Map<string, FieldUse>().set("0", split.uses).set("1", "kept");
+    const [names, values] = split.counts.map((length) =>
+      Array.from({ length }, (_, at) => `${at}`),
+    );
+    const ofOperands = new Map<string, FieldUse>(names!.map((name) => [name, "kept"]));
+    const uses = new Map<string, FieldUse>().set("0", split.uses).set("1", ofOperands);
+    const parts = values!.map((name) => ({ name }));
     const returned = { kind: "list", parts, uses, isAll: false } as const;
     const own = { f: split.calls, returned, isPure, isRepeatable };
     const calls = new BatchedMap([own], { ...options, endsAtError: maySkip });
@@ -94,7 +98,12 @@ export function aroundCalls(e: Expression, operator: Narrow, options: CallOption
       return undefined;
     }
     const split = new Layout(batch, undefined, maySkip).planIn(plans, (input) => {
-      const found = splitCalls(e, input, { hasResources, isFilter: kind === "filter", maySkip });
+      const found = splitCalls(e, input, {
+        hasResources,
+        isFilter: kind === "filter",
+        maySkip,
+        isRepeatable,
+      });
       return found && { ...found, restOf: functionOf(found.rest) };
     });
     if (split === undefined || (split.copies && !options.isLast)) return undefined;

@@ -9,7 +9,7 @@
  * have begun needs that function, which would repeat its calls.
  */
 
-import { type Expression, sequence, UNDEFINED } from "../../../expressions/expression.ts";
+import { type Expression, INPUT, sequence, UNDEFINED } from "../../../expressions/expression.ts";
 import { fieldUsesOf } from "../../../expressions/field-uses.ts";
 import {
   evaluatedNodesOf,
@@ -22,8 +22,8 @@ import { keptValues } from "../../../expressions/tree.ts";
 import { Inference } from "../../../expressions/typing.ts";
 import type { FieldUse } from "../../../expressions/uses.ts";
 import { DATA, formOf, isPrimitive } from "../../../expressions/value-type.ts";
-import { isCallOf, transform } from "../../../expressions/walk.ts";
-import type { Slot } from "../layout.ts";
+import { field, isCallOf, pathsOf, transform } from "../../../expressions/walk.ts";
+import { type Slot, slotOf } from "../layout.ts";
 import { addCertain, type Calls, CallsWriter } from "./calls-writer.ts";
 import { ForeignNodes } from "./foreign-nodes.ts";
 
@@ -32,8 +32,8 @@ export interface SplitCalls {
   readonly operands: Expression | undefined;
   /** It gets a list of the record and of the operands. */
   readonly calls: Calls;
-  /** The length of the lists that it gives. */
-  readonly count: number;
+  /** The lengths of the list of operands, and of the list that it gives. */
+  readonly counts: readonly [operands: number, values: number];
   /** What it does with the record. */
   readonly uses: FieldUse;
   /** It reads a list of the record, and of what `calls` has given. */
@@ -46,13 +46,15 @@ export interface SplitCalls {
 export function splitCalls(
   e: Expression,
   input: Slot,
-  { hasResources = false, isFilter = false, maySkip = false } = {},
+  { hasResources = false, isFilter = false, maySkip = false, isRepeatable = false } = {},
 ): SplitCalls | undefined {
   if (!isEvaluable(e)) return undefined;
   const [foreign, nodes] = [new ForeignNodes(hasResources), [...evaluatedNodesOf(e)]];
   const given = nodes.filter(isForeignCall).flatMap(operandsOf);
   const { types } = new Inference(e, input.type, DATA);
-  const marks = { kept: keptValues(e, types), early: earlyValuesOf(e, types) };
+  // Such a function is called once for each combination of codes, which operands would lose.
+  const early = earlyValuesOf(e, types).filter((it) => !isRepeatable || !isCoded(it, input));
+  const marks = { kept: keptValues(e, types), early: new Set(early) };
   // Each round may show that foreign code gets more objects.
   for (;;) {
     if (!isFilter && !foreign.isSpelt(e)) return undefined;
@@ -69,17 +71,26 @@ export function splitCalls(
     // A record that is skipped must not have had a call which its failure would have prevented.
     const operands = listOf(writer.operands, maySkip ? writer.postponed : []);
     const calls = writer.compile();
-    return calls && { operands, calls, count: writer.values.length, uses, rest, copies };
+    const counts = [writer.operands.length, writer.values.length] as const;
+    return calls && { operands, calls, counts, uses, rest, copies };
   }
 }
 
 /** The computed primitives that every record needs. */
-function earlyValuesOf(root: Expression, types: Inference["types"]): Set<Expression> {
+function earlyValuesOf(root: Expression, types: Inference["types"]): Expression[] {
   const isEarly = (e: Expression) =>
     /^(call|operator|loop|sequence)$/.test(e.kind) &&
     isPrimitive(types.get(e) ?? DATA) &&
     !mayNotEnd(e);
-  return new Set([...addCertain(new Set(), root)].filter(isEarly));
+  return [...addCertain(new Set(), root)].filter(isEarly);
+}
+
+/** Whether it reads only booleans and dictionaries. */
+function isCoded(e: Expression, input: Slot): boolean {
+  return pathsOf(e).every((path) => {
+    const slot = slotOf(input, path.reduce(field, INPUT));
+    return slot?.kind === "flag" || slot?.dictionary !== undefined;
+  });
 }
 
 function usesOf({ evaluated, values, operands }: CallsWriter): FieldUse | undefined {

@@ -146,7 +146,8 @@ test.each([
     using folder = folderFor(`rows.map((r) => ({ id: r.id, calls: next(), v: ${value} }))`);
     const noting = `import { subscribe } from "node:diagnostics_channel";
 import { appendFileSync } from "node:fs";
-subscribe("sheaf:fast-path", ({ path, rows }) => {
+import { isMainThread } from "node:worker_threads";
+if (!isMainThread) subscribe("sheaf:fast-path", ({ path, rows }) => {
   if (path === "foreign calls") appendFileSync(${JSON.stringify(folder.at("called"))}, "x".repeat(rows));
 });`;
     folder.write("job.ts", `${folder.read("job.ts")}\n${noting}`);

@@ -27,7 +27,7 @@ type Plays = Dataset<(typeof plays)[number]>;
 // The test runner turns an import into a getter, which no expression reads.
 const LocalDecimal = Decimal;
 
-const QUERIES: [FastPath, string, (rows: Plays) => unknown][] = [
+const QUERIES: [FastPath | FastPath[], string, (rows: Plays) => unknown][] = [
   [
     "sorted groups",
     "each kind of measure, with ties and a large group",
@@ -65,8 +65,8 @@ const QUERIES: [FastPath, string, (rows: Plays) => unknown][] = [
           ...{ mixed: of.list((it) => (it.n ? it.n : null)), kinds: of.countDistinct("at") },
         })),
   ],
-  ...(["sliced items", "joined items"] as const).map((path): (typeof QUERIES)[number] => [
-    path,
+  [
+    ["sliced items", "joined items"],
     "missing and empty strings",
     (rows) =>
       rows
@@ -77,7 +77,7 @@ const QUERIES: [FastPath, string, (rows: Plays) => unknown][] = [
           ...{ path: names.join(" → "), plain: names.join(), copy: names.slice() },
         }))
         .sortBy("key"),
-  ]),
+  ],
   [
     "latest matches",
     "a match that lasts for several blocks, and keys with missing parts",
@@ -123,14 +123,13 @@ const lines = (all: readonly unknown[]) =>
     .sort()
     .join("\n");
 
-test.each(QUERIES)("%s: %s", async (path, _, given) => {
+// A query runs once: after a slow run, its next one would be in a thread, whose notes stay there.
+test.each(QUERIES)("%s: %s", async (paths, _, given) => {
   const query = given as (rows: Plays) => Plays;
-  let taken = 0;
-  onFastPath(path, (rows) => {
-    taken += rows;
-  });
+  const missed = new Set([paths].flat());
+  for (const path of missed) onFastPath(path, (rows) => rows > 0 && missed.delete(path));
   const found = await query(table).toArray(OPTIONS);
-  expect(taken).toBeGreaterThan(0);
+  expect([...missed]).toEqual([]);
   expect(lines(found)).toBe(lines((await testDataset(query(from(plays)), {})).output));
 });
 

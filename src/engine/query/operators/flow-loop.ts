@@ -34,14 +34,10 @@ export class FlowLoop {
   #origins = 0;
   /** Batches shrink while many of their rows wait for calls, since these are held as records. */
   #rowsMax = ORIGINS_MAX;
-  /** So many may wait anyway, for one call of `mapBatches`. */
-  readonly #originsMax: number;
 
   constructor(task: FlowTask, spec: MapTaskSpec | ReduceTaskSpec) {
     const { context, progress, graph } = task;
     this.#task = task;
-    const sizes = graph.operators.map((it) => (it.kind === "calls" && it.batchRecords) || 0);
-    this.#originsMax = Math.max(ORIGINS_MAX, ...sizes);
     this.#split = spec.kind === "map" ? spec.split : { index: 0, segments: [], sizeBytes: 0 };
     const reader = { content: (bytesMax: number) => this.#reader!.content(bytesMax) };
     const sink = { collect: NOTHING, collectNumber: NOTHING };
@@ -94,7 +90,7 @@ export class FlowLoop {
         : (flow.paced?.around(take) ?? take),
       mapBatch:
         entry.takeBatch && (units.isGuarded || flow.mayPause)
-          ? this.#withOrigins(entry.takeBatch)
+          ? this.#withOrigins(entry.takeBatch, Math.max(ORIGINS_MAX, flow.callRecordsMax))
           : entry.takeBatch,
       pruned: flow.profile.scan,
       emitThrough: () => withAll(NOTHING),
@@ -106,7 +102,7 @@ export class FlowLoop {
     await flow.finish();
   }
 
-  #withOrigins(take: TakeBatch): TakeBatch {
+  #withOrigins(take: TakeBatch, originsMax: number): TakeBatch {
     return (batch, base) => {
       const last = batch.rows.at(-1)!;
       this.#base = base;
@@ -114,7 +110,7 @@ export class FlowLoop {
       take(batch, base);
       this.#base = undefined;
       if (this.#origins > 0) batchesOf(this.#reader!)!.showRow(last);
-      const growth = Math.min(2, this.#originsMax / this.#origins);
+      const growth = Math.min(2, originsMax / this.#origins);
       this.#rowsMax = Math.min(BATCH_ROWS_MAX, Math.ceil(growth * this.#rowsMax));
     };
   }

@@ -308,6 +308,12 @@ export class Flow {
     return this.#runs("calls") || this.#runs("limit");
   }
 
+  /** So many records wait anyway, for one call of a `mapBatches` in this task. */
+  get callRecordsMax(): number {
+    const readers = this.#parts.links.map(([, to]) => this.#parts.task.graph.operators[to]!);
+    return Math.max(0, ...readers.map((it) => (it.kind === "calls" && it.batchRecords) || 0));
+  }
+
   #runs(kind: Operator["kind"]): boolean {
     const { links, task } = this.#parts;
     return links.some(([, to]) => task.graph.operators[to]!.kind === kind);

@@ -78,7 +78,7 @@ export function endsBatches(linked: Linked, operator: Operator): boolean {
   const reader = graph.operators[link![1]]!;
   if (other || work.shuffles.includes(reader.id) || !/^(map|filter|join)$/.test(reader.kind))
     return true;
-  return effectsIn(graph, functionsAt(reader)).some((it) => it.reads || !it.isPure || it.changes);
+  return effectsIn(graph, functionsAt(reader)).some((it) => it.reads || it.changes);
 }
 
 /** Whether a function after this operator may change what another one of the task reads. */

@@ -266,15 +266,15 @@ export class Flow {
     const push = picks ? sink.picking(task.graph, operator, plain) : plain;
     const uses = usesOf(task.graph, operator);
     const asRecords = ways.asRecords(operator.id, push, uses);
-    const isSilent = !this.#isCareful || leavesNoTrace(task.graph, operator);
+    const needsCare = this.#isCareful && !leavesNoTrace(task.graph, operator);
     // In the caller's thread, a record is tried only once.
-    if (!isSilent && (this.mayPause || pacer || !mayRetryAlone(task.graph, operator)))
+    if (needsCare && (this.mayPause || pacer || !mayRetryAlone(task.graph, operator)))
       return ways.add(push, uses && asRecords);
     const looksUp = operator.sides.some(({ node }) => node.kind === "map");
     const mayPay = operator.kind === "filter" || looksUp || ways.takerOf(next) !== undefined;
     const later = mayPay && laterFunctions(this.#parts, operator);
     const stages = later
-      ? narrowBatches(task, operator, scope, later, this.profile, !isSilent)
+      ? narrowBatches(task, operator, scope, later, this.profile, needsCare)
       : [];
     if (stages.length === 0) return ways.add(push, uses && asRecords);
     return ways.add(push, ways.staged(operator, stages, next, asRecords));

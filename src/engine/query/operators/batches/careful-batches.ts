@@ -1,7 +1,8 @@
 /**
  * Batches in a task that may skip a record, wait at one or stop at one. They pass only operators
  * that leave no trace of a row, and give at most one row for it. If such an operator throws, it
- * gets the same rows again as records, and the error then concerns one record alone.
+ * gets the same rows again as records, and the error then concerns one record alone. A task that
+ * only skips also lets them pass foreign calls.
  */
 
 import { type Batch, type Column, valueAt } from "../../../../api/batch.ts";

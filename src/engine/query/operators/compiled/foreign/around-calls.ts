@@ -12,7 +12,6 @@ import { isCausedByRecord } from "../../../../task/record-failure.ts";
 import { functionOf } from "../../../expressions/compile.ts";
 import type { Expression } from "../../../expressions/expression.ts";
 import type { FieldUse } from "../../../expressions/uses.ts";
-import type { OperatorOf } from "../../../physical/operators.ts";
 import { hasAll } from "../../batches/batch-loops.ts";
 import {
   backingOff,
@@ -33,11 +32,10 @@ import {
 } from "../../batches/columns.ts";
 import type { Push } from "../../flow-task.ts";
 import { iterableOf, settled } from "../../narrow.ts";
+import type { Narrow } from "../../narrow-expressions.ts";
 import { compiledMap } from "../compiled-map.ts";
 import { Layout, type Plans } from "../layout.ts";
 import { type SplitCalls, splitCalls } from "./split-calls.ts";
-
-type Narrow = OperatorOf<"map" | "flatMap" | "filter">;
 
 export interface CallOptions extends MapOptions {
   readonly scope: object;

@@ -69,7 +69,7 @@ export function splitCalls(
     if (nodes.some((it) => isInexact(it, foreign, types)) || foreign.spreadsLate(e))
       return undefined;
     // A record that is skipped must not have had a call which its failure would have prevented.
-    const operands = listOf(writer.operands, maySkip ? writer.postponed : []);
+    const operands = operandListOf(writer.operands, maySkip ? writer.postponed : []);
     const calls = writer.compile();
     const counts = [writer.operands.length, writer.values.length] as const;
     return calls && { operands, calls, counts, uses, rest, copies };
@@ -107,7 +107,7 @@ function isInexact(e: Expression, foreign: ForeignNodes, types: Inference["types
 }
 
 /** A compiled map gives no empty lists. */
-function listOf(
+function operandListOf(
   values: readonly Expression[],
   steps: readonly Expression[],
 ): Expression | undefined {

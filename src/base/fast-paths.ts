@@ -102,6 +102,7 @@ export type FastPath =
   | "listed rows"
   | "window columns"
   | "window rows"
+  | "window sends"
   | "written shapes";
 
 const notes: Channel = channel("sheaf:fast-path");

@@ -168,8 +168,8 @@ export function measured(measure: MeasureNode, records: readonly unknown[]): unk
       return all[rows.sort((a, b) => sign * compare(keys[a], keys[b]))[0] ?? -1];
     }
     case "fold": {
-      // Two halves are merged, so that a test also covers `merge`.
-      const [fold, half] = [measure.fold!, all.length >> 1];
+      // Two halves are merged, so that a test also covers `merge`. A frame never calls it.
+      const [fold, half] = [measure.fold!, measure.frame === undefined ? all.length >> 1 : 0];
       const stateOf = (values: unknown[]) => values.reduce((a, b) => fold.add(a, b), fold.start());
       const state =
         half === 0

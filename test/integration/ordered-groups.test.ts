@@ -27,6 +27,13 @@ type Plays = Dataset<(typeof plays)[number]>;
 // The test runner turns an import into a getter, which no expression reads.
 const LocalDecimal = Decimal;
 
+const halfway = (mean: number, value: number) => (mean + value) / 2;
+
+function following(before: number, id: number): number {
+  if (id > before + 4000) throw new Error(`A gap before ${id}`);
+  return id;
+}
+
 const QUERIES: [FastPath | FastPath[], string, (rows: Plays) => unknown][] = [
   [
     "sorted groups",
@@ -100,6 +107,24 @@ const QUERIES: [FastPath | FastPath[], string, (rows: Plays) => unknown][] = [
         .window((of) => ({
           ...{ before: of.lag((it) => it), next: of.lead((it) => [it.paid, it.name]) },
           named: of.lag((it) => (it.name ? { name: it.name } : undefined), 2),
+        })),
+  ],
+  [
+    "window sends",
+    "folds that cannot be merged, or refuse most values on an empty state",
+    (rows) =>
+      rows
+        .filter((it) => it.id < 10_000)
+        .groupBy("user")
+        .sortBy("id")
+        .window((of) => ({
+          smooth: of.running().fold("id", { start: () => 0, add: halfway, merge: halfway }),
+          latest: of.running().fold("id", { start: () => -1, add: following, merge: following }),
+          names: of.preceding({ rows: 2 }).fold((it) => it, {
+            start: (): unknown[] => [],
+            add: (all, it) => [...all, it.name],
+            merge: (a, b) => [...a, ...b],
+          }),
         })),
   ],
   ["tied rows", "a first key with few values", (rows) => rows.sortBy("at", "price").take(5)],

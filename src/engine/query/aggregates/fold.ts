@@ -90,7 +90,8 @@ class UserFold implements Accumulator {
   }
 
   snapshot(): unknown {
-    return this.#finished(this.#copier.copy(this.#states[0], this.#site));
+    const state = this.#states[0];
+    return this.#finished(typeof state === "number" ? state : this.#copier.copy(state, this.#site));
   }
 
   #finished(state: unknown): unknown {

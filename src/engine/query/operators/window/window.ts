@@ -6,7 +6,9 @@
 
 import type { Column } from "../../../../api/batch.ts";
 import { withoutNull } from "../../../../api/batch.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { show } from "../../../../base/wording/show.ts";
+import { maySkipRecords } from "../../../task/map/record-guard.ts";
 import { FinalSharedFailure, isCausedByRecord } from "../../../task/record-failure.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { sentProjection } from "../../physical/projections.ts";
@@ -29,19 +31,24 @@ import { WindowResults } from "./window-results.ts";
 
 type Window = OperatorOf<"window">;
 
-/** Values are checked here, where a failure can name its record and skip it. */
+/**
+ * Values are checked here, where a failure can name its record and skip it. A `fold` can only be
+ * tried on an empty state, which may refuse a valid value. So that happens only if records may be
+ * skipped.
+ */
 export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter): Sink {
   const { grouping, picked, measures, site } = window;
   const [sorting, maker] = [sortingOf(window), makerOf(window)];
   const first = sorting.picked.values.length;
-  const accumulators = accumulatorsOf(task, window);
+  const isChecked = measures.map(({ fold }) => fold === undefined || maySkipRecords(task.spec));
+  const checked = [...accumulatorsOf(task, window).entries()].filter(([at]) => isChecked[at]);
   const sends = BatchedSends.of(task, writer, { kind: "beaten", count: window.limit ?? Infinity });
   const ranges = measures.filter(({ frame }) => frame === "range" || frame === "duration");
   const firstOrder = first - window.descending.length;
   const sent = new Projector(sentProjection(task.graph, window));
   const write = (row: unknown): boolean => {
     checkWindowed(picked.record(row), site);
-    for (const [at, each] of accumulators.entries()) each.check(picked.values[first + at]!(row));
+    for (const [at, each] of checked) each.check(picked.values[first + at]!(row));
     for (const measure of ranges) positionOf(picked.values[firstOrder]!(row), measure);
     if (grouping !== undefined) {
       writeGroupKey(writer.key, grouping, picked, row);
@@ -55,7 +62,7 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
     ranges.every(
       ({ frame }) =>
         scalarKindOf(withoutNull(values[firstOrder]!)) === (frame === "range" ? "number" : "date"),
-    ) && measures.every((it, at) => isValidInput(it, values[first + at]!));
+    ) && checked.every(([at]) => isValidInput(measures[at]!, values[first + at]!));
   const sink = sendingSink(writer, picked, write, () => false);
   return {
     ...(sends?.around(sink) ?? sink),
@@ -66,11 +73,13 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
         return false;
       const keys = grouping ? keyColumns(grouping, columns.values) : [];
       if (keys === undefined) return false;
-      return sends.send(rows, {
+      const isSent = sends.send(rows, {
         group: keys.flatMap((column) => keyParts(column, rows)),
         order: orderParts(columns.values.slice(0, first), rows, window),
         value: valueParts(sent.column(asColumn(batch)), rows, writer.encoder),
       });
+      if (isSent) noteFastPath("window sends", rows.length);
+      return isSent;
     },
   };
 }

@@ -187,6 +187,27 @@ export class TextCells extends Cells {
     this.count += added;
   }
 
+  /** Adds rows of safe integers, as big-endian ones of 8 or more bytes. NaN is a null. */
+  addIntegers(values: Float64Array, rows: Int32Array, width: number): void {
+    this.reserve(rows.length, width * rows.length);
+    const [view, { levels }] = [this.#view, this];
+    let at = this.#end;
+    for (let i = 0; i < rows.length; i++) {
+      const value = values[rows[i]!]!;
+      levels[this.rows + i] = Number.isNaN(value) ? 0 : 1;
+      if (Number.isNaN(value)) continue;
+      const [high, last] = [Math.floor(value / WORD), at + LENGTH_BYTES + width - 8];
+      view.setInt32(at, width, true);
+      for (at += LENGTH_BYTES; at < last; at += 4) view.setInt32(at, high >> 31);
+      view.setInt32(last, high);
+      view.setInt32(last + 4, value | 0);
+      at = last + 8;
+    }
+    this.rows += rows.length;
+    this.count += (at - this.#end) / (LENGTH_BYTES + width);
+    this.#end = at;
+  }
+
   override clear(): void {
     super.clear();
     this.#end = 0;

@@ -4,6 +4,7 @@
  */
 
 import type { SchemaElement, Statistics } from "hyparquet";
+import { viewOf } from "../../../base/bytes/byte-views.ts";
 import { kernelOf, type Room } from "../../../kernels/page-memory.ts";
 import { decimalText } from "../values/numbers.ts";
 import { CELL_BYTES, isBinary, LENGTH_BYTES } from "./cells.ts";
@@ -74,11 +75,14 @@ function logicalBounds(
 
 /** The offsets of the least and the greatest of big-endian integers of one width. */
 function signedBounds(values: Buffer): number[] {
-  const stride = LENGTH_BYTES + values.readInt32LE();
+  const [view, stride] = [viewOf(values), LENGTH_BYTES + values.readInt32LE()];
   const compare = (a: number, b: number): number => {
-    let order = (values[a + LENGTH_BYTES]! ^ 0x80) - (values[b + LENGTH_BYTES]! ^ 0x80);
-    for (let i = LENGTH_BYTES + 1; order === 0 && i < stride; i++)
-      order = values[a + i]! - values[b + i]!;
+    let order = view.getInt32(a + LENGTH_BYTES) - view.getInt32(b + LENGTH_BYTES);
+    // The last word may overlap the one before, whose bytes are equal.
+    for (let i = LENGTH_BYTES + 4; order === 0 && i < stride; i += 4) {
+      const at = Math.min(i, stride - 4);
+      order = view.getUint32(a + at) - view.getUint32(b + at);
+    }
     return order;
   };
   let [least, greatest] = [0, 0];

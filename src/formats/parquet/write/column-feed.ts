@@ -13,12 +13,14 @@ import {
   withoutNull,
 } from "../../../api/batch.ts";
 import { ByteCopier } from "../../../base/bytes/copy-bytes.ts";
+import { noteFastPath } from "../../../base/fast-paths.ts";
 import { wordsOf } from "../../../base/longs.ts";
 import { kernelOf, type PageMemory, Room } from "../../../kernels/page-memory.ts";
 import type { DataType } from "../../../types/data-type.ts";
 import { EXACT_DIGITS } from "../../../types/decimal.ts";
 import { DAY_MS } from "../../../types/times.ts";
 import { typeName } from "../../../types/type-names.ts";
+import { leafOf } from "../parquet-types.ts";
 import type { Feeding } from "./cell-groups.ts";
 import { type ColumnCells, NumberCells, TextCells } from "./cells.ts";
 
@@ -87,9 +89,25 @@ export class ColumnFeed {
       return (
         this.#longs(cells, plain) ?? this.#numbers(cells, plain, all) ?? this.#oneByOne(source, all)
       );
-    const isText =
-      cells instanceof TextCells && plain.kind === "text" && this.#type.kind === "string";
-    return isText ? this.#texts(cells, plain, all) : this.#oneByOne(source, all);
+    if (!(cells instanceof TextCells)) return this.#oneByOne(source, all);
+    if (plain.kind === "text" && this.#type.kind === "string")
+      return this.#texts(cells, plain, all);
+    return this.#wideDecimals(cells, plain, all) ?? this.#oneByOne(source, all);
+  }
+
+  /** For a type of more than 18 digits, such as that of a sum. */
+  #wideDecimals(cells: TextCells, given: Column, all: Int32Array): Feeding | undefined {
+    const type = this.#type;
+    const source = type.kind === "decimal" ? numbersOf(given, all, type) : undefined;
+    if (type.kind !== "decimal" || source?.kind !== "number") return undefined;
+    const numbers = source.values.slice(0, all.at(-1)! + 1);
+    if (source === given && !scale(numbers, all, ...scalingOf("number", type)!)) return undefined;
+    const width = leafOf(type).type_length!;
+    noteFastPath("wide decimals", all.length);
+    return {
+      bytesOf: (rows) => width * presentAmong(numbers, rows),
+      add: (rows) => cells.addIntegers(numbers, rows, width),
+    };
   }
 
   #longs(cells: NumberCells, source: Column): Feeding | undefined {
@@ -211,6 +229,12 @@ function sumOf(sizes: Int32Array, rows: Int32Array): number {
   let sum = 0;
   for (let i = 0; i < rows.length; i++) sum += sizes[rows[i]!]!;
   return sum;
+}
+
+function presentAmong(numbers: Float64Array, rows: Int32Array): number {
+  let count = 0;
+  for (let i = 0; i < rows.length; i++) if (!Number.isNaN(numbers[rows[i]!])) count++;
+  return count;
 }
 
 const FLAG_NUMBERS = Float64Array.from(FLAGS, Number);

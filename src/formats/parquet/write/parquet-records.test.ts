@@ -5,11 +5,13 @@ import fc from "fast-check";
 import { parquetMetadata, parquetReadObjects } from "hyparquet";
 import { snappyUncompress } from "hyparquet/src/snappy.js";
 import { afterEach, expect, test, vi } from "vitest";
-import { BATCH_ROWS_MAX, type Column } from "../../../api/batch.ts";
+import { onFastPath } from "../../../../test/support/fast-paths.ts";
+import { BATCH_ROWS_MAX, type Column, columnOfDecimals } from "../../../api/batch.ts";
 import { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { FineDate } from "../../../base/fine-date.ts";
 import { PageMemory, Room } from "../../../kernels/page-memory.ts";
 import type { DataType } from "../../../types/data-type.ts";
+import { Decimal } from "../../../types/decimal.ts";
 import { type TypeName, typeNamed } from "../../../types/type-names.ts";
 import { joinParquet } from "./join-parquet.ts";
 import { parquetEncoder } from "./parquet-records.ts";
@@ -61,6 +63,10 @@ function columnOf(values: readonly unknown[], hasCodes: boolean): Column {
   }
   if (values.every((v) => typeof v === "bigint")) {
     return { kind: "bigint", values: BigInt64Array.from(values) };
+  }
+  if (are((v) => v instanceof Decimal)) {
+    const digits = Float64Array.from(values, (v) => Number((v as Decimal | undefined)?.unscaled));
+    return columnOfDecimals({ kind: "number", values: digits, mayLack: true }, 2);
   }
   const at = (row: number) => values[row] as string;
   if (!are((v) => typeof v === "string")) return { kind: "values", at };
@@ -162,6 +168,28 @@ test("batches and kernels give the bytes of records, which hold the values and t
     { numRuns: 200 },
   );
   expect(taken).toBeGreaterThan(200);
+});
+
+test("decimals of over 18 digits are written from their columns, with their bounds", () => {
+  let written = 0;
+  onFastPath("wide decimals", (rows) => (written += rows));
+  const digits = fc.oneof(fc.integer(), fc.integer({ min: 1 - 1e15, max: 1e15 - 1 }));
+  const columns = fc.array(fc.option(digits, { nil: undefined }), { minLength: 1, size: "medium" });
+  const precisions = fc.integer({ min: 19, max: 38 });
+  fc.assert(
+    fc.property(columns, precisions, fc.boolean(), (all, precision, areNumbers) => {
+      const made = (it: number) => (areNumbers ? it / 100 : new Decimal(BigInt(it), 2));
+      const values = all.map((it) => (it === undefined ? it : made(it)));
+      const type = { kind: "decimal", precision, scale: 2 } as const;
+      const file = sameInEveryWay([{ type, values }], all.length, 37);
+      const { statistics } = parquetMetadata(file).row_groups[0]!.columns[0]!.meta_data!;
+      const present = all.filter((it) => it !== undefined);
+      if (present.length === 0) return;
+      expect(Number(statistics!.min_value) * 100).toBeCloseTo(Math.min(...present), 0);
+      expect(Number(statistics!.max_value) * 100).toBeCloseTo(Math.max(...present), 0);
+    }),
+  );
+  expect(written).toBeGreaterThan(200);
 });
 
 test.each([

@@ -12,6 +12,7 @@ export type FastPath =
   | "batch dictionary"
   | "beaten rows"
   | "best values"
+  | "bounded rows"
   | "candidates"
   | "chosen owners"
   | "chosen records"
@@ -101,6 +102,7 @@ export type FastPath =
   | "listed fields"
   | "listed rows"
   | "window columns"
+  | "wide decimals"
   | "window rows"
   | "window sends"
   | "written shapes";

@@ -127,6 +127,18 @@ const QUERIES: [FastPath | FastPath[], string, (rows: Plays) => unknown][] = [
           }),
         })),
   ],
+  ["bounded rows", "ties and missing keys", (rows) => rows.sortBy("at").take(10_001)],
+  [
+    "bounded rows",
+    "descending dates, and a second key",
+    (rows) =>
+      rows.sortBy({ descending: (it) => new Date(it.id % 977) }, "price", "name").take(12_000),
+  ],
+  [
+    "bounded rows",
+    "decimals",
+    (rows) => rows.sortBy((it) => LocalDecimal.from(it.price ?? 0).round(1)).take(10_001),
+  ],
   ["tied rows", "a first key with few values", (rows) => rows.sortBy("at", "price").take(5)],
   ["tied rows", "equal keys", (rows) => rows.sortBy((it) => it.id % 2 > 0).take(30)],
   [

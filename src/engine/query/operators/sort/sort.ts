@@ -2,6 +2,7 @@
 
 import { BATCH_ROWS_MAX, type Column, rowRange } from "../../../../api/batch.ts";
 import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { TOP_RECORDS_MAX } from "../../../../base/limits.ts";
 import type { Operator, OperatorOf, Sorting } from "../../physical/operators.ts";
 import { ColumnDecoder } from "../batches/column-decoder.ts";
 import { asBatch } from "../batches/columns.ts";
@@ -10,8 +11,9 @@ import { orderedKeyParts, valueParts } from "../batches/row-parts.ts";
 import { writeSortKey } from "../encoding/keys.ts";
 import { type FlowTask, makerOf, type Sink } from "../flow-task.ts";
 import { BatchedSends } from "../shuffle/batched-sends.ts";
-import { type ChannelReducer, sendingSink } from "../shuffle/channel.ts";
+import { type ChannelReducer, sendingSink, tableBytesOf } from "../shuffle/channel.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
+import { BOUND_BYTES_PER_RECORD, KeyBound } from "./key-bound.ts";
 
 /** Appends what a row is sorted by. */
 export function writeOrders(key: ByteWriter, operator: Sorting & Operator, row: unknown): void {
@@ -46,13 +48,24 @@ export function sortSink(
     writer.encoder.write(writer.value, operator.picked.record(row), maker);
     return true;
   };
-  return sendingSink(writer, operator.picked, write, ({ values, record }, rows) =>
-    sends?.send(rows, {
-      group: [],
-      order: orderParts(values, rows, operator),
-      value: valueParts(record, rows, writer.encoder),
-    }),
-  );
+  const bound = boundOf(task, operator);
+  return sendingSink(writer, operator.picked, write, ({ values, record }, all) => {
+    if (sends === undefined) return false;
+    const send = (rows: Int32Array): boolean =>
+      sends.send(rows, {
+        group: [],
+        order: orderParts(values, rows, operator),
+        value: valueParts(record, rows, writer.encoder),
+      });
+    return bound ? bound.sendBest(values[0]!, all, send) : send(all);
+  });
+}
+
+function boundOf(task: FlowTask, { count = 0, descending }: OperatorOf<"sort">) {
+  const fits = count * BOUND_BYTES_PER_RECORD <= tableBytesOf(task);
+  return count > TOP_RECORDS_MAX && fits && descending.length > 0
+    ? new KeyBound(count, descending[0]!)
+    : undefined;
 }
 
 /** Passes on the first records of each group. */

@@ -79,6 +79,25 @@ test.each([
   expect(compiled.rows).toBeGreaterThan(0.9 * ROWS);
 });
 
+test.each([
+  "mapAsync(async (r) => (seen.add(r.id >> 2), r))",
+  "mapBatches(1, (all) => (seen.add(all[0].id >> 2), all))",
+])("a filter takes turns with a later %s", async (later) => {
+  using folder = folderFor(
+    `rows.filter((r) => r.id < ${ROWS / 2}).filter((r) => !seen.has(r.id >> 2)).${later}.count()`,
+  );
+  const { text } = await folder.run({ ...OPTIONS, inline: false });
+  expect(JSON.parse(text)).toEqual({ count: ROWS / 8 });
+});
+
+test("a branch whose mapAsync changes its record has a copy", async () => {
+  const marking = (name: string) => `rows.mapAsync(async (r) => Object.assign(r, { ${name}: 1 }))`;
+  using folder = folderFor(
+    `${marking("a")}.concat(${marking("b")}).aggregate((of) => ({ n: of.count((r) => r.a === r.b) }))`,
+  );
+  expect(JSON.parse((await folder.run({ ...OPTIONS, inline: false })).text)).toEqual({ n: 0 });
+});
+
 test("the fields that a function passes on as a rest stay columns", async () => {
   using folder = folderFor(
     `rows.map(({ file, ...rest }) => ({ ...rest, n: ++calls, file: file.length })).write({ format: "ndjson" })`,

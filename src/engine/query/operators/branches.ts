@@ -69,11 +69,14 @@ function functionsAfter(linked: Linked, { id }: Operator): object[] {
 
 /**
  * Whether the readers of an operator must get single records, since functions from there on take
- * turns. Batches go on through a filter, a map or a join that has no part in this.
+ * turns. Batches go on through a filter, a map or a join that has no part in this, unless a call
+ * follows, which begins only between two batches.
  */
 export function endsBatches(linked: Linked, operator: Operator): boolean {
   if (!mustTakeTurns(linked, operator)) return false;
   const { graph, work } = linked.task;
+  const later = new Set(functionsAfter(linked, operator));
+  if (graph.operators.some((it) => later.has(it))) return true;
   const [link, other] = linked.links.filter(([from]) => from === operator.id);
   const reader = graph.operators[link![1]]!;
   if (other || work.shuffles.includes(reader.id) || !/^(map|filter|join)$/.test(reader.kind))
@@ -170,8 +173,10 @@ function predicatesAfter(linked: Linked, { id }: Operator): Expression[] {
   return e && isMovable(e) && !isStored ? [e, ...predicatesAfter(linked, reader)] : [];
 }
 
+/** A `mapAsync` or `mapBatches` stands for its own function and all later ones, with any effects. */
 function functionsFrom(linked: Linked, reader: Operator): object[] {
   if (linked.task.work.shuffles.includes(reader.id)) return [];
+  if (reader.kind === "calls") return [reader];
   return [...functionsAt(reader), ...functionsAfter(linked, reader)];
 }
 

@@ -73,8 +73,7 @@ export class Calls implements Sink {
     this.#next = next;
     this.#rate = new CallRate(task.spec, operator.id, operator.settings.perSecond);
     const triesAlone = units.isGuarded || operator.otherwise !== undefined;
-    const mayChange = task.graph.effects.get(operator.f)?.isPure !== true;
-    this.#saver = new RecordSaver(mayChange && (operator.settings.retries > 0 || triesAlone));
+    this.#saver = new RecordSaver(operator.settings.retries > 0 || triesAlone);
     this.#journal = task.journalOf?.(String(operator.id));
   }
 

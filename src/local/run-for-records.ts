@@ -3,7 +3,7 @@
  * a temporary folder until the program has read them.
  */
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { AnyCodec } from "../api/codec/codec.ts";
@@ -15,6 +15,7 @@ import { Pacer } from "../base/pacer.ts";
 import type { LoadedJob } from "../engine/bundle/load-bundle.ts";
 import type { RunOptions } from "../engine/plan/options.ts";
 import type { AroundLoad, JobSource } from "../engine/plan/resolve-job.ts";
+import { makeWorkDirectory, removeWorkDirectory } from "../engine/plan/work-directory.ts";
 import { readStoredFields } from "../files/commit/part/stored-records.ts";
 import { run } from "./run.ts";
 
@@ -52,10 +53,11 @@ export async function runForRecords(
   expectsQuick = false,
 ): Promise<DatasetRecords<unknown>> {
   const parent = resolve(options.cwd ?? process.cwd(), options.workDirectory ?? tmpdir());
-  const folder = mkdtempSync(join(parent, "sheaf-records-"));
+  const work = makeWorkDirectory(parent);
+  const folder = join(work.path, "records");
   const remove = (): void => {
     cancelRemoval();
-    rmSync(folder, { recursive: true, force: true });
+    removeWorkDirectory(work);
   };
   const cancelRemoval = atExit(remove);
   let decode: Decode | undefined;
@@ -65,6 +67,7 @@ export async function runForRecords(
     return loaded;
   };
   try {
+    mkdirSync(folder);
     const result = await run(
       job,
       { ...options, output: folder },

@@ -318,3 +318,9 @@ test("toArray() names the options that it cannot use", async () => {
   await expect(table.toArray({ output: "out" } as never)).rejects.toThrow('no option "output"');
   await expect(table.toArray({ input: [] } as never)).rejects.toThrow('Did you mean "inputs"?');
 });
+
+test("toArray makes a work directory that does not exist, and removes it", async () => {
+  using own = new RunFolder({});
+  expect(await from([1]).toArray({ workDirectory: own.at("new/work") })).toEqual([1]);
+  expect(readdirSync(own.path)).toEqual([]);
+});

@@ -18,6 +18,7 @@ const lines = Array.from({ length: COUNT }, (_, id) => {
 writeFileSync(path, `\n${lines.join("")}`);
 type Event = { id: number; text: string; at?: { x: number } };
 const events = from(ndjson<Event>(), { path });
+const late = from(ndjson({ columns: { id: "int" } }), { path }).filter(({ id }) => id > 9000);
 const kinds = from([0, 1, 2].map((id) => ({ id, name: `kind ${id}` })));
 
 type Writable = { write(how: { format: "parquet" | "csv" }): Output };
@@ -66,6 +67,12 @@ test.each<[string, Writable, string[]]>([
   [
     "fields in another order than the sample's",
     events.map(({ id }) => (id > 14_000 ? { id, b: 1, a: 1 } : id > 9000 ? { id, a: 1 } : { id })),
+    NONE,
+  ],
+  ["planned fields after a late start", late.map(({ id }) => ({ n: id / 2, id })), HOLDS],
+  [
+    "inner fields after a late start",
+    late.map(({ id }) => ({ at: id < 12_000 ? { b: 1, a: 1 } : { a: 1, b: 1 } })),
     NONE,
   ],
   ["few records", events.filter(({ id }) => id % 100 === 7), NONE],

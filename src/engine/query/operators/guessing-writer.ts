@@ -10,7 +10,7 @@ import { KIB } from "../../../base/limits.ts";
 import { removeQuietly } from "../../../files/commit/folders.ts";
 import type { Destination } from "../../../formats/records/destination.ts";
 import { ExpectedShapes } from "../../../formats/records/expected-shapes.ts";
-import { Shapes } from "../../../formats/records/shapes.ts";
+import { Shapes, type Summary } from "../../../formats/records/shapes.ts";
 import type { Sampling } from "../../task/sample-attempt.ts";
 import type { OpenFile, TaskFiles } from "../../task/task-files.ts";
 import type { Operator, OperatorOf } from "../physical/operators.ts";
@@ -61,15 +61,22 @@ export class ColumnSample {
 
   /** None if it is better not to guess. */
   boundaries(): Uint8Array[] {
-    const summary = this.#shapes.summary();
+    const summary = this.#shapes.summary() as Summary;
     const bytes = Buffer.from(JSON.stringify(summary));
-    // Fields are in the order of their first records, which only the first window shows.
-    const isTelling =
-      this.#passed > PASSED_SHARE_MIN * this.#read && this.#shapes.fieldCount === this.#firstFields;
+    const isTelling = this.#passed > PASSED_SHARE_MIN * this.#read && this.#showsOrder(summary);
     const isFit = bytes.length <= SUMMARY_BYTES_MAX;
     return isTelling && isFit && new ExpectedShapes(this.#destination, [summary]).holds
       ? [bytes]
       : [];
+  }
+
+  /** Unplanned fields are in the order of their first records, which only the first window shows. */
+  #showsOrder({ fields }: Summary): boolean {
+    const [{ schema }, { fieldCount }] = [this.#destination, this.#shapes];
+    const isClosed = schema.kind === "struct" && !schema.isOpen && !schema.isPartial;
+    const planned = isClosed ? schema.fields.map(({ name }) => name) : [];
+    const plannedCount = fields.filter(([name]) => planned.includes(name)).length;
+    return fieldCount === this.#firstFields || fieldCount === plannedCount;
   }
 }
 

@@ -235,7 +235,8 @@ function negation(e: Expression, isBoolean: IsBoolean): Expression {
  */
 export function isMovable(e: Expression, inputType?: ValueType): boolean {
   if (has(e, "opaque", "count", "throw", "scope") || mayNotEnd(e)) return false;
-  return inputType === undefined || !infer(e, inputType).hasHiddenCode;
+  const inference = inputType && infer(e, inputType);
+  return !inference?.hasHiddenCode && !inference?.assumesArray;
 }
 
 /** Whether it cannot change its record. */

@@ -71,6 +71,8 @@ export class Inference {
   readonly causes: Map<Expression, "receiver" | "other"> = new Map();
   /** Whether it may run a getter, a method or an iterator that it does not show. */
   hasHiddenCode = false;
+  /** Whether it destructures data as an array. So it fails for a string, unlike its function. */
+  assumesArray = false;
   readonly #input: ValueType;
   readonly #scope: ValueType;
   readonly #escaped = new Set<Expression>();
@@ -180,7 +182,8 @@ export class Inference {
 
   /** The items of another iterable than an array are not its fields. */
   #iterates({ args }: ExpressionOf<"check">, type: ValueType): void {
-    this.hasHiddenCode = true;
+    if (formOf(type) === "data") this.assumesArray = true;
+    else this.hasHiddenCode = true;
     this.#require(false);
     if (!isPlain(type)) this.#hidden(args);
   }

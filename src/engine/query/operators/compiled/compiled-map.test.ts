@@ -2,7 +2,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { onFastPath } from "../../../../../test/support/fast-paths.ts";
 import { lifted } from "../../../../../test/support/lifted.ts";
 import { seededNumbers } from "../../../../../test/support/random-source.ts";
-import { rowRange, valueAt } from "../../../../api/batch.ts";
+import { rowRange, valueAt, withRows } from "../../../../api/batch.ts";
 import { ProgressCells } from "../../../task/progress.ts";
 import { asBatch, asColumn } from "../batches/columns.ts";
 import { ResultDictionary } from "../batches/result-dictionary.ts";
@@ -43,6 +43,25 @@ test.each([
   const usual = [1, 2].map((floor) => ({ floor, code: 7, address: { city: "Bern" } }));
   const odd = usual.map((it) => ({ ...it, code: "7" }));
   await expectResults("", source, usual, [...odd, { ...odd[0], address: undefined }], usual);
+});
+
+test.each([
+  "(r) => { const [low, high] = RANGES[r.kind].normal; return { low, span: high - r.n }; }",
+  "(r) => { const [low, high] = r.mixed[r.kind]; return { low, span: high - r.n }; }",
+  "(r) => { const [low, ...others] = r.own; return { low, others: others.length }; }",
+  "(r) => r.keys.map((key) => { const [low] = RANGES[key].normal; return low; }).join()",
+])("data that is destructured must be an array, or the function gets it: %s", async (source) => {
+  const ranges = "{ a: { normal: [1, 2] }, b: { normal: [3], unit: 'g' }, c: { normal: '😀!' } }";
+  const { functions, e } = await lifted(`var RANGES = ${ranges};`, source);
+  const records = ["a", "b", "c"].map((kind, n) => {
+    const own = [[1, 2], [3], "😀!"][n];
+    return { kind, n, own, keys: [kind, "a"], mixed: n ? { [kind]: own } : { a: own, b: 0 } };
+  });
+  const [batch, map] = [batchOf(records), compiledMap(e, host, { mayCopy: true })];
+  const result = map(withRows(batch, rowRange(0, 2)), 0)!;
+  const found = Array.from(result.rows, (row) => valueAt(asColumn(result), row));
+  expect(found).toStrictEqual(records.slice(0, 2).map((it) => functions[0]!(it, {})));
+  expect(map(withRows(batch, rowRange(2, 3)), 0)).toBeUndefined();
 });
 
 test.each([

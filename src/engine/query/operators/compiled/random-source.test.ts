@@ -137,7 +137,7 @@ function check(f: UserFunction, e: Expression, records: Column, other: Column): 
   };
   const { type } = new Layout(asBatch(records, ROWS)).planIn([], (root) => root);
   const inference = infer(e, type);
-  const isExact = !has(e, "opaque") && !inference.hasHiddenCode;
+  const isExact = !has(e, "opaque") && !inference.hasHiddenCode && !inference.assumesArray;
   const [uses, isUnchanged] = [fieldUsesOf(e), isReadOnly(e, type)];
   const copy: Expression = { kind: "object", parts: [{ value: INPUT }] };
   const twins: UserFunction[] = isExact
@@ -174,6 +174,7 @@ function check(f: UserFunction, e: Expression, records: Column, other: Column): 
   const yielded = speculative && yieldedBy(speculative);
   if (yielded) checkFlatMap(f, yielded, records, good);
   else if (speculative) checkSpeculation(f, speculative, records, good);
+  if (inference.assumesArray && !has(e, "opaque")) checkSpeculation(f, e, records, good);
   if (!isExact) return;
   const progress = new ProgressCells();
   for (const rows of good.length < ROWS.length ? [good, ROWS] : [ROWS]) {

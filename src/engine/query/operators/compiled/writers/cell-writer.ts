@@ -16,7 +16,13 @@ import type { Snapshot } from "../../../expressions/front-end/snapshot.ts";
 import { timeAt } from "../../../expressions/quick/parsers.ts";
 import { SELECTS } from "../../../expressions/standard.ts";
 import type { Inference } from "../../../expressions/typing.ts";
-import { ANY, isPrimitive, mayBeNull, type ValueType } from "../../../expressions/value-type.ts";
+import {
+  ANY,
+  formOf,
+  isPrimitive,
+  mayBeNull,
+  type ValueType,
+} from "../../../expressions/value-type.ts";
 import { childrenOf } from "../../../expressions/walk.ts";
 import { knownFieldsOf, someOf } from "../../batches/columns.ts";
 import { indexAt, isOfRow, ownerOf, type Slot, slotOf } from "../layout.ts";
@@ -55,6 +61,11 @@ export class CellWriter extends CodeWriter {
 
   protected slot(e: Expression): Slot | undefined {
     return slotOf(this.bound.input, e);
+  }
+
+  /** Whether it is a column that tells if its values are arrays. */
+  protected hasKnownForm(e: Expression): boolean {
+    return this.slot(e) !== undefined && formOf(this.type(e)) !== "data";
   }
 
   protected type(e: Expression): ValueType {

@@ -124,7 +124,7 @@ export class ColumnWriter extends DecimalWriter {
     const dependency = this.dependencies.get(e);
     if (dependency && (isPrimitive(this.type(e)) || isLookup(e)))
       return this.#byMemo(e, this.type(e), dependency);
-    if (e.kind === "check" && this.slot(e.args[0]!)) return this.require(e.args[0]!);
+    if (e.kind === "check" && this.hasKnownForm(e.args[0]!)) return this.require(e.args[0]!);
     if (e.kind === "count") return this.#count(e);
     const rounded = roundedBy(e);
     if (rounded)

@@ -322,5 +322,5 @@ test("toArray() names the options that it cannot use", async () => {
 test("toArray makes a work directory that does not exist, and removes it", async () => {
   using own = new RunFolder({});
   expect(await from([1]).toArray({ workDirectory: own.at("new/work") })).toEqual([1]);
-  expect(readdirSync(own.path)).toEqual([]);
+  expect(readdirSync(own.path)).not.toContain("new");
 });

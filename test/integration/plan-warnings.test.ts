@@ -5,18 +5,20 @@ import { RunFolder } from "./support/run-folder.ts";
 
 const folder = new RunFolder({
   "in/a.csv": "kind,n,year,zip\na,9,2024,9\na,10,2023,010\nb,,2025,8\n",
+  "b.ndjson": '{"at":"2025-03-10","ms":1,"n":"7","payer":{"name":"a"},"errors":0}\n{"at":null}\n',
 });
 afterAll(() => folder[Symbol.dispose]());
 
 let jobs = 0;
 
-async function warningsOf(options: string, calls: string): Promise<string> {
+const warningsOf = (options: string, calls: string) =>
+  warningsAbout(`from(csv(${options}))${calls}`, "in");
+const warningsOfJson = (calls: string) => warningsAbout(`from(ndjson())${calls}`, "b.ndjson");
+
+async function warningsAbout(dataset: string, input: string): Promise<string> {
   const job = `job-${jobs++}.js`;
-  folder.write(
-    job,
-    `import { csv, from } from "sheaf"; export default from(csv(${options}))${calls};`,
-  );
-  const { events } = await folder.run({ job, inline: true });
+  folder.write(job, `import { csv, from, ndjson } from "sheaf"; export default ${dataset};`);
+  const { events } = await folder.run({ job, inline: true, inputs: [folder.at(input)] });
   return events.flatMap((it) => (it.type === "warning" ? it.message : [])).join("\n");
 }
 
@@ -64,4 +66,31 @@ test("a strict comparison with null gets a warning, unless undefined is tested t
   const defined = ".filter((r) => r.n !== undefined)";
   for (const calls of [defined + strict, strict + defined])
     expect(await warningsOf(options, calls)).toBe("");
+});
+
+test.each([
+  [
+    '.filter((r) => r.payor === "a")',
+    "no field 'payor', so it is undefined. Did you mean 'payer'?",
+  ],
+  [
+    ".map((r) => [r.payer?.nmae])",
+    "no field 'payer.nmae', so it is undefined. Did you mean 'name'?",
+  ],
+  [
+    '.filter((r) => r.at > new Date("2025-01-01"))',
+    "'at' is text such as '2025-03-10', which is NaN",
+  ],
+  [".map((r) => ({ end: r.at })).map((r) => r.end - 5)", "'at' is text such as '2025-03-10'"],
+])("JSON that contradicts %s gets a warning", async (calls, warning) => {
+  expect(await warningsOfJson(calls)).toContain(warning);
+});
+
+test.each([
+  ".map((r) => [r.rare, r.payer?.name.length, r.payor ?? 0])",
+  ".map((r) => [r.error, r.errors])",
+  '.filter((r) => r.ms > new Date(0) && r.n * 2 > 5 && r.at > "2025" && new Date(r.at) > 0)',
+  '.filter((r) => typeof r.at === "number" && r.at > 5)',
+])("rare fields, numbers and converted texts of JSON get none in %s", async (calls) => {
+  expect(await warningsOfJson(calls)).toBe("");
 });

@@ -107,6 +107,7 @@ async function warningsOf(
   const hasOrder = nodes.some((it) => orderKeysOf(it).length > 0);
   const mayMisread = operators.some((it) => {
     const table = it.kind === "source" ? tables.get(sources[it.source]!.site) : undefined;
+    if (table?.source.format.guarantee === "data") return all.length > 0;
     const [others, use] = [table && otherFieldsOf(table.source.format), used[it.id]!];
     if (others === undefined || table?.schema.kind !== "struct") return false;
     const names = new Set(table.schema.fields.map(({ name }) => name));

@@ -65,6 +65,17 @@ export async function tableStatistics(
   return { ...guess, rows, sample };
 }
 
+/** Up to so many records from the start of a table. Bad input is left to the tasks to report. */
+export async function firstRecordsOf(
+  format: Format,
+  listed: readonly InputFile[],
+  count: number,
+): Promise<unknown[]> {
+  const files = listed.filter(({ sizeBytes, isUnsized }) => sizeBytes > 0 && !isUnsized);
+  if (files.length === 0) return [];
+  return (await sampleOf(format, files, SAMPLE_BYTES, TEXT_PLACE_BYTES, count)).sample;
+}
+
 async function fromMetadata(
   format: Format,
   files: readonly InputFile[],

@@ -8,6 +8,7 @@ import { otherFieldsOf } from "../../../api/scan.ts";
 import { show } from "../../../base/wording/show.ts";
 import { effectsOf } from "../../query/expressions/effects.ts";
 import type { Expression } from "../../query/expressions/expression.ts";
+import type { Path } from "../../query/expressions/uses.ts";
 import { has, nodesOf, pathOf } from "../../query/expressions/walk.ts";
 import { inputsOf, orderKeysOf, type PlanNode, pickersOf } from "../../query/logical/plan.ts";
 import type { Properties } from "../../query/logical/properties.ts";
@@ -86,13 +87,13 @@ function namesOf({ schema }: Table): string[] | undefined {
 }
 
 /** A task itself warns of a field that is given by its name. */
-function functionsAt(node: PlanNode, port: number, properties: Properties): Expression[] {
+export function functionsAt(node: PlanNode, port: number, properties: Properties): Expression[] {
   const pickers = pickersOf(node, port);
   return properties.evaluatedBy(node, port).filter((_, at) => typeof pickers[at] === "function");
 }
 
 /** The fields that it reads without a default. Opaque code may have added them. */
-function requiredFields(root: Expression): Expression[] {
+export function requiredFields(root: Expression): Expression[] {
   if (has(root, "opaque") && effectsOf(root).changes) return [];
   const optional = new Set([...coveredBy(root), ...nodesOf(root).flatMap(optionalPaths)]);
   return nodesOf(root).filter((e) => pathOf(e)?.length && !optional.has(String(pathOf(e))));
@@ -110,25 +111,29 @@ function optionalPaths(e: Expression): string[] {
   return guarded.map((it) => String(pathOf(it))).filter((path) => path === paths[0]);
 }
 
+/** The scan whose records have a value of this node's, and its path there. */
+export function scannedPath(
+  node: PlanNode,
+  value: Expression,
+  properties: Properties,
+): [scan: Extract<PlanNode, { kind: "files" }>, path: Path] | undefined {
+  const path = pathOf(value);
+  if (!path?.length) return undefined;
+  if (node.kind === "files") return node.withKeys ? undefined : [node, path];
+  const mayFollow = inputsOf(node).length > 0 && properties.isReadOnly(node);
+  const [route, other] = mayFollow ? routesOf(node, value, properties) : [];
+  return route && !other ? scannedPath(route.input, route.expression, properties) : undefined;
+}
+
 function undeclaredColumn(
   node: PlanNode,
   value: Expression,
   properties: Properties,
 ): [scan: Site, name: string] | undefined {
-  const [name, inner] = pathOf(value) ?? [];
-  if (node.kind !== "files") {
-    const mayFollow =
-      name !== undefined && inputsOf(node).length > 0 && properties.isReadOnly(node);
-    const [route, other] = mayFollow ? routesOf(node, value, properties) : [];
-    return route && !other
-      ? undeclaredColumn(route.input, route.expression, properties)
-      : undefined;
-  }
-  const { guarantee } = node.format;
-  if (typeof guarantee !== "object" || !guarantee.others || node.withKeys) return undefined;
-  return name !== undefined && !inner && !(name in guarantee.columns)
-    ? [node.site, name]
-    : undefined;
+  const [scan, [name, inner] = []] = scannedPath(node, value, properties) ?? [];
+  const guarantee = scan?.format.guarantee;
+  if (typeof guarantee !== "object" || !guarantee.others) return undefined;
+  return !inner && !(name! in guarantee.columns) ? [scan!.site, name!] : undefined;
 }
 
 /** If all are numbers or empty: two whose order as texts is not theirs. */

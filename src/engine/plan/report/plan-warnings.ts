@@ -9,6 +9,7 @@ import { Properties } from "../../query/logical/properties.ts";
 import { recordTypeOf } from "../../query/physical/schema/record-type.ts";
 import type { Table } from "../dataset/optimize-plan.ts";
 import { columnWarnings } from "./column-warnings.ts";
+import { jsonWarnings } from "./json-warnings.ts";
 import { nullWarnings } from "./null-warnings.ts";
 
 export async function planWarnings(
@@ -20,7 +21,11 @@ export async function planWarnings(
     const { schema } = tables.get(site)!;
     return withoutNulls(recordTypeOf(format, schema), schema);
   });
-  return [...nullWarnings(nodes, properties), ...(await columnWarnings(nodes, properties, tables))];
+  return [
+    ...nullWarnings(nodes, properties),
+    ...(await columnWarnings(nodes, properties, tables)),
+    ...(await jsonWarnings(nodes, properties, tables)),
+  ];
 }
 
 /** Only a column of JSON has nulls. In one of CSV that is not declared, an empty cell is "". */

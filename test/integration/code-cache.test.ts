@@ -25,6 +25,12 @@ test("it gets the functions of a new kind of job, and stays as it is for a known
   const joined = ["a.csv", 'rows.join(rows.take(1), "id", "id").count()'] as const;
   const forJoin = await savedAfter(...joined);
   expect(forJoin.size).toBeGreaterThan(forBoth.size);
+  const twice =
+    'rows.join(rows.take(1), "id", "id").join(rows.take(2), ([it]) => it.id, "id").count()';
+  const forTwo = await savedAfter("a.csv", twice);
+  expect(await savedAfter("a.csv", twice.replace("rows.take(2)", "rows.take(2).take(1)"))).toEqual(
+    forTwo,
+  );
 });
 
 test("a file that was saved under other flags of V8 is taken", () => {

@@ -26,6 +26,7 @@ interface LoadedScript {
   readonly script: Script;
   /** The uses whose functions that file has. Undefined if there is no file. */
   uses: readonly number[] | undefined;
+  isRenewed?: boolean;
 }
 
 /** With the file's checksum, V8's data begins at a multiple of 8, where V8 need not copy it. */
@@ -84,7 +85,8 @@ export async function withCodeCache<T>(run: () => Promise<T>): Promise<T> {
 
 /**
  * Says which parts of Sheaf this thread will use, such as its formats. A cache file has only the
- * functions that had run when it was saved, so it is saved again after each new use.
+ * functions that had run when it was saved, so it is saved again after each new use. That takes as
+ * long as a small run, so uses must be kinds that many programs share.
  */
 export function noteUseOfCode(parts: string): void {
   if (cache !== undefined && uses.size < USES_MAX) uses.add(crc32(parts));
@@ -94,7 +96,11 @@ export function noteUseOfCode(parts: string): void {
 export function saveCodeCache(): void {
   for (const each of scripts) {
     const { name, script, uses: seen } = each;
-    if (seen !== undefined && [...uses].every((use) => seen.includes(use))) continue;
+    if (seen !== undefined && [...uses].every((use) => seen.includes(use))) {
+      if (!each.isRenewed) cache?.renew(name);
+      each.isRenewed = true;
+      continue;
+    }
     each.uses = [...new Set([...uses, ...(seen ?? [])])].slice(0, USES_MAX);
     const header = new Uint32Array(USES_MAX);
     header.set(each.uses);

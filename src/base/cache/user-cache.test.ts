@@ -69,6 +69,17 @@ test("above its limit, the cache removes its oldest files, and no files of other
   expect(readdirSync(folder).sort()).toEqual(["new.sheaf-cache", "notes.txt"]);
 });
 
+test("a file that was renewed outlasts a later one", () => {
+  const large = () => Buffer.alloc(CACHE_BYTES_MAX * 0.4);
+  for (const [at, name] of ["first", "second"].entries()) {
+    cache.write(name, large);
+    utimesSync(join(folder, `${name}.sheaf-cache`), at + 1, at + 1);
+  }
+  cache.renew("first");
+  cache.write("third", large);
+  expect(readdirSync(folder).sort()).toEqual(["first.sheaf-cache", "third.sheaf-cache"]);
+});
+
 test("SHEAF_CACHE names a folder, or turns the cache off", () => {
   userCache({ SHEAF_CACHE: folder })!.write("code", () => Buffer.from("here"));
   expect(cache.read("code")?.toString()).toBe("here");

@@ -8,7 +8,7 @@
  * code that will run, so a folder that another user can write is not used.
  */
 
-import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, statSync, utimesSync } from "node:fs";
 import { isAbsolute, join, sep } from "node:path";
 import { crc32 } from "node:zlib";
 import { makeFolders } from "../paths/make-folders.ts";
@@ -59,6 +59,16 @@ export class UserCache {
       if (Math.random() * CHECKED_BYTES < file.length + FILE_BYTES_MIN) this.#removeOldest();
     } catch {
       // The disk is full or read-only, or another process has removed a file meanwhile.
+    }
+  }
+
+  /** Makes a file the newest, so that the files of single jobs are removed before it. */
+  renew(name: string): void {
+    try {
+      const now = new Date();
+      utimesSync(this.#pathOf(name), now, now);
+    } catch {
+      // As in `write`.
     }
   }
 

@@ -180,7 +180,7 @@ async function withFiles({ code, shipment, cwd }: JobBundle): Promise<string> {
 }
 
 function withRuntime(code: string, runtime: RuntimeModules): string {
-  noteUseOfCode(String(code.match(RUNTIME_IMPORTS)));
+  for (const name of String(code.match(RUNTIME_IMPORTS)).match(/\w+/g) ?? []) noteUseOfCode(name);
   return code.replace(
     /^((?:.* from|import) )"sheaf-runtime:(index|testing)"/gm,
     (_, before: string, name: keyof RuntimeModules) => before + JSON.stringify(runtime[name]),

@@ -36,8 +36,11 @@ export async function prepareAhead(
 }
 
 /** Keeps the thread's compiled code, once it has called most of the functions that the job needs. */
-export function saveCodeAfter(spec: AnyTaskSpec, { shape = "", isIntermediate }: StepCode): void {
-  noteUseOfCode(`${spec.kind} ${shape}`);
+export function saveCodeAfter(
+  spec: AnyTaskSpec,
+  { features = [], isIntermediate }: StepCode,
+): void {
+  for (const it of [spec.kind, ...features]) noteUseOfCode(it);
   if (!isIntermediate && (spec.kind === "reduce" || spec.partitions === 0)) saveCodeCache();
 }
 

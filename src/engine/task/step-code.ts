@@ -60,8 +60,8 @@ export interface StepCode {
   readonly hasLargeSides?: boolean;
   /** The format that reads a split of the step, to find a record again. */
   formatOf(split: Split): InputFormat<unknown, unknown>;
-  /** Steps with the same shape call mostly the same functions of Sheaf. */
-  readonly shape?: string;
+  /** Steps with the same features call mostly the same functions of Sheaf. */
+  readonly features?: readonly string[];
   /** Set if it only stores records for later steps. */
   readonly isIntermediate?: boolean;
   /** Set if the step has codecs, with which its keys and values can be shown. */

@@ -14,6 +14,7 @@ import { has } from "../../query/expressions/walk.ts";
 import { tellingPathParts } from "../../query/operators/draw.ts";
 import { flowCode, hashOf } from "../../query/operators/flow-code.ts";
 import { plannedArrays } from "../../query/operators/planned-arrays.ts";
+import { featuresOf } from "../../query/operators/step-facts.ts";
 import type { Work, WorkLink } from "../../query/operators/work.ts";
 import { exchangedBy } from "../../query/operators/work.ts";
 import type { WholeGraph } from "../../query/physical/add-writers.ts";
@@ -108,7 +109,7 @@ export class GraphRun {
     this.#inputs = inputs;
     this.#steps = (inherited?.steps ?? 0) + [...expectedSteps({ graph, inputs }, inherited)].length;
     this.#onPlan(graph, this.#revision);
-    noteUseOfCode(String(hashOf(graph)));
+    for (const it of graph.operators.flatMap((each) => featuresOf(graph, each))) noteUseOfCode(it);
     const weights = inputs.map(({ weightBytes }) => weightBytes);
     return planGraph<Stored>(graph, weights, undefined, inherited);
   }

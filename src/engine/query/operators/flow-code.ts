@@ -20,7 +20,7 @@ import { projectionsHash } from "../physical/projections.ts";
 import { rewrite } from "../physical/schema/rewrite.ts";
 import type { FlowTask, FlowWatcher } from "./flow-task.ts";
 import { adoptArrays } from "./planned-arrays.ts";
-import { formatOf, hasLargeSides, isSamplePure } from "./step-facts.ts";
+import { formatOf, hasLargeSides, isSamplePure, stepFeaturesOf } from "./step-facts.ts";
 import type { Work } from "./work.ts";
 import { exchangedBy, parseWork } from "./work.ts";
 
@@ -151,7 +151,7 @@ export function flowCode(
       const { runFlowSample } = await import("./flow-sample.ts");
       return await runFlowSample(taskOf(spec, host, new Set()), spec);
     },
-    shape: `${work.graph} ${work.outputs.map(({ id }) => id)}`,
+    features: stepFeaturesOf(graph, work),
     isIntermediate: work.outputs.every(({ id }) => graph.operators[id]!.kind !== "write"),
     hasLargeSides: hasLargeSides(work),
     isSamplePure: () => isSamplePure(graph, work),

@@ -51,3 +51,23 @@ export function hasLargeSides({ sides }: Work): boolean {
   const runs = sides.flatMap((side) => side.runs);
   return runs.reduce((sum, run) => sum + run.records, 0) >= LARGE_SIDES_RECORDS_MIN;
 }
+
+/** The kinds of work that an operator does. Operators of one kind call mostly the same functions. */
+export function featuresOf({ sources }: WholeGraph, operator: Operator): string[] {
+  if (operator.kind === "source") return [sources[operator.source]!.format.name];
+  if (operator.kind === "join") return [operator.how];
+  const measures = "measures" in operator ? operator.measures : [];
+  return [operator.kind, ...measures.map(({ kind }) => `${operator.kind} ${kind}`)];
+}
+
+/** Those of a step. A join that is shuffled has other code than one that is not. */
+export function stepFeaturesOf(graph: WholeGraph, work: Work): string[] {
+  const { inputs, reduced, shuffles, destinations } = work;
+  const links = [...inputs.flatMap((it) => it.links), ...reduced];
+  const ids = new Set([...inputs.map(({ root }) => root), ...links.map(([, to]) => to)]);
+  return [...ids].flatMap((id) => {
+    const operator = graph.operators[id]!;
+    if (operator.kind === "write") return `write ${destinations[operator.output]!.format}`;
+    return featuresOf(graph, operator).map((it) => (shuffles.includes(id) ? `shuffled ${it}` : it));
+  });
+}

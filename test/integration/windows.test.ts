@@ -40,7 +40,7 @@ async function expectModel<T extends Row>(rows: Row[], query: (rows: Dataset<Row
     expect(
       await query(input)
         .sortBy(({ id }) => id)
-        .toArray({ partitions: 2 }),
+        .toArray({ partitions: 2, inline: true }),
     ).toEqual(output);
 }
 
@@ -96,6 +96,9 @@ test.each([1, 3, 40])("groups of about %i rows are computed as columns", async (
   const over = (of: FrameMeasures<Row>) => ({
     ...{ rows: of.count(), count: of.count((row) => row.v! > 0), sum: of.sum("v") },
     ...{ average: of.average(({ v }) => v ?? null), money: of.sum(money), mean: of.average(money) },
+    ...{ first: of.first(({ v }) => v ?? null), last: of.last(({ v }) => v?.toFixed(1)) },
+    ...{ least: of.min(({ v }) => (v === undefined ? null : 0 * v)), most: of.max("v") },
+    ...{ latest: of.max(({ t, v }) => (v === undefined ? v : new Date(t!))), paid: of.last(money) },
   });
   for (const frame of range(5)) {
     taken = 0;
@@ -114,7 +117,7 @@ test.each([1, 3, 40])("groups of about %i rows are computed as columns", async (
           };
         }),
     );
-    expect(taken).toBeGreaterThan(2 * 7 * all.length);
+    expect(taken).toBeGreaterThan(2 * 13 * all.length);
   }
 });
 

@@ -46,6 +46,9 @@ const DEPTH_MAX = 2;
 /** Such lists are pairs and rows of `Picked`. Longer ones, and those in a field, are data. */
 const LIST_LENGTH_MAX = 16;
 
+/** For lists that are known to be rows. A greater length takes more than one byte. */
+export const ROW_LENGTH_MAX: number = SHAPES - SMALL_NUMBERS - 1;
+
 /** The room for one column, in the three forms that it may have. */
 interface Room {
   readonly numbers: Float64Array;
@@ -85,7 +88,7 @@ export class ColumnDecoder {
   }
 
   /** The column of the next value of each record. It is valid for as long as the bytes are. */
-  read(decoder: Decoders, mayBeList = true): Column {
+  read(decoder: Decoders, mayBeList = true, lengthMax: number = LIST_LENGTH_MAX): Column {
     const { bytes } = this.#reader;
     const { cursors } = this;
     let first = 0;
@@ -104,7 +107,7 @@ export class ColumnDecoder {
       if (records) return records;
     } else if (tag === TAG.array) {
       const length = second - SMALL_NUMBERS;
-      if (mayBeList && length > 0 && length <= LIST_LENGTH_MAX && this.#skipSame(tag, second))
+      if (mayBeList && length > 0 && length <= lengthMax && this.#skipSame(tag, second))
         return columnOf(listOf(Array.from({ length }, () => this.read(decoder))));
       column = this.#lists(decoder);
     } else if (tag === TAG.shortText || tag === TAG.text) column = this.#texts();

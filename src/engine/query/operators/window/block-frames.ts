@@ -1,6 +1,7 @@
 /**
- * The batch form of ranks, counts, sums and averages, for the groups that lie whole within a block.
- * One loop finds the frame of each row, and another its result. `frames.ts` defines the results.
+ * The batch form of ranks, counts, sums, averages and chosen values, for the groups that lie whole
+ * within a block. One loop finds the frame of each row, and another its result. `frames.ts` defines
+ * the results.
  */
 
 import { ADDEND_MAX } from "../../../../api/aggregates/exact-sum.ts";
@@ -13,6 +14,7 @@ import type { OperatorOf } from "../../physical/operators.ts";
 import { truthsOf } from "../aggregate/input-values.ts";
 import { nearestOf } from "../batches/columns.ts";
 import { BLOCK_ROWS_MAX, MARK } from "../shuffle/encoded-rows.ts";
+import { chosenValues } from "./block-choices.ts";
 import type { RowBlock } from "./row-block.ts";
 
 /** The frame of a row is [low, high). Neither end moves back from row to row. */
@@ -33,7 +35,8 @@ export function blockResults(
   const [first, end] = [rows[0]!, rows.at(-1)! + 1];
   if (frame === "rank" || frame === "denseRank")
     return { kind: "number", values: ranksOf(marks, first, end, frame !== "rank"), mayLack: false };
-  if (!/^(count|sum|average)$/.test(measure.kind)) return undefined;
+  const isShifted = frame === "lag" || frame === "lead";
+  if (isShifted || !/^(count|sum|average|first|last|min|max)$/.test(measure.kind)) return undefined;
   findGroups(marks, first, end, frame === "peers" ? MARK.other : MARK.first);
   if (frame === "running" || frame === "rows")
     endAtRows(first, end, frame === "rows" ? Math.min(distance, end) : end);
@@ -42,7 +45,9 @@ export function blockResults(
     if (key.kind !== "number" && key.kind !== "date") return undefined;
     if (!narrowToRanges(key.values, first, end, distance)) return undefined;
   }
-  return totalsOf(measure, accumulator, input, rows);
+  if (/^(count|sum|average)$/.test(measure.kind))
+    return totalsOf(measure, accumulator, input, rows);
+  return chosenValues(measure, input, { lows, highs, first, end });
 }
 
 function ranksOf(marks: Uint8Array, first: number, end: number, isDense: boolean): Float64Array {

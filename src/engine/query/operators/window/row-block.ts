@@ -2,7 +2,7 @@
 
 import { type Column, NO_COLUMN, rowRange, valueAt } from "../../../../api/batch.ts";
 import type { Getter, Picked } from "../../physical/operators.ts";
-import { ColumnDecoder } from "../batches/column-decoder.ts";
+import { ColumnDecoder, ROW_LENGTH_MAX } from "../batches/column-decoder.ts";
 import { asBatch, pickedColumns, withNested } from "../batches/columns.ts";
 import type { RecordDecoder } from "../encoding/record-decoder.ts";
 import { BLOCK_ROWS_MAX, decodersOf, EncodedRows } from "../shuffle/encoded-rows.ts";
@@ -43,6 +43,7 @@ export class RowBlock extends EncodedRows {
     this.findRows();
     this.#decoder.begin(this.encoded.bytes, rowRange(0, this.count));
     this.#decoder.cursors.set(this.values.subarray(0, this.count));
-    return this.#decoder.read(decodersOf(this.tasks.subarray(0, this.count), decoders));
+    const tasks = this.tasks.subarray(0, this.count);
+    return this.#decoder.read(decodersOf(tasks, decoders), true, ROW_LENGTH_MAX);
   }
 }

@@ -16,6 +16,8 @@ import { expect, expectTypeOf, test } from "vitest";
 import { onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
+/** After a slow run, the next one would be in a thread, whose fast paths this one does not see. */
+const IN_THIS_THREAD = { partitions: 2, inline: true };
 const columns = { id: "int", k: "int?", t: "int?", v: "number?" } as const;
 type Row = { id: number; k: number | undefined; t: number | undefined; v: number | undefined };
 const maybe = (values: fc.Arbitrary<number>) => fc.option(values, { nil: undefined, freq: 12 });
@@ -40,7 +42,7 @@ async function expectModel<T extends Row>(rows: Row[], query: (rows: Dataset<Row
     expect(
       await query(input)
         .sortBy(({ id }) => id)
-        .toArray({ partitions: 2, inline: true }),
+        .toArray(IN_THIS_THREAD),
     ).toEqual(output);
 }
 

@@ -3,7 +3,7 @@
  * a temporary folder until the program has read them.
  */
 
-import { mkdirSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { AnyCodec } from "../api/codec/codec.ts";
@@ -12,10 +12,11 @@ import { atExit } from "../base/at-exit.ts";
 import { ByteReader } from "../base/bytes/bytes.ts";
 import { type SheafError, usage } from "../base/error.ts";
 import { Pacer } from "../base/pacer.ts";
+import { makeFolders } from "../base/paths/make-folders.ts";
 import type { LoadedJob } from "../engine/bundle/load-bundle.ts";
 import type { RunOptions } from "../engine/plan/options.ts";
 import type { AroundLoad, JobSource } from "../engine/plan/resolve-job.ts";
-import { makeWorkDirectory, removeWorkDirectory } from "../engine/plan/work-directory.ts";
+import { removeEmptyFolders } from "../files/commit/folders.ts";
 import { readStoredFields } from "../files/commit/part/stored-records.ts";
 import { run } from "./run.ts";
 
@@ -53,11 +54,12 @@ export async function runForRecords(
   expectsQuick = false,
 ): Promise<DatasetRecords<unknown>> {
   const parent = resolve(options.cwd ?? process.cwd(), options.workDirectory ?? tmpdir());
-  const work = makeWorkDirectory(parent);
-  const folder = join(work.path, "records");
+  const madeParent = makeFolders(parent);
+  const folder = mkdtempSync(join(parent, "sheaf-records-"));
   const remove = (): void => {
     cancelRemoval();
-    removeWorkDirectory(work);
+    rmSync(folder, { recursive: true, force: true });
+    if (madeParent !== undefined) removeEmptyFolders(parent, madeParent);
   };
   const cancelRemoval = atExit(remove);
   let decode: Decode | undefined;
@@ -67,7 +69,6 @@ export async function runForRecords(
     return loaded;
   };
   try {
-    mkdirSync(folder);
     const result = await run(
       job,
       { ...options, output: folder },

@@ -324,3 +324,9 @@ test("toArray makes a work directory that does not exist, and removes it", async
   expect(await from([1]).toArray({ workDirectory: own.at("new/work") })).toEqual([1]);
   expect(readdirSync(own.path)).not.toContain("new");
 });
+
+test("toArray reads nothing of its own from a work directory among its input", async () => {
+  using own = new RunFolder({ "data/a.json": '{"n":1}' });
+  const rows = from(ndjson(), { path: own.at("data/**/*.json") });
+  expect(await rows.toArray({ workDirectory: own.at("data/tmp") })).toEqual([{ n: 1 }]);
+});

@@ -88,7 +88,8 @@ test.each([
 
 test.each([
   ".map((r) => [r.rare, r.payer?.name.length, r.payor ?? 0])",
-  ".map((r) => [r.error, r.errors])",
+  ".map((r) => [r.error, r.errors, r.mx])",
+  ".filter((r) => { r.at = new Date(r.at); return r.at > 5; })",
   '.filter((r) => r.ms > new Date(0) && r.n * 2 > 5 && r.at > "2025" && new Date(r.at) > 0)',
   '.filter((r) => typeof r.at === "number" && r.at > 5)',
 ])("rare fields, numbers and converted texts of JSON get none in %s", async (calls) => {

@@ -92,9 +92,14 @@ export function functionsAt(node: PlanNode, port: number, properties: Properties
   return properties.evaluatedBy(node, port).filter((_, at) => typeof pickers[at] === "function");
 }
 
-/** The fields that it reads without a default. Opaque code may have added them. */
+/** Whether opaque code in it may add or replace fields before it reads them. */
+export function mayChangeFields(root: Expression): boolean {
+  return has(root, "opaque") && effectsOf(root).changes;
+}
+
+/** The fields that it reads without a default. */
 export function requiredFields(root: Expression): Expression[] {
-  if (has(root, "opaque") && effectsOf(root).changes) return [];
+  if (mayChangeFields(root)) return [];
   const optional = new Set([...coveredBy(root), ...nodesOf(root).flatMap(optionalPaths)]);
   return nodesOf(root).filter((e) => pathOf(e)?.length && !optional.has(String(pathOf(e))));
 }

@@ -15,9 +15,10 @@ import { inputsOf, type PlanNode } from "../../query/logical/plan.ts";
 import type { Properties } from "../../query/logical/properties.ts";
 import type { Table } from "../dataset/optimize-plan.ts";
 import { firstRecordsOf } from "../dataset/table-statistics.ts";
-import { functionsAt, requiredFields, scannedPath } from "./column-warnings.ts";
+import { functionsAt, mayChangeFields, requiredFields, scannedPath } from "./column-warnings.ts";
 
 const SAMPLE_RECORDS = 100;
+const SHORT_NAME_CHARS_MAX = 4;
 const EXAMPLE_CHARS_MAX = 40;
 
 /** A field that a function reads. */
@@ -65,6 +66,7 @@ function readsByScan(nodes: readonly PlanNode[], properties: Properties): Map<Si
 
 /** Those in arithmetic, or compared with a number or a date, unless `typeof` tests them. */
 function numericFields(root: Expression): Expression[] {
+  if (mayChangeFields(root)) return [];
   const operators = nodesOf(root).filter((e) => e.kind === "operator");
   const tested = operators.flatMap((e) => (e.name === "typeof" ? String(pathOf(e.args[0]!)) : []));
   const { types } = infer(root, DATA);
@@ -89,10 +91,20 @@ function nameWarning({ path }: Read, all: readonly Read[], sample: readonly unkn
   const [outer, name] = [path.slice(0, -1), path.at(-1)!];
   const owners = valuesAt(sample, outer).filter((it) => Object(it) === it && !Array.isArray(it));
   if (valuesAt(owners, [name]).length > 0) return undefined;
-  const meant = nearest(name, new Set(owners.flatMap((it) => Object.keys(it as object))));
+  const names = [...new Set(owners.flatMap((it) => Object.keys(it as object)))];
+  const meant = nearest(
+    name,
+    names.filter((it) => mayBeMeant(it, name)),
+  );
   if (meant === undefined || all.some((it) => String(it.path) === String([...outer, meant])))
     return undefined;
   return `The first records have no field ${show(path.join("."))}, so it is undefined. Did you mean ${show(meant)}?`;
+}
+
+/** Short names such as "id" and "ip" are similar by chance, unless they have the same letters. */
+function mayBeMeant(other: string, name: string): boolean {
+  const lettersOf = (text: string) => String([...text.toLowerCase()].sort());
+  return name.length > SHORT_NAME_CHARS_MAX || lettersOf(other) === lettersOf(name);
 }
 
 function textWarning({ path }: Read, sample: readonly unknown[]) {

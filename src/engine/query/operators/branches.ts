@@ -173,7 +173,7 @@ function predicatesAfter(linked: Linked, { id }: Operator): Expression[] {
   return e && isMovable(e) && !isStored ? [e, ...predicatesAfter(linked, reader)] : [];
 }
 
-/** A `mapAsync` or `mapBatches` stands for its own function and all later ones, with any effects. */
+/** A `mapAsync` or `mapBatches` stands for its function and all later ones, with any effects. */
 function functionsFrom(linked: Linked, reader: Operator): object[] {
   if (linked.task.work.shuffles.includes(reader.id)) return [];
   if (reader.kind === "calls") return [reader];

@@ -70,7 +70,7 @@ export class ColumnSample {
       : [];
   }
 
-  /** Unplanned fields are in the order of their first records, which only the first window shows. */
+  /** Only the first window shows the order of fields that the plan lacks. */
   #showsOrder({ fields }: Summary): boolean {
     const [{ schema }, { fieldCount }] = [this.#destination, this.#shapes];
     const isClosed = schema.kind === "struct" && !schema.isOpen && !schema.isPartial;

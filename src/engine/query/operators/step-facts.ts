@@ -52,7 +52,7 @@ export function hasLargeSides({ sides }: Work): boolean {
   return runs.reduce((sum, run) => sum + run.records, 0) >= LARGE_SIDES_RECORDS_MIN;
 }
 
-/** The kinds of work that an operator does. Operators of one kind call mostly the same functions. */
+/** The kinds of work that an operator does, by which the cache of compiled code is extended. */
 export function featuresOf({ sources }: WholeGraph, operator: Operator): string[] {
   if (operator.kind === "source") return [sources[operator.source]!.format.name];
   if (operator.kind === "join") return [operator.how];

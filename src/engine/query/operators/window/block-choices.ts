@@ -9,7 +9,7 @@ import { BLOCK_ROWS_MAX } from "../shuffle/encoded-rows.ts";
 /** Each row of a group may get a copy of its value. */
 const TEXT_BYTES_MAX = 256;
 
-/** The frame of each row in [first, end) is [low, high), and has that row. Neither end moves back. */
+/** Each row in [first, end) is within its frame, [low, high). Neither end moves back. */
 interface Frames {
   readonly lows: Int32Array;
   readonly highs: Int32Array;

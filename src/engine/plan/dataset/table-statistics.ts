@@ -52,7 +52,7 @@ export async function tableStatistics(
   listed: readonly InputFile[],
   columns: ReadonlyMap<string, ColumnUse>,
 ): Promise<TableStatistics> {
-  const files = listed.filter(({ sizeBytes, isUnsized }) => sizeBytes > 0 && !isUnsized);
+  const files = listed.filter(canSample);
   const bytes = format.pieces ? listed.length * PIECE_BYTES : unpackedBytes(files);
   const guess = { rows: Math.ceil(bytes / RECORD_BYTES), ranges: new Map(), sample: [] };
   if (format.guarantee === undefined || files.length === 0) return guess;
@@ -71,9 +71,13 @@ export async function firstRecordsOf(
   listed: readonly InputFile[],
   count: number,
 ): Promise<unknown[]> {
-  const files = listed.filter(({ sizeBytes, isUnsized }) => sizeBytes > 0 && !isUnsized);
+  const files = listed.filter(canSample);
   if (files.length === 0) return [];
   return (await sampleOf(format, files, SAMPLE_BYTES, TEXT_PLACE_BYTES, count)).sample;
+}
+
+function canSample({ sizeBytes, isUnsized }: InputFile): boolean {
+  return sizeBytes > 0 && !isUnsized;
 }
 
 async function fromMetadata(

@@ -75,8 +75,8 @@ function functionsAfter(linked: Linked, { id }: Operator): object[] {
 export function endsBatches(linked: Linked, operator: Operator): boolean {
   if (!mustTakeTurns(linked, operator)) return false;
   const { graph, work } = linked.task;
-  const later = new Set(functionsAfter(linked, operator));
-  if (graph.operators.some((it) => later.has(it))) return true;
+  const isCall = (it: object) => Reflect.get(it, "kind") === "calls";
+  if (functionsAfter(linked, operator).some(isCall)) return true;
   const [link, other] = linked.links.filter(([from]) => from === operator.id);
   const reader = graph.operators[link![1]]!;
   if (other || work.shuffles.includes(reader.id) || !/^(map|filter|join)$/.test(reader.kind))

@@ -98,8 +98,9 @@ export class ColumnFeed {
   /** For a type of more than 18 digits, such as that of a sum. */
   #wideDecimals(cells: TextCells, given: Column, all: Int32Array): Feeding | undefined {
     const type = this.#type;
-    const source = type.kind === "decimal" ? numbersOf(given, all, type) : undefined;
-    if (type.kind !== "decimal" || source?.kind !== "number") return undefined;
+    if (type.kind !== "decimal") return undefined;
+    const source = numbersOf(given, all, type);
+    if (source?.kind !== "number") return undefined;
     const numbers = source.values.slice(0, all.at(-1)! + 1);
     if (source === given && !scale(numbers, all, ...scalingOf("number", type)!)) return undefined;
     const width = leafOf(type).type_length!;

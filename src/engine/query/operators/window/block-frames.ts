@@ -36,7 +36,8 @@ export function blockResults(
   if (frame === "rank" || frame === "denseRank")
     return { kind: "number", values: ranksOf(marks, first, end, frame !== "rank"), mayLack: false };
   const isShifted = frame === "lag" || frame === "lead";
-  if (isShifted || !/^(count|sum|average|first|last|min|max)$/.test(measure.kind)) return undefined;
+  const isTotal = /^(count|sum|average)$/.test(measure.kind);
+  if (isShifted || !(isTotal || /^(first|last|min|max)$/.test(measure.kind))) return undefined;
   findGroups(marks, first, end, frame === "peers" ? MARK.other : MARK.first);
   if (frame === "running" || frame === "rows")
     endAtRows(first, end, frame === "rows" ? Math.min(distance, end) : end);
@@ -45,8 +46,7 @@ export function blockResults(
     if (key.kind !== "number" && key.kind !== "date") return undefined;
     if (!narrowToRanges(key.values, first, end, distance)) return undefined;
   }
-  if (/^(count|sum|average)$/.test(measure.kind))
-    return totalsOf(measure, accumulator, input, rows);
+  if (isTotal) return totalsOf(measure, accumulator, input, rows);
   return chosenValues(measure, input, { lows, highs, first, end });
 }
 

@@ -40,8 +40,9 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
   const { grouping, picked, measures, site } = window;
   const [sorting, maker] = [sortingOf(window), makerOf(window)];
   const first = sorting.picked.values.length;
-  const isChecked = measures.map(({ fold }) => fold === undefined || maySkipRecords(task.spec));
-  const checked = [...accumulatorsOf(task, window).entries()].filter(([at]) => isChecked[at]);
+  const checked = [...accumulatorsOf(task, window).entries()].filter(
+    ([at]) => measures[at]!.fold === undefined || maySkipRecords(task.spec),
+  );
   const sends = BatchedSends.of(task, writer, { kind: "beaten", count: window.limit ?? Infinity });
   const ranges = measures.filter(({ frame }) => frame === "range" || frame === "duration");
   const firstOrder = first - window.descending.length;

@@ -25,6 +25,7 @@ export type FastPath =
   | "decoded shapes"
   | "distinct rows"
   | "eliminated sorts"
+  | "flat states"
   | "foreign calls"
   | "foreign operands"
   | "fused filters"

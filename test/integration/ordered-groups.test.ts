@@ -34,6 +34,20 @@ function following(before: number, id: number): number {
   return id;
 }
 
+/** Its state stops being an object of the same numbers where `odd` returns another. */
+const trend = (odd: (state: object, id: number) => object | undefined) => ({
+  start: () => ({ count: 0, last: -0 }),
+  add(state: { count: number; last: number }, id: number) {
+    const next = { ...state, count: state.count + 1, last: id % 7 ? id / 4 : Number.NaN };
+    return (odd(next, id) ?? next) as typeof next;
+  },
+  merge: <State extends { count: number }>(a: State, b: State) => ({
+    ...a,
+    ...b,
+    count: a.count + b.count,
+  }),
+});
+
 const QUERIES: [FastPath | FastPath[], string, (rows: Plays) => unknown][] = [
   [
     "sorted groups",
@@ -59,6 +73,47 @@ const QUERIES: [FastPath | FastPath[], string, (rows: Plays) => unknown][] = [
         .groupBy((it) => ({ key: it.user ?? (it.id % 2 ? null : undefined) }))
         .aggregate((of) => ({ all: of.list((it) => it), pairs: of.list((it) => [it.at, it.id]) }))
         .map(({ key, all, pairs }) => ({ key, pairs, names: all.map((it) => it.name) })),
+  ],
+  [
+    "sorted groups",
+    "folds of numbers and of records",
+    (rows) =>
+      rows
+        .groupBy("user")
+        .sortBy("id")
+        .aggregate((of) => ({
+          trend: of.fold(
+            "id",
+            trend(() => undefined),
+          ),
+          names: of.fold((it) => it, {
+            start: (): unknown[] => [],
+            add: (all, it) => [...all.slice(-3), it.name],
+            merge: (a, b) => [...a, ...b].slice(-4),
+            finish: (all) => all.join(),
+          }),
+        })),
+  ],
+  [
+    "flat states",
+    "states that get a further field, or a value that is no number",
+    (rows) =>
+      rows
+        .groupBy((it) => ({ key: it.id % 9001 }))
+        .aggregate((of) => ({
+          same: of.fold(
+            "id",
+            trend(() => undefined),
+          ),
+          more: of.fold(
+            "id",
+            trend((state, id) => (id === 20_000 ? { ...state, id } : undefined)),
+          ),
+          text: of.fold(
+            "id",
+            trend((state, id) => (id > 39_000 ? { ...state, last: "a" } : undefined)),
+          ),
+        })),
   ],
   [
     "merged lists",
@@ -198,6 +253,22 @@ test("a value that several measures of a sorted group read counts once against t
     { key: false, all: [3e6, 3e6, 3], last: "xxx", total: 6 },
     { key: true, all: [4, 5], last: "xxxxx", total: 9 },
   ]);
+});
+
+test("a fold that fails in a sorted group names the group, or skips only the record", async () => {
+  const add = (sum: number, id: number) => {
+    if (id === 5555) throw new Error("bad id");
+    return sum + 1;
+  };
+  const counted = table
+    .groupBy((it) => ({ key: it.id % 1000 }))
+    .sortBy("id")
+    .aggregate((of) => ({ n: of.fold("id", { start: () => 0, add, merge: (a, b) => a + b }) }));
+  await expect(counted.toArray({ ...OPTIONS, maxAttempts: 1 })).rejects.toThrow(
+    /bad id.*the group \{ key: 555 \}/s,
+  );
+  const found = await counted.toArray({ ...OPTIONS, skipBadRecords: 1 });
+  expect(found.reduce((sum, { n }) => sum + n, 0)).toBe(ROWS - 1);
 });
 
 test("an as-of join that skips a key of another type keeps the other groups", async () => {

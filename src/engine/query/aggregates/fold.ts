@@ -4,6 +4,7 @@ import type { FoldNode, MeasureNode, Site } from "../../../api/dataset/nodes.ts"
 import { errorAt } from "../../../api/defined-in.ts";
 import { grown } from "../../../base/bytes/key-table.ts";
 import { SheafError } from "../../../base/error.ts";
+import { noteFastPath } from "../../../base/fast-paths.ts";
 import { UNKNOWN } from "../../../types/data-type.ts";
 import type {
   Accumulator,
@@ -12,6 +13,7 @@ import type {
   StateReader,
   StateWriter,
 } from "./aggregate.ts";
+import { FlatStates } from "./values/flat-states.ts";
 
 export const fold: AggregateFunction = {
   takes: "values",
@@ -23,21 +25,28 @@ export const fold: AggregateFunction = {
 
 /** A state takes more on the heap than encoded, and may double until it is measured again. */
 const SIZE_FACTOR = 4;
+/** The states of fewer groups are as fast on the heap. */
+const FLAT_GROUPS_MIN = 1024;
 
 class UserFold implements Accumulator {
   extraBytes = 0;
   readonly #fold: FoldNode;
   readonly #site: Site;
   readonly #copier: AggregateContext["copier"];
+  readonly #onAlive: () => void;
   #states: unknown[] = [];
+  /** While this is set, it has all states. */
+  #flat: FlatStates | undefined;
+  #groups = 0;
   /** For each group: how often its state was no number, and its size when that was measured. */
   #counts = new Int32Array(16);
   #sizes = new Int32Array(16);
 
-  constructor({ fold, site }: MeasureNode, { copier }: AggregateContext) {
+  constructor({ fold, site }: MeasureNode, { copier, onAlive }: AggregateContext) {
     this.#fold = fold!;
     this.#site = site;
     this.#copier = copier;
+    this.#onAlive = onAlive;
   }
 
   check(value: unknown): void {
@@ -45,11 +54,37 @@ class UserFold implements Accumulator {
   }
 
   start(group: number): void {
-    if (group === 0) [this.#states, this.extraBytes] = [[], 0];
+    if (group === 0) {
+      this.#states = [];
+      this.#flat = undefined;
+      this.extraBytes = 0;
+      this.#onAlive();
+    } else if (group === FLAT_GROUPS_MIN) this.#flatten();
+    this.#groups = group + 1;
     this.#counts = grown(this.#counts, group + 1);
     this.#sizes = grown(this.#sizes, group + 1);
     this.#counts[group] = this.#sizes[group] = 0;
-    this.#states[group] = this.#fold.start();
+    this.#put(group, this.#fold.start());
+    if (this.#flat) this.extraBytes += this.#flat.stateBytes;
+  }
+
+  #flatten(): void {
+    this.#flat = FlatStates.of(this.#states);
+    if (this.#flat) noteFastPath("flat states", this.#states.length);
+  }
+
+  #stateOf(group: number): unknown {
+    return this.#flat === undefined ? this.#states[group] : this.#flat.at(group);
+  }
+
+  #put(group: number, state: unknown): void {
+    const flat = this.#flat;
+    if (flat !== undefined) {
+      if (flat.put(group, state)) return;
+      this.#states = Array.from({ length: this.#groups }, (_, at) => flat.at(at));
+      this.#flat = undefined;
+    }
+    this.#states[group] = state;
   }
 
   /** The state may keep the value, so it gets a copy that is no slice of the input. */
@@ -65,9 +100,9 @@ class UserFold implements Accumulator {
   }
 
   add(group: number, value: unknown, isOwn?: boolean): void {
-    const state = this.#added(this.#states[group], value, isOwn);
-    this.#states[group] = state;
-    if (typeof state === "number") return;
+    const state = this.#added(this.#stateOf(group), value, isOwn);
+    this.#put(group, state);
+    if (typeof state === "number" || this.#flat !== undefined) return;
     const count = ++this.#counts[group]!;
     if ((count & (count - 1)) !== 0) return;
     const size = this.#copier.check(state, this.#site);
@@ -76,7 +111,7 @@ class UserFold implements Accumulator {
   }
 
   write(group: number, to: StateWriter): void {
-    to.value(this.#states[group], this.#site);
+    to.value(this.#stateOf(group), this.#site);
   }
 
   merge(from: StateReader): void {

@@ -24,6 +24,7 @@ import type {
   ReduceResult,
   ReduceTaskSpec,
 } from "../../task/task-spec.ts";
+import type { Operator } from "../physical/operators.ts";
 import { asBatch } from "./batches/columns.ts";
 import { channelReducer, channelSink } from "./channels.ts";
 import { Flow } from "./flow.ts";
@@ -71,11 +72,7 @@ export async function runFlowMap(task: FlowTask, spec: MapTaskSpec): Promise<Att
   const { graph, work, context, progress, fetchRun } = task;
   const { split, share } = spec;
   const [files, loop, lines] = [new TaskFiles(spec), new FlowLoop(task, spec), zeroTaskCounters()];
-  const hasGroups = work.shuffles
-    .map((id) => graph.operators[id]!)
-    .some((it) =>
-      it.kind === "groups" ? typeof it.each === "number" : /^(aggregate|distinct)$/.test(it.kind),
-    );
+  const hasGroups = work.shuffles.map((id) => graph.operators[id]!).some(usesGroupTable);
   const shuffle =
     spec.partitions > 0
       ? new ShuffleWriter(spec, hasGroups, progress, broadcastBytes(task))
@@ -150,6 +147,13 @@ export async function runFlowMap(task: FlowTask, spec: MapTaskSpec): Promise<Att
     reader?.close();
     if (memory !== undefined) returnSlotMemory(memory);
   }
+}
+
+function usesGroupTable(shuffle: Operator): boolean {
+  if (shuffle.kind === "groups") return typeof shuffle.each === "number";
+  return shuffle.kind === "aggregate"
+    ? shuffle.descending.length === 0
+    : shuffle.kind === "distinct";
 }
 
 export async function runFlowReduce(

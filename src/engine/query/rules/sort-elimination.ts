@@ -1,7 +1,7 @@
 /**
  * Drops a sort of all records before `groupBy`. Groups and windows sort in their own shuffle
  * instead. In an aggregate, `first` and `last` become `minBy` and `maxBy`, which map tasks can
- * fold. With `list`, or with several sort keys, it also sorts in its own shuffle.
+ * fold. With `list`, `fold` or several sort keys, it also sorts in its own shuffle.
  */
 
 import type { MeasureNode, SortOrder } from "../../../api/dataset/nodes.ts";
@@ -17,10 +17,12 @@ import type { Rule } from "./rule.ts";
 
 export const sortElimination: Rule = {
   name: "sort elimination",
-  rewrite(node, { properties, isShared }) {
+  rewrite(node, { properties, isShared, skipsNoRecord }) {
     if (node.kind === "aggregate") {
       const sorted = isShared(node.parent) ? node : withoutSort(node);
-      return unordered(node, sorted, properties) ?? sortingGroups(sorted, properties);
+      return (
+        unordered(node, sorted, properties) ?? sortingGroups(sorted, properties, skipsNoRecord)
+      );
     }
     if (node.kind !== "groups" && node.kind !== "window") return undefined;
     if (node.parent.kind !== "sort" || isShared(node.parent)) return undefined;
@@ -37,13 +39,17 @@ function isPure(node: NodeOf<"aggregate" | "groups" | "window">, properties: Pro
   return properties.evaluatedBy(node).every((it) => isMovable(it, properties.typeOf(node.parent)));
 }
 
-function sortingGroups(node: NodeOf<"aggregate">, properties: Properties): PlanNode | undefined {
+function sortingGroups(
+  node: NodeOf<"aggregate">,
+  properties: Properties,
+  skipsNoRecord: boolean,
+): PlanNode | undefined {
   const { key, orders, measures } = node;
   if (node.sortsGroups || !key || orders.length === 0 || !measures.some(isOrdered))
     return undefined;
-  // These need a map task: to name the record at which they fail, or to spill their values.
+  // These need a map task: to skip the record at which they fail, or to spill their values.
   const needsMap = ({ kind }: MeasureNode) =>
-    kind !== "list" && (AGGREGATES[kind].callsUser || AGGREGATES[kind].holdsValues);
+    AGGREGATES[kind].callsUser ? !skipsNoRecord : kind !== "list" && AGGREGATES[kind].holdsValues;
   if (measures.some(needsMap) || !isPure(node, properties)) return undefined;
   return { ...node, sortsGroups: true };
 }

@@ -35,10 +35,12 @@ import { MergedChoices } from "./merged-choices.ts";
 import { MergedLists } from "./merged-lists.ts";
 import { resultsOfRows } from "./sorted-rows.ts";
 
+export type ReduceBatch = NonNullable<ChannelReducer["reduceBatch"]>;
+
 export function finalInBatches(
   { grouping, measures, descending }: OperatorOf<"aggregate">,
   accumulators: readonly Accumulator[],
-): NonNullable<ChannelReducer["reduceBatch"]> {
+): ReduceBatch {
   const keys = new ColumnDecoder();
   const results = accumulators.map(() => new ResultColumn(true));
   const ofShares = measures.map(({ shares }) => shares?.map(() => new ResultColumn(true)));

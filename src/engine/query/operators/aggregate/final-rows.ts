@@ -9,7 +9,7 @@ import type { ChannelReducer } from "../shuffle/channel.ts";
 import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
 import { accumulatorsOf, CONTINUED, EncodedStates, keyLengthOf } from "./accumulators.ts";
 import { isEarlier, mergeEarlier } from "./earlier-states.ts";
-import { finalInBatches } from "./final-batches.ts";
+import { finalInBatches, type ReduceBatch } from "./final-batches.ts";
 import { addInputs } from "./sorted-rows.ts";
 
 export function aggregateReducer(
@@ -58,6 +58,7 @@ export function aggregateReducer(
     return hasKeyObject ? Object.assign({}, key[0], make(values)) : make(values);
   };
 
+  const inBatches = grouping && finalInBatches(operator, accumulators);
   let hasGroup = false;
   return {
     reduce(groups) {
@@ -65,7 +66,7 @@ export function aggregateReducer(
       return [resultOf(groups)];
     },
     callsUser,
-    ...(grouping && !callsUser && { reduceBatch: finalInBatches(operator, accumulators) }),
+    ...(inBatches && { reduceBatch: callsUser ? untilFailure(inBatches) : inBatches }),
     key: () => (keyLength === 1 ? key[0] : hasGroup ? key.slice(0, keyLength) : undefined),
     close() {
       for (const accumulator of accumulators) accumulator.close?.();
@@ -73,5 +74,16 @@ export function aggregateReducer(
     // The one group of a whole dataset belongs to the first partition, and exists without records.
     finish: () =>
       grouping === undefined && !hasGroup && task.spec.task === 0 ? [resultOf(undefined)] : [],
+  };
+}
+
+/** The functions of a `fold` may be called again, so the row form repeats and names a failure. */
+function untilFailure(reduce: ReduceBatch): ReduceBatch {
+  return (groups) => {
+    try {
+      return reduce(groups);
+    } catch {
+      return undefined;
+    }
   };
 }

@@ -43,7 +43,7 @@ export function accumulatorTakes({ kind, key }: MeasureNode, column: Column): bo
 }
 
 export function takesAnyRecord({ kind, key }: MeasureNode): boolean {
-  return AGGREGATES[kind].takes === "values" && key === undefined && !AGGREGATES[kind].callsUser;
+  return AGGREGATES[kind].takes === "values" && key === undefined;
 }
 
 /** Whether a reduce task can add each value of this column that can be sent to it. */

@@ -33,7 +33,7 @@ import {
 } from "./accumulators.ts";
 import { isValidInput, takesAnyRecord } from "./input-values.ts";
 
-/** Values are checked here, where a failure can name its record and skip it. */
+/** Values are checked here, where a failure can name its record. That of a `fold` names its group. */
 export function sortedRowsSink(
   task: FlowTask,
   operator: OperatorOf<"aggregate">,
@@ -76,7 +76,8 @@ export function sortedRowsSink(
     if (!sends || !values) return false;
     const keys = keyColumns(grouping, values);
     const inputs = inputsOf(operator, values, (a, b) => columnOf(listOf([a, b])));
-    if (!keys || !measures.every((it, at) => isValidInput(it, inputs[at]!))) return false;
+    if (!keys || !measures.every((it, at) => it.fold || isValidInput(it, inputs[at]!)))
+      return false;
     return sends.send(rows, {
       group: keys.flatMap((column) => keyParts(column, rows)),
       order: orderParts(values.slice(0, ordersEnd), rows, operator),

@@ -126,7 +126,8 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
   }
 
   excerpt(charsMax: number): string {
-    return excerptOf(jsonText(this.value), charsMax);
+    const cells = Object.entries(this.value).map(([name, value]) => [name, value ?? null]);
+    return excerptOf(jsonText(Object.fromEntries(cells)), charsMax);
   }
 
   content(bytesMax: number): Uint8Array | undefined {

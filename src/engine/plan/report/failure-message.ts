@@ -136,7 +136,7 @@ function headline(
     case "attempts":
       return (
         `The ${phase} task ${task} failed ${times(failures)}${last}, and will not be tried again. ` +
-        `This failure occurred ${times(occurrences)}:`
+        `This failure occurred ${times(occurrences)}${occurrences > failures ? ", also in other tasks" : ""}:`
       );
   }
 }

@@ -34,18 +34,15 @@ function following(before: number, id: number): number {
   return id;
 }
 
+type Trend = { count: number; last: number };
 /** Its state stops being an object of the same numbers where `odd` returns another. */
 const trend = (odd: (state: object, id: number) => object | undefined) => ({
   start: () => ({ count: 0, last: -0 }),
-  add(state: { count: number; last: number }, id: number) {
+  add(state: Trend, id: number) {
     const next = { ...state, count: state.count + 1, last: id % 7 ? id / 4 : Number.NaN };
     return (odd(next, id) ?? next) as typeof next;
   },
-  merge: <State extends { count: number }>(a: State, b: State) => ({
-    ...a,
-    ...b,
-    count: a.count + b.count,
-  }),
+  merge: (a: Trend, b: Trend) => ({ ...a, ...b, count: a.count + b.count }),
 });
 
 const QUERIES: [FastPath | FastPath[], string, (rows: Plays) => unknown][] = [

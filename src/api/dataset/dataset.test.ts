@@ -36,6 +36,24 @@ describe("the types of datasets", () => {
     ]);
   });
 
+  test("give a fold the type of its state, unless it has a finish", async () => {
+    const add = (sum: number, amount: number) => sum + amount;
+    const sums = orders.aggregate((of) => ({
+      sum: of.fold("amount", { start: () => 0, add, merge: add }),
+      text: of.fold("amount", { start: () => 0, add, merge: add, finish: String }),
+    }));
+    const { output } = await testDataset(sums, { input });
+    expectTypeOf(output).toEqualTypeOf<{ sum: number; text: string }[]>();
+    expect(output).toEqual([{ sum: 5, text: "5" }]);
+  });
+
+  test("accept any truthy value from a predicate", async () => {
+    const sales = from([{ code: "a", at: new Date(0) }, { code: "" }, { code: "b" }])
+      .filter((it) => it.code)
+      .aggregate((of) => ({ all: of.count(), dated: of.count((it) => it.at) }));
+    expect((await testDataset(sales)).output).toEqual([{ all: 2, dated: 1 }]);
+  });
+
   test("refuse mistakes, and so does a run where it can know", async () => {
     // @ts-expect-error There is no such field.
     await expect(testDataset(orders.groupBy("costumer").count())).rejects.toThrow(
@@ -56,6 +74,8 @@ describe("the types of datasets", () => {
     orders.leftJoin(customers, "id", "id").map(([, customer]) => customer.name);
     // @ts-expect-error `using` has not named it.
     orders.map((order, { names }) => names.get(order.id));
+    // @ts-expect-error A promise is always truthy.
+    orders.filter(async () => false);
     // @ts-expect-error A round must give what it gets.
     orders.repeat((before) => before.select("id"), { times: 2 });
   });

@@ -12,6 +12,7 @@ import type { RawParams } from "../params.ts";
 import type { JobEvent } from "../results/report.ts";
 import type {
   By,
+  Condition,
   FieldOf,
   Flat,
   Key,
@@ -150,16 +151,16 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
   map<U>(f: (record: T, scope: Scope<Used>) => U): Dataset<U, Used>;
   /** Replaces each record with the values that `f` returns or yields. */
   flatMap<U>(f: (record: T, scope: Scope<Used>) => Iterable<U>): Dataset<U, Used>;
-  /** The records for which `f` is true. */
+  /** The records for which `f` returns a truthy value. */
   filter<U extends T>(f: (record: T, scope: Scope<Used>) => record is U): Dataset<U, Used>;
-  filter(f: (record: T, scope: Scope<Used>) => boolean | Missing): Dataset<T, Used>;
+  filter(f: (record: T, scope: Scope<Used>) => Condition): Dataset<T, Used>;
   /**
    * Filters by one field. If that is a partition column, as in `day=2026-01-31/`, folders that `f`
    * rejects are not read, so `f` must depend on the value alone.
    */
   filter<Name extends keyof T & string>(
     name: Name,
-    f: (value: T[Name], scope: Scope<Used>) => boolean | Missing,
+    f: (value: T[Name], scope: Scope<Used>) => Condition,
   ): Dataset<T, Used>;
   /** Records with only these fields. */
   select<Names extends keyof T & string>(...names: Names[]): Dataset<Flat<Pick<T, Names>>, Used>;

@@ -30,6 +30,10 @@ export type Flat<T> = { [Name in keyof T]: T[Name] } & {};
 
 export type Missing = null | undefined;
 
+/** What a predicate returns. It counts as in an `if`, where a promise would always be true. */
+export type Condition = boolean | string | number | bigint | Missing | NoPromise;
+type NoPromise = object & { readonly then?: never };
+
 /** Both sides of a join must have keys of one type. */
 export type SameKey<T, B> = ValueOf<T, B> extends infer V ? Widen<V> | Missing : never;
 

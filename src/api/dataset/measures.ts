@@ -10,7 +10,7 @@ import { checkArity } from "../arity.ts";
 import { rememberDefinition } from "../defined-in.ts";
 import { checkNames } from "../format-options.ts";
 import { checkBy, checkFlag, checkFunction, wrongArgument } from "./arguments.ts";
-import type { By, Key, KeyPart, Missing, ValueOf } from "./fields.ts";
+import type { By, Condition, Key, KeyPart, Missing, ValueOf } from "./fields.ts";
 import type { FoldNode, MeasureKind, MeasureNode } from "./nodes.ts";
 
 /** One result for each group, as a method of {@link Measures} describes it. R is its type. */
@@ -38,7 +38,7 @@ type Present<V> = OrMissing<V, Exclude<V, Missing>>;
  */
 export interface Measures<T, None = never> {
   /** The number of records, or of those for which `where` is true. */
-  count(where?: (record: T) => boolean | Missing): Measure<number>;
+  count(where?: (record: T) => Condition): Measure<number>;
   /** The exact number of distinct values. They need not fit in memory. */
   countDistinct(by: By<T, Key>): Measure<number>;
   /** The sum as in SQL: `undefined` instead of 0 if there are no values. */
@@ -87,7 +87,7 @@ export interface Measures<T, None = never> {
   fold<const B extends By<T, unknown>, State, R = State>(
     by: B,
     fold: Fold<ValueOf<T, B>, State, R>,
-  ): Measure<R>;
+  ): Measure<NoInfer<R>>;
 }
 
 /**

@@ -16,10 +16,10 @@ import type { OperatorOf } from "../../physical/operators.ts";
 import { columnOf, listOf, pickedColumns } from "../batches/columns.ts";
 import { gathered } from "../batches/gathered.ts";
 import type { ResultColumn } from "../batches/result-column.ts";
-import { keyParts, valueParts } from "../batches/row-parts.ts";
+import { valueParts } from "../batches/row-parts.ts";
 import { writeNumber } from "../encoding/record-encoder.ts";
 import type { FlowTask, Sink } from "../flow-task.ts";
-import { keyColumns, writeGroupKey } from "../groups/groups.ts";
+import { groupKeyParts, keyColumns, writeGroupKey } from "../groups/groups.ts";
 import { BatchedSends } from "../shuffle/batched-sends.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { orderParts, writeOrders } from "../sort/sort.ts";
@@ -79,7 +79,7 @@ export function sortedRowsSink(
     if (!keys || !measures.every((it, at) => it.fold || isValidInput(it, inputs[at]!)))
       return false;
     return sends.send(rows, {
-      group: keys.flatMap((column) => keyParts(column, rows)),
+      group: groupKeyParts(grouping, keys, rows),
       order: orderParts(values.slice(0, ordersEnd), rows, operator),
       value: [...keys, ...inputs].flatMap((column) => valueParts(column, rows, encoder)),
     });

@@ -11,7 +11,8 @@ import { rowMaker } from "../../../../formats/rows/make-row.ts";
 import type { Grouping, OperatorOf, Picked } from "../../physical/operators.ts";
 import { sentProjection } from "../../physical/projections.ts";
 import { fieldsOf } from "../batches/columns.ts";
-import { keyParts, valueParts } from "../batches/row-parts.ts";
+import type { RowPart } from "../batches/row-bytes.ts";
+import { keyParts, recordKeyParts, valueParts } from "../batches/row-parts.ts";
 import { writeKey, writeRecordKey } from "../encoding/keys.ts";
 import { RecordCopier } from "../encoding/record-decoder.ts";
 import { isPlainObject } from "../encoding/record-format.ts";
@@ -54,6 +55,15 @@ export function keyColumns(
   return fields && !fields.isList ? values.slice(0, 1) : undefined;
 }
 
+/** As `writeGroupKey` would write these `keyColumns`. A group may get records in both ways. */
+export function groupKeyParts(
+  { expected }: Grouping,
+  keys: readonly Column[],
+  rows: Int32Array,
+): RowPart[] {
+  return keys.flatMap((it) => (expected ? recordKeyParts(it, rows, expected) : keyParts(it, rows)));
+}
+
 /** Checks what the function of `groupBy` has returned. */
 export function checkGroupKey(key: unknown, site: object): object {
   if (typeof key === "object" && key !== null && isPlainObject(key)) return key;
@@ -92,7 +102,7 @@ export function groupSink(
     if (keys === undefined) return false;
     const sent = [...(grouping.names === undefined ? keys : []), projector.column(record)];
     return sends?.send(rows, {
-      group: keys.flatMap((column) => keyParts(column, rows)),
+      group: groupKeyParts(grouping, keys, rows),
       order: orderParts(values, rows, operator),
       value: sent.flatMap((column) => valueParts(column, rows, encoder)),
     });

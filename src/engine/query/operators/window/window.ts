@@ -15,10 +15,10 @@ import { sentProjection } from "../../physical/projections.ts";
 import { accumulatorsOf } from "../aggregate/accumulators.ts";
 import { isValidInput } from "../aggregate/input-values.ts";
 import { asColumn, knownFieldsOf, pickedColumns, scalarKindOf } from "../batches/columns.ts";
-import { keyParts, valueParts } from "../batches/row-parts.ts";
+import { valueParts } from "../batches/row-parts.ts";
 import { isPlainObject } from "../encoding/record-format.ts";
 import { type FlowTask, makerOf, refusedAt, type Sink } from "../flow-task.ts";
-import { keyColumns, writeGroupKey } from "../groups/groups.ts";
+import { groupKeyParts, keyColumns, writeGroupKey } from "../groups/groups.ts";
 import { BatchedSends } from "../shuffle/batched-sends.ts";
 import { type ChannelReducer, sendingSink } from "../shuffle/channel.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
@@ -75,7 +75,7 @@ export function windowSink(task: FlowTask, window: Window, writer: ChannelWriter
       const keys = grouping ? keyColumns(grouping, columns.values) : [];
       if (keys === undefined) return false;
       const isSent = sends.send(rows, {
-        group: keys.flatMap((column) => keyParts(column, rows)),
+        group: grouping ? groupKeyParts(grouping, keys, rows) : [],
         order: orderParts(columns.values.slice(0, first), rows, window),
         value: valueParts(sent.column(asColumn(batch)), rows, writer.encoder),
       });

@@ -40,7 +40,7 @@ const KEYS: Record<string, (rows: Dataset<Row>) => unknown> = {
     rows.groupBy((it) => ({ upper: it.name?.toUpperCase() ?? null, day: it.day })),
 };
 
-const OPERATORS: Record<string, (groups: Grouped) => Dataset<unknown>> = {
+const OPERATORS: Record<string, (groups: Grouped) => unknown> = {
   aggregate: (groups) => groups.aggregate((of) => ({ ids: of.list("id"), sum: of.sum("size") })),
   "a sorted aggregate": (groups) =>
     groups.sortBy("size", "id").aggregate((of) => ({ ids: of.list("id") })),
@@ -51,7 +51,8 @@ const OPERATORS: Record<string, (groups: Grouped) => Dataset<unknown>> = {
 
 const lines = (rows: readonly unknown[]) => rows.map((it) => JSON.stringify(it)).sort();
 
-async function expectSame(query: (rows: Dataset<Row>) => Dataset<unknown>): Promise<void> {
+async function expectSame(given: (rows: Dataset<Row>) => unknown): Promise<void> {
+  const query = given as (rows: Dataset<Row>) => Dataset<Row>;
   let batched = 0;
   onFastPath("batch", (rows) => {
     batched += rows;

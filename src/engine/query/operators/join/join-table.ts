@@ -186,14 +186,14 @@ export class Probe {
     return keepsUnmatched(this.#how, this.#port) ? rows : kept.subarray(0, this.#keptCount);
   }
 
-  /** The results for the rows that `find` has returned. */
-  *results(table: JoinTable, own: Column, rows: Int32Array): Generator<Batch> {
+  /** The results for the rows that `find` has returned. With `isDense`, pairs get rows without gaps. */
+  *results(table: JoinTable, own: Column, rows: Int32Array, isDense = false): Generator<Batch> {
     if (rows.length === 0) return;
     if (isFilter(this.#how)) return yield asBatch(own, rows);
     const most = table.rowsPerBatch;
     const matchedOf = (all: Int32Array, matches: Int32Array) =>
       this.#how === "join" ? all : select(all, matches, true, this.#kept);
-    if (!table.repeats) {
+    if (!table.repeats && !(isDense && rows.at(-1)! >= rows.length)) {
       const kept = rows.length <= most ? this.#kept.subarray(0, this.#keptCount) : undefined;
       for (let first = 0; first < rows.length; first += most) {
         const some = rows.subarray(first, first + most);

@@ -59,7 +59,7 @@ export function shuffleJoinReducer(task: FlowTask, join: OperatorOf<"join">): Ch
     for (; hasMore; hasMore = groups.next()) {
       const chunk = chunkOf();
       if (spilled) spilled.add(0, chunk);
-      else yield* probe.results(table, recordsOf(chunk), table.find(probe, chunk));
+      else yield* probe.results(table, recordsOf(chunk), table.find(probe, chunk), true);
     }
     if (spilled) return yield* spilled.results(table, probe);
     const unmatched = join.how === "fullJoin" ? table.unmatched() : rowRange(0, 0);

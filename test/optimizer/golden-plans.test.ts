@@ -18,6 +18,7 @@ const billed = table("shops", { id: "int", street: "string", phone: "string", ow
   .join(table("visits", { visit: "int", shop: "int" }), "id", "shop")
   .join(table("bills", { visit: "int" }), ([, it]) => it.visit, "visit");
 const totals = () => sales.groupBy("shop").aggregate((of) => ({ total: of.sum("amount") }));
+function parsed(text) { try { return JSON.parse(text); } catch { return text; } }
 const isLarge = ({ amount }) => amount > 100;`;
 const ROWS = { sales: 5e6, shops: 1e5, towns: 100, visits: 1e5, bills: 15e4 };
 
@@ -46,6 +47,8 @@ const QUERIES = {
     .sortBy({ descending: "amount" }).distinct("shop", (it) => it.product)`,
   "first and last after a sort are chosen by its key": `sales.sortBy({ descending: "amount" })
     .groupBy("shop").aggregate((of) => ({ a: of.first("note"), z: of.last("note"), n: of.count() }))`,
+  "first stays after its sort if the key is opaque": `sales.sortBy("amount")
+    .groupBy((it) => ({ shop: it.shop, note: parsed(it.note) })).aggregate((of) => ({ a: of.first("note") }))`,
   "a list is sorted within its group": `sales.groupBy("shop").sortBy("amount")
     .aggregate((of) => ({ a: of.first("note"), all: of.list("note") }))`,
   "many distinct values get a shuffle of their own, and few do not": `sales.aggregate((of) => ({

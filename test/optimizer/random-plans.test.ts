@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import type { DatasetNode } from "../../src/api/dataset/nodes.ts";
 import { DatasetModel } from "../../src/local/dataset-model.ts";
 import { plansOf, RULES } from "./support/plans.ts";
-import { PRELUDE, randomQuery, randomRows, TABLES } from "./support/random-query.ts";
+import { obscured, PRELUDE, randomQuery, randomRows, TABLES } from "./support/random-query.ts";
 
 const QUERIES = Number(process.env.SHEAF_TEST_GRAPHS ?? 800);
 
@@ -68,6 +68,7 @@ test("optimized plans give the records, counters and failures of the array model
   let next = 0;
   const below = (count: number) => numbers[next++ % numbers.length]! % count;
   const queries = Array.from({ length: QUERIES }, () => randomQuery(below));
+  queries.push(...queries.slice(0, QUERIES / 3).map((query) => obscured(query, below)));
   const sizes = { a: 1e7, b: 2e6, c: 1e4, d: 10, e: 3e5 };
   const ranges = new Map(["k", "n"].map((name) => [name, { min: 1, max: 5000 }]));
   const plans = await plansOf(PRELUDE, queries, ({ name }) => ({
@@ -92,5 +93,5 @@ test("optimized plans give the records, counters and failures of the array model
   }
   expect(proven).toEqual(new Set(RULES.map(({ name }) => name)));
   expect(failures).toBeGreaterThan(0);
-  expect(failures).toBeLessThan(QUERIES / 4);
+  expect(failures).toBeLessThan(queries.length / 4);
 }, 600_000);

@@ -8,6 +8,7 @@ const e = from(ndjson(), { name: "e" });
 const SOME = new Set([0, 2, "x", "é"]);
 const within = (value, low, high) => value >= low && value <= high;
 function checked(value) { if (value === 3) throw new Error("three"); return value; }
+function opaque(value) { try { return value.itself.itself; } catch { return value; } }
 function looped(value) { let n = 0; while (n < String(value).length) n++; return n; }
 `;
 
@@ -306,6 +307,23 @@ export function randomQuery(below: (count: number) => number): string {
   }
 
   return chain(2 + below(5), 1).code;
+}
+
+/** The same query, in which one value passes a function that is opaque, or that may fail. */
+export function obscured(query: string, below: (count: number) => number): string {
+  const f = below(3) ? "opaque" : "checked";
+  const all = [
+    [/\br(\.\w+|\[\d\])+(?![\w([.?]| = )/g, `${f}($&)`],
+    [/groupBy\("(\w+)"\)/g, `groupBy((r) => ({ $1: ${f}(r.$1) }))`],
+    [/(?<=(?:sortBy|distinct|of\.\w+)\(|descending: )"(\w+)"/g, `(r) => ${f}(r.$1)`],
+  ] as const;
+  const edits = all.flatMap(([pattern, replacement]) =>
+    Array.from(query.matchAll(pattern), ({ index }) => {
+      const here = Object.assign(new RegExp(pattern, "y"), { lastIndex: index });
+      return query.replace(here, replacement);
+    }),
+  );
+  return edits.length === 0 ? query : edits[below(edits.length)]!;
 }
 
 export function randomRows(below: (count: number) => number) {

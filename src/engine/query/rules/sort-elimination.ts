@@ -65,8 +65,8 @@ function unordered(
   // Such an aggregate ignores its own order.
   if (orders.length === 0 || (written.orders.length > 0 && !measures.some(isOrdered)))
     return undefined;
-  const keys = spelledKeys(sorted, properties);
-  if (keys === undefined || !properties.isTransparent(sorted)) return undefined;
+  const keys = properties.isTransparent(sorted) ? spelledKeys(sorted, properties) : undefined;
+  if (keys === undefined) return undefined;
   const all = [...keys, ...measures];
   const isEnd = ({ kind }: MeasureNode) => orders.length === 1 && /^(first|last)$/.test(kind);
   if (!all.filter(isOrdered).every(isEnd)) return undefined;

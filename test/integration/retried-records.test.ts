@@ -46,3 +46,18 @@ test.each([
       .join(" "),
   ).toBe(expected);
 });
+
+test.each([3, 4, 5, 6])(
+  "a call may end after %i microtasks, while the next begins",
+  async (turns) => {
+    const prices = Array.from({ length: 600 }, (_, price) => `{"price":${price}}\n`).join("");
+    using folder = new RunFolder({
+      "job.ts": `${PRELUDE} export default from(input).mapBatches(5, async (all) => {
+      for (let turn = 0; turn < ${turns}; turn++) await 0;
+      return all;
+    }).write({ format: "ndjson" });`,
+      "in/sales.ndjson": prices,
+    });
+    expect((await folder.run({ slots: 1, maxAttempts: 1 })).parts.join("")).toBe(prices);
+  },
+);

@@ -37,9 +37,13 @@ interface Waiting {
 interface Call {
   readonly records: readonly Waiting[];
   tries: number;
-  end?:
-    | { readonly results: readonly unknown[]; readonly context: AttemptContext }
-    | { readonly error: unknown };
+  /** Set at the moment at which the call stops counting as running. */
+  end?: Success | { readonly error: unknown };
+}
+
+interface Success {
+  readonly results: readonly unknown[];
+  readonly context: AttemptContext;
 }
 
 export class Calls implements Sink {
@@ -139,7 +143,7 @@ export class Calls implements Sink {
       const records = call.records.map(({ record }) => record);
       const known = this.#journal && (await this.#journal(call.records[0]!.origin, records));
       if (known?.earlier === undefined) {
-        await callAgain(
+        call.end = await callAgain(
           this.#operator.settings.retries,
           () => this.#callOnce(call, known),
           (ms) => this.#pause(ms),
@@ -155,7 +159,7 @@ export class Calls implements Sink {
     this.#wake();
   }
 
-  async #callOnce(call: Call, known: JournalCall | undefined): Promise<void> {
+  async #callOnce(call: Call, known: JournalCall | undefined): Promise<Success> {
     const { f, batchRecords, site } = this.#operator;
     const waitMs = this.#rate.reserve();
     if (waitMs > 0) await this.#pause(waitMs);
@@ -169,8 +173,9 @@ export class Calls implements Sink {
     const records = call.records.map(({ record }) => record);
     const results =
       batchRecords === undefined ? [await f(records[0], scope)] : await f(records, scope);
-    call.end = { results: checkBatch(results, call.records.length, site), context };
-    known?.note({ value: results, counts: context.counters().user });
+    const checked = checkBatch(results, call.records.length, site);
+    known?.note({ value: checked, counts: context.counters().user });
+    return { results: checked, context };
   }
 
   async #pause(ms: number): Promise<void> {

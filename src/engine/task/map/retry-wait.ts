@@ -28,15 +28,14 @@ interface ResponseLike {
  * Repeats a call until it succeeds. Throws its error after `retries` retries, or if a retry would
  * not help. `pause` waits before each retry.
  */
-export async function callAgain(
+export async function callAgain<T>(
   retries: number,
-  call: () => void | Promise<void>,
+  call: () => T | Promise<T>,
   pause: (ms: number) => Promise<unknown>,
-): Promise<void> {
+): Promise<T> {
   for (let failures = 1; ; failures++) {
     try {
-      await call();
-      return;
+      return await call();
     } catch (error) {
       const mayRepeat = failures <= retries && isCausedByRecord(error);
       const ms = mayRepeat ? retryWaitMs(error, failures, Math.random()) : undefined;

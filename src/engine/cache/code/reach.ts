@@ -7,7 +7,7 @@
  */
 
 import { createHash } from "node:crypto";
-import { types } from "node:util";
+import { inspect, types } from "node:util";
 import { definitionIndex } from "../../../api/defined-in.ts";
 import { type Dependencies, dependenciesOf } from "../../../api/depends-on.ts";
 import { standIns } from "../../../base/shipped-folder.ts";
@@ -30,6 +30,7 @@ const INSPECTIONS_MAX = 1000;
 /** A small helper of a package counts by value. A large package is opaque, which costs no time. */
 const PACKAGE_FUNCTIONS_MAX = 8;
 const VALUES_MAX = 20_000_000;
+const LISTED_ITEMS_MAX = 256;
 const FUNCTION_FIELDS = new Set<PropertyKey>(["arguments", "caller"]);
 /** Functions that run in tasks can do nothing with these. */
 const DEFINITIONS = /^(job|pipeline|dataset|output)$/;
@@ -186,10 +187,9 @@ export class Reach {
       this.#value(value);
     }
     if (author === "node" || author === "native") return;
-    this.#properties(
-      f,
-      (name) => FUNCTION_FIELDS.has(name) || (isOfEngine && name === "prototype"),
-    );
+    const isKept = (name: PropertyKey) =>
+      !FUNCTION_FIELDS.has(name) && !(isOfEngine && name === "prototype");
+    this.#properties(f, Reflect.ownKeys(f).filter(isKept));
     const parent: unknown = Object.getPrototypeOf(f);
     if (!TRANSPARENT.has(parent)) this.#value(parent);
   }
@@ -203,7 +203,7 @@ export class Reach {
       this.#value(`${Object.prototype.toString.call(object)} ${byteLength}`);
       this.#flush();
       this.#hash.update(new Uint8Array(buffer, byteOffset, byteLength));
-      return;
+      return this.#properties(object, namesBesideItems(object));
     }
     if (types.isMap(object))
       for (const entry of Map.prototype.entries.call(object)) this.#all(entry);
@@ -218,8 +218,11 @@ export class Reach {
       // Its own properties are those of Node's hooks.
       return this.#hiddenFields(hidden);
     }
-    if (Array.isArray(object) && Object.keys(object).length === object.length) this.#all(object);
-    else this.#properties(object, () => false);
+    const names = Reflect.ownKeys(object);
+    // Indices come first, so an array without holes has its length at this place.
+    const isDense = Array.isArray(object) && names[object.length] === "length";
+    if (isDense) this.#all(object);
+    this.#properties(object, isDense ? names.slice(object.length + 1) : names);
   }
 
   /** Adds the class of an object, and the private fields that it may have. */
@@ -240,10 +243,9 @@ export class Reach {
     if (hasPrivate) this.#hiddenFields(this.#hidden(object));
   }
 
-  #properties(object: object, isLeftOut: (name: PropertyKey) => boolean): void {
+  #properties(object: object, names: readonly PropertyKey[]): void {
     const inherits = Object.getPrototypeOf(object) !== Object.prototype;
-    for (const name of Reflect.ownKeys(object)) {
-      if (isLeftOut(name)) continue;
+    for (const name of names) {
       const { value, get, set } = Object.getOwnPropertyDescriptor(object, name)!;
       if (inherits && typeof (get ?? value) === "function")
         this.#members.add(get ?? value).add(set);
@@ -280,6 +282,14 @@ export class Reach {
     }
     return this.#context.internals.of(object);
   }
+}
+
+/** It takes long to list the indices of a large typed array, which `inspect` leaves out. */
+function namesBesideItems(bytes: object): PropertyKey[] {
+  const length = types.isTypedArray(bytes) ? bytes.length : 0;
+  const options = { maxArrayLength: 0, depth: 0, customInspect: false, breakLength: Infinity };
+  if (length > LISTED_ITEMS_MAX && inspect(bytes, options).endsWith(" more items ]")) return [];
+  return Reflect.ownKeys(bytes).slice(length);
 }
 
 /** Of a prototype without a class, such as that of an iterator or of `Object.create`. */

@@ -170,11 +170,19 @@ class BatchedAggregate implements Sink {
     );
   }
 
+  /** It also forgets what a record has left before it was refused. */
   #foldHeld(): void {
+    const held = this.#held;
+    if (held.count > 0) this.#fold();
+    for (const list of held.hasOthers || held.chars > 0 ? this.#others : []) list?.fill(undefined);
+    held.count = held.chars = held.keys.position = 0;
+    held.hasOthers = false;
+  }
+
+  #fold(): void {
     const { rows, states, operator } = this.#parts;
     const held = this.#held;
     const { count, keys, ends } = held;
-    if (count === 0) return;
     states.makeRoom();
     rows.enter(rowRange(0, count));
     keys.bytes.copy(rows.bytes, SLOTS, 0, ends[count - 1]);
@@ -198,9 +206,6 @@ class BatchedAggregate implements Sink {
     }
     states.table.lookUp(count);
     states.fold(rows.rows, count, columns, others);
-    for (const list of held.hasOthers || held.chars > 0 ? this.#others : []) list?.fill(undefined);
-    held.count = held.chars = keys.position = 0;
-    held.hasOthers = false;
   }
 
   takeBatch(batch: Batch, base?: number): boolean {

@@ -49,7 +49,12 @@ const OPERATORS: Record<string, (groups: Grouped) => unknown> = {
   window: (groups) => groups.sortBy("id").window((of) => ({ before: of.lag("id") })),
 };
 
-const lines = (rows: readonly unknown[]) => rows.map((it) => JSON.stringify(it)).sort();
+const lines = (rows: readonly unknown[]) =>
+  rows
+    .map((it) =>
+      JSON.stringify(it, (_, value) => (typeof value === "bigint" ? `${value}n` : value)),
+    )
+    .sort();
 
 async function expectSame(given: (rows: Dataset<Row>) => unknown): Promise<void> {
   const query = given as (rows: Dataset<Row>) => Dataset<Row>;
@@ -71,4 +76,62 @@ describe.each(Object.entries(KEYS))("groups by %s", (_, group) => {
 test("distinct drops the records that came in the other way", async () => {
   await expectSame((rows) => rows.select("name", "price", "isNew").distinct());
   await expectSame((rows) => rows.distinct("day", (it) => [it.size, it.name]));
+});
+
+test("a record that the table of an aggregate refuses leaves nothing for the next one", async () => {
+  const measured = (first: object) =>
+    from([
+      first,
+      ...Array(2).fill({ key: "a", text: "b", n: 1n }),
+      { key: "c", text: null, n: null },
+    ])
+      .mapAsync(async (it) => ({ ...it }))
+      .groupBy("key")
+      .aggregate((of) => ({ text: of.max("text"), most: of.max("n"), sum: of.sum("n") }));
+  for (const first of [
+    { key: "a", text: "z", n: 1n },
+    { key: "a", text: "z", n: Decimal.from(1) },
+    { key: "x".repeat(40_000), text: "z", n: 1 },
+  ]) {
+    const found = await measured(first).toArray({ ...OPTIONS, maxAttempts: 1 });
+    expect(lines(found)).toEqual(lines((await testDataset(measured(first))).output));
+  }
+});
+
+test("a fold merges no empty state, if a key is spelt in two ways", () =>
+  expectSame((rows) =>
+    rows
+      .filter((it) => it.id < 1400)
+      .groupBy((it) => ({ key: it.size ?? (it.isNew ? null : undefined) }))
+      .aggregate((of) => ({
+        last: of.fold("id", { start: () => -1, add: (_, id) => id, merge: (_, later) => later }),
+      })),
+  ));
+
+test("many states of a fold keep their identity and their getters, if `add` may notice", () => {
+  const none = { least: 0 };
+  const counter = (n: number) => ({
+    n,
+    get twice() {
+      return 2 * this.n;
+    },
+  });
+  return expectSame((rows) =>
+    rows.groupBy("id").aggregate((of) => ({
+      least: of.fold("id", {
+        start: () => none,
+        add: (state, id) => ({ least: state === none ? id : Math.min(state.least, id) }),
+        merge: (a, b) => ({ least: Math.min(a.least, b.least) }),
+      }),
+      twice: of.fold("id", {
+        start: () => counter(0),
+        add(state, id) {
+          state.n += id;
+          return state;
+        },
+        merge: (a, b) => counter(a.n + b.n),
+        finish: (state) => state.twice,
+      }),
+    })),
+  );
 });

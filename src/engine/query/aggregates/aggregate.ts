@@ -60,6 +60,8 @@ export interface Accumulator {
   check(value: unknown): void;
   /** Gives a group the state of no values. Groups start in order, and 0 ends all earlier ones. */
   start(group: number): void;
+  /** Called for a group that has started, and will get no value. */
+  leaveEmpty?(group: number): void;
   /** With `isOwn`, it may keep and change the value without a copy. */
   add(group: number, value: unknown, isOwn?: boolean): void;
   /** Where it keeps one encoded value per group. It then gets no others until group 0 starts. */
@@ -96,12 +98,16 @@ export interface StateWriter {
   readonly bytes: ByteWriter;
   number(value: number): void;
   value(value: unknown, site: Site): void;
+  /** In place of a value. */
+  none(): void;
 }
 
 export interface StateReader {
   readonly bytes: ByteReader;
   number(): number;
   value(): unknown;
+  /** Moves past what `none` has written, if that is next. */
+  skipsNone?(): boolean;
 }
 
 /** What the engine provides for one measure. */
@@ -119,6 +125,8 @@ export interface AggregateContext {
     check(value: unknown, site: Site): number;
     copy(value: unknown, site: Site): unknown;
   };
+  /** Set for a `fold` whose `add` may get a copy of these fields instead of its state. */
+  readonly stateFields: readonly string[] | undefined;
   /** About the size of a state that holds values, and the memory that the measure may use. */
   readonly pieceBytes: number;
   readonly bytes: number;

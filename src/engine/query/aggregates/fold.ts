@@ -34,7 +34,10 @@ class UserFold implements Accumulator {
   readonly #site: Site;
   readonly #copier: AggregateContext["copier"];
   readonly #onAlive: () => void;
+  readonly #stateFields: AggregateContext["stateFields"];
   #states: unknown[] = [];
+  /** The groups without values. `merge` gets no state of `start`. */
+  readonly #empty = new Set<number>();
   /** While this is set, it has all states. */
   #flat: FlatStates | undefined;
   #groups = 0;
@@ -42,11 +45,12 @@ class UserFold implements Accumulator {
   #counts = new Int32Array(16);
   #sizes = new Int32Array(16);
 
-  constructor({ fold, site }: MeasureNode, { copier, onAlive }: AggregateContext) {
+  constructor({ fold, site }: MeasureNode, { copier, onAlive, stateFields }: AggregateContext) {
     this.#fold = fold!;
     this.#site = site;
     this.#copier = copier;
     this.#onAlive = onAlive;
+    this.#stateFields = stateFields;
   }
 
   check(value: unknown): void {
@@ -58,6 +62,7 @@ class UserFold implements Accumulator {
       this.#states = [];
       this.#flat = undefined;
       this.extraBytes = 0;
+      if (this.#empty.size > 0) this.#empty.clear();
       this.#onAlive();
     } else if (group === FLAT_GROUPS_MIN) this.#flatten();
     this.#groups = group + 1;
@@ -68,8 +73,12 @@ class UserFold implements Accumulator {
     if (this.#flat) this.extraBytes += this.#flat.stateBytes;
   }
 
+  leaveEmpty(group: number): void {
+    this.#empty.add(group);
+  }
+
   #flatten(): void {
-    this.#flat = FlatStates.of(this.#states);
+    this.#flat = this.#stateFields && FlatStates.of(this.#states, this.#stateFields);
     if (this.#flat) noteFastPath("flat states", this.#states.length);
   }
 
@@ -111,10 +120,12 @@ class UserFold implements Accumulator {
   }
 
   write(group: number, to: StateWriter): void {
-    to.value(this.#stateOf(group), this.#site);
+    if (this.#empty.has(group)) to.none();
+    else to.value(this.#stateOf(group), this.#site);
   }
 
   merge(from: StateReader): void {
+    if (from.skipsNone?.()) return;
     const [old, state] = [this.#states[0], from.value()];
     const isFirst = this.#counts[0]!++ === 0;
     this.#states[0] = isFirst ? state : this.#returned("merge", old, this.#fold.merge(old, state));

@@ -31,7 +31,12 @@ test("a quantile is that of the sorted values, also if they are in a file", () =
       for (const group of lists.keys()) {
         const writer = new ByteWriter();
         const numbers: number[] = [];
-        mapped.write(group, { bytes: writer, number: (it) => numbers.push(it), value() {} });
+        mapped.write(group, {
+          bytes: writer,
+          number: (it) => numbers.push(it),
+          value() {},
+          none() {},
+        });
         reduced.merge({
           bytes: new ByteReader(writer.bytes),
           number: () => numbers.shift()!,

@@ -15,6 +15,7 @@ import {
   speculationOf,
   tracedUseOf,
 } from "../expressions/lift.ts";
+import { stateFieldsOf } from "../expressions/state-fields.ts";
 import type { Effects, FieldUses, Returned, TracedUse } from "../expressions/uses.ts";
 import { has, nodesOf } from "../expressions/walk.ts";
 import { functionsAt, type Graph, type Operator } from "./operators.ts";
@@ -31,6 +32,7 @@ export interface Facts {
   readonly returns: Map<object, Returned>;
   readonly effects: Map<object, Effects>;
   readonly tracedUses: Map<object, TracedUse>;
+  readonly stateFields: Map<object, readonly string[] | undefined>;
 }
 
 export async function factsOf(
@@ -47,14 +49,18 @@ export async function factsOf(
     returns: new Map(),
     effects: new Map(),
     tracedUses: new Map(),
+    stateFields: new Map(),
   };
   const resources = new Map<object, string[]>();
   for (const operator of operators) {
     if (operator.kind === "groups" && typeof operator.each === "function")
       facts.tracedUses.set(operator.each, await tracedUseOf(operator.each, { remember, bundle }));
-    for (const { fold } of "measures" in operator ? operator.measures : [])
-      if (fold)
-        facts.tracedUses.set(fold, await tracedUseOf(fold.add, { remember, bundle }, "each"));
+    for (const { fold } of "measures" in operator ? operator.measures : []) {
+      if (fold === undefined) continue;
+      facts.tracedUses.set(fold, await tracedUseOf(fold.add, { remember, bundle }, "each"));
+      const lifted = await liftAll([fold.add], { remember, bundle });
+      facts.stateFields.set(fold, stateFieldsOf(lifted.get(fold.add)!));
+    }
     const sides = "sides" in operator ? operator.sides : [];
     const names = sides.filter(({ node }) => node.kind === "resource").map(({ name }) => name);
     const keys = sides.flatMap(({ node }) =>

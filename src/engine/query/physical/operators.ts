@@ -262,6 +262,8 @@ export interface Graph {
   readonly effects: ReadonlyMap<object, Effects>;
   /** By a function of groups, a fold or an opaque expression: what it uses of each record. */
   readonly tracedUses: ReadonlyMap<object, TracedUse>;
+  /** By fold; see `stateFieldsOf`. */
+  readonly stateFields: ReadonlyMap<object, readonly string[] | undefined>;
 }
 
 const WIDE: ReadonlySet<Operator["kind"]> = new Set([

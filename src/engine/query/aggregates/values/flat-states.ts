@@ -21,10 +21,11 @@ export class FlatStates {
     this.#values = names.map(() => Number.NaN);
   }
 
-  /** Undefined unless all these states fit. */
-  static of(states: readonly unknown[]): FlatStates | undefined {
+  /** Undefined unless all these states fit, and have the fields that are `read`. */
+  static of(states: readonly unknown[], read: readonly string[]): FlatStates | undefined {
     const names = isObject(states[0]) ? Object.keys(states[0]) : [];
     if (names.length === 0 || names.length > FIELDS_MAX) return undefined;
+    if (!read.every((name) => names.includes(name))) return undefined;
     const flat = new FlatStates(names);
     return states.every((state, group) => flat.put(group, state)) ? flat : undefined;
   }

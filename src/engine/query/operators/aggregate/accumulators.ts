@@ -89,6 +89,7 @@ export function accumulatorsOf(
       compareDescending: (a, b) => compareKeys(keyOf?.(a) ?? a, keyOf?.(b) ?? b, true, site),
       writeKey: (to, value) => writeKey(to, value, site),
       copier,
+      stateFields: measure.fold && task.graph.stateFields.get(measure.fold),
       writeValue(to, value) {
         const start = to.position;
         writer!.encoder.write(to, value, site);
@@ -111,6 +112,7 @@ export function stateWriterOf({
     bytes,
     number: (value) => writeNumber(bytes, value),
     value: (value, site) => encoder.write(bytes, value, site),
+    none: () => bytes.writeByte(TAG.end),
   };
 }
 
@@ -125,6 +127,12 @@ export class EncodedStates implements StateReader {
 
   number(): number {
     return readNumber(this.bytes);
+  }
+
+  skipsNone(): boolean {
+    const isNone = this.bytes.bytes[this.bytes.position] === TAG.end;
+    if (isNone) this.bytes.position++;
+    return isNone;
   }
 }
 

@@ -73,6 +73,8 @@ export class GroupNumbers {
       const { count } = this.#keys;
       const number = this.#keys.add(key.bytes, key.position);
       if (number === count) this.#firsts[number] = this.count;
+      else
+        for (const accumulator of this.#parts.accumulators) accumulator?.leaveEmpty?.(this.count);
       this.#entries[this.count] = entry;
       this.#joined[this.count] = this.#firsts[number]!;
     }

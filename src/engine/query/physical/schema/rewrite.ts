@@ -50,6 +50,7 @@ export function rewrite(graph: Graph, { casts, twins, scales }: Rewrites): Graph
     returns: new Map(graph.returns),
     effects: new Map(graph.effects),
     tracedUses: new Map(graph.tracedUses),
+    stateFields: new Map(graph.stateFields),
   };
   const sources = graph.sources.map((it, at) =>
     scales?.[at] ? { ...it, format: it.format.withScales!(scales[at]) } : it,

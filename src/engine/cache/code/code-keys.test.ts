@@ -46,8 +46,7 @@ test.each([
   "const r = /N/u; const f = () => r;",
   "const d = [new Date(N), 1n]; const f = () => d;",
   "const b = Buffer.from([N]); const f = () => b;",
-  "const m = Object.assign(new Float64Array(2), { columns: N }); const f = () => m;",
-  "const b = Object.assign(Buffer.alloc(999), { k: N }); const f = () => b;",
+  "const b = [Buffer.alloc(999, N), new Float32Array(999)]; const f = () => b;",
   "const a = Object.assign([, 2], { k: N }); const f = () => a;",
   "const a = Object.defineProperty([1, 2], 'k', { value: N }); const f = () => a;",
   "const f = function (k) { return k; }.bind(null, N);",
@@ -72,6 +71,8 @@ test.each([
 test.each([
   "const c = new Intl.Collator('en', { numeric: N > 1 }); const f = () => c;",
   "const c = new Intl.Collator('en', { numeric: N > 1 }).compare; const f = () => c;",
+  "const m = Object.assign(new Float64Array(2), { columns: N }); const f = () => m;",
+  "const b = Object.defineProperty(Buffer.alloc(999), 'k', { value: N }); const f = () => b;",
   "const w = new WeakMap([[Object, N]]); const f = () => w;",
   "function make() { return () => this.k; } const f = make.call({ k: N });",
   "function make() { return () => arguments[0]; } const f = make(N);",

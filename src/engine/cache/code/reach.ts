@@ -203,7 +203,8 @@ export class Reach {
       this.#value(`${Object.prototype.toString.call(object)} ${byteLength}`);
       this.#flush();
       this.#hash.update(new Uint8Array(buffer, byteOffset, byteLength));
-      return this.#properties(object, namesBesideItems(object));
+      this.isUnclear ||= hasNamedProperties(object);
+      return;
     }
     if (types.isMap(object))
       for (const entry of Map.prototype.entries.call(object)) this.#all(entry);
@@ -285,11 +286,16 @@ export class Reach {
 }
 
 /** It takes long to list the indices of a large typed array, which `inspect` leaves out. */
-function namesBesideItems(bytes: object): PropertyKey[] {
+function hasNamedProperties(bytes: object): boolean {
   const length = types.isTypedArray(bytes) ? bytes.length : 0;
-  const options = { maxArrayLength: 0, depth: 0, customInspect: false, breakLength: Infinity };
-  if (length > LISTED_ITEMS_MAX && inspect(bytes, options).endsWith(" more items ]")) return [];
-  return Reflect.ownKeys(bytes).slice(length);
+  if (length <= LISTED_ITEMS_MAX) return Reflect.ownKeys(bytes).length > length;
+  const text = inspect(bytes, {
+    maxArrayLength: 0,
+    depth: 0,
+    customInspect: false,
+    showHidden: true,
+  });
+  return !/\[buffer]: \w+ \{[^}]*\}(,\s+(parent|offset): \[Getter])*\s+]$/.test(text);
 }
 
 /** Of a prototype without a class, such as that of an iterator or of `Object.create`. */

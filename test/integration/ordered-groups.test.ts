@@ -79,10 +79,7 @@ const QUERIES: [FastPath | FastPath[], string, (rows: Plays) => unknown][] = [
         .groupBy("user")
         .sortBy("id")
         .aggregate((of) => ({
-          trend: of.fold(
-            "id",
-            trend(() => undefined),
-          ),
+          latest: of.fold("id", { ...trend(() => undefined), finish: (it) => it.last }),
           names: of.fold((it) => it, {
             start: (): unknown[] => [],
             add: (all, it) => [...all.slice(-3), it.name],
@@ -266,6 +263,36 @@ test("a fold that fails in a sorted group names the group, or skips only the rec
   );
   const found = await counted.toArray({ ...OPTIONS, skipBadRecords: 1 });
   expect(found.reduce((sum, { n }) => sum + n, 0)).toBe(ROWS - 1);
+});
+
+test("sorted groups that end in the same state of a fold get a copy each", async () => {
+  const none: number[] = [];
+  const fold = { start: () => none, add: (all: number[]) => all, merge: (a: number[]) => a };
+  const found = await table
+    .groupBy((it) => ({ key: it.id % 1000 }))
+    .sortBy("id")
+    .aggregate((of) => ({
+      length: of.fold("id", { ...fold, finish: (all) => all.push(1) }),
+    }))
+    .toArray(OPTIONS);
+  expect(new Set(found.map((it) => it.length))).toEqual(new Set([1]));
+});
+
+test("results of a fold that may be large go on one at a time", async () => {
+  const add = (sum: number, id: number) => sum + id;
+  let batched = 0;
+  onFastPath("sorted groups", (groups) => {
+    batched += groups;
+  });
+  const found = await table
+    .groupBy((it) => ({ key: it.id % 20_000 }))
+    .sortBy("id")
+    .aggregate((of) => ({
+      sum: of.fold("id", { start: () => 0, add, merge: add, finish: (sum) => [sum] }),
+    }))
+    .toArray(OPTIONS);
+  expect(found.filter(({ key, sum }) => sum[0] === 2 * key + 20_000)).toHaveLength(20_000);
+  expect(batched).toBe(0);
 });
 
 test("an as-of join that skips a key of another type keeps the other groups", async () => {

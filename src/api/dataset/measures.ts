@@ -37,7 +37,7 @@ type Present<V> = OrMissing<V, Exclude<V, Missing>>;
  * by `first`, `last`, `list` and `fold`. `None` is the result for an empty dataset.
  */
 export interface Measures<T, None = never> {
-  /** The number of records, or of those for which `where` is true. */
+  /** The number of records, or of those for which `where` is truthy. */
   count(where?: (record: T) => Condition): Measure<number>;
   /** The exact number of distinct values. They need not fit in memory. */
   countDistinct(by: By<T, Key>): Measure<number>;

@@ -42,7 +42,7 @@ export function finalInBatches(
   accumulators: readonly Accumulator[],
 ): ReduceBatch {
   const keys = new ColumnDecoder();
-  const results = accumulators.map(() => new ResultColumn(true));
+  const results = measures.map(({ fold }) => new (fold ? SmallResults : ResultColumn)(true));
   const ofShares = measures.map(({ shares }) => shares?.map(() => new ResultColumn(true)));
   const choices = measures.map((it) => {
     const { chooses, kernel, takes } = AGGREGATES[it.kind];
@@ -98,6 +98,7 @@ export function finalInBatches(
       const [merged, items] = [result.take(rows), ofShares[index]];
       return items ? tuplesOf(merged, rows, items) : merged;
     });
+    if (descending.length > 0) noteFastPath("sorted groups", count);
     const [all, columns] = [
       [...key.names, ...measures.map(({ name }) => name)],
       [...key.columns, ...measured],
@@ -109,6 +110,18 @@ export function finalInBatches(
     const [{ names }, rows] = [known, rowRange(0, count)];
     return [{ names, columns: names.map((name) => columns[all.lastIndexOf(name)]!), rows }, count];
   };
+}
+
+const RESULT_CHARS_MAX = 1024;
+
+/** Nothing bounds the size of what a `fold` gives, so a batch takes only small values. */
+class SmallResults extends ResultColumn {
+  override keep(row: number, value: unknown): void {
+    const isLong = typeof value === "string" && value.length > RESULT_CHARS_MAX;
+    if (isLong || (typeof value === "object" && value !== null))
+      throw new RangeError("The result may be too large for a batch.");
+    super.keep(row, value);
+  }
 }
 
 function mergeAll(

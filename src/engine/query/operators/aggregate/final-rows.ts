@@ -10,7 +10,7 @@ import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
 import { accumulatorsOf, CONTINUED, EncodedStates, keyLengthOf } from "./accumulators.ts";
 import { isEarlier, mergeEarlier } from "./earlier-states.ts";
 import { finalInBatches, type ReduceBatch } from "./final-batches.ts";
-import { addInputs } from "./sorted-rows.ts";
+import { addInputs, resultOfInputs } from "./sorted-rows.ts";
 
 export function aggregateReducer(
   task: FlowTask,
@@ -54,7 +54,10 @@ export function aggregateReducer(
         for (let i = 0; i < accumulators.length; i++) accumulators[i]!.merge(states);
       }
     }
-    for (let i = 0; i < accumulators.length; i++) values[first + i] = accumulators[i]!.finish();
+    for (let i = 0; i < accumulators.length; i++)
+      values[first + i] = isSorted
+        ? resultOfInputs(measures[i]!, accumulators[i]!)
+        : accumulators[i]!.finish();
     return hasKeyObject ? Object.assign({}, key[0], make(values)) : make(values);
   };
 
@@ -77,12 +80,17 @@ export function aggregateReducer(
   };
 }
 
-/** The functions of a `fold` may be called again, so the row form repeats and names a failure. */
+/**
+ * The functions of a `fold` may be called again. So the row form takes over where a batch throws:
+ * it names a failure, and holds only one result at a time.
+ */
 function untilFailure(reduce: ReduceBatch): ReduceBatch {
+  let hasFailed = false;
   return (groups) => {
     try {
-      return reduce(groups);
+      return hasFailed ? undefined : reduce(groups);
     } catch {
+      hasFailed = true;
       return undefined;
     }
   };

@@ -7,7 +7,6 @@
  */
 
 import { type Batch, type Column, rowRange, valueAt } from "../../../../api/batch.ts";
-import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { columnOfLists } from "../../../../formats/rows/list-items.ts";
 import type { Accumulator, StateReader } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
@@ -115,14 +114,13 @@ const ONE = (): number => 1;
 
 /** A measure's results for whole groups. `starts` has the first row of each, and then the end. */
 export function resultsOfRows(
-  { kind }: Measure,
+  measure: Measure,
   accumulator: Accumulator,
   inputs: Column,
   starts: Int32Array,
   results: ResultColumn,
 ): Column {
-  const count = starts.length - 1;
-  noteFastPath("sorted groups", count);
+  const [{ kind }, count] = [measure, starts.length - 1];
   if (kind === "first") return gathered(inputs, starts.slice(0, count));
   if (kind === "last") return gathered(inputs, starts.subarray(1).map(rowBefore));
   if (kind === "list")
@@ -131,9 +129,14 @@ export function resultsOfRows(
     accumulator.start(0);
     for (let row = starts[group]!; row < starts[group + 1]!; row++)
       accumulator.add(0, valueAt(inputs, row), true);
-    results.put(group, accumulator.finish());
+    results.put(group, resultOfInputs(measure, accumulator));
   }
   return results.take(rowRange(0, count));
+}
+
+/** The state of a `fold` has not travelled, so other groups may have it too. It is copied. */
+export function resultOfInputs({ fold }: Measure, accumulator: Accumulator): unknown {
+  return fold ? accumulator.snapshot!() : accumulator.finish();
 }
 
 const rowBefore = (row: number): number => row - 1;

@@ -295,6 +295,7 @@ function hasNamedProperties(bytes: object): boolean {
     customInspect: false,
     showHidden: true,
   });
+  // Own properties follow `[buffer]`. A text of any other form counts as having some.
   return !/\[buffer]: \w+ \{[^}]*\}(,\s+(parent|offset): \[Getter])*\s+]$/.test(text);
 }
 

@@ -72,10 +72,10 @@ export async function runFlowMap(task: FlowTask, spec: MapTaskSpec): Promise<Att
   const { graph, work, context, progress, fetchRun } = task;
   const { split, share } = spec;
   const [files, loop, lines] = [new TaskFiles(spec), new FlowLoop(task, spec), zeroTaskCounters()];
-  const hasGroups = work.shuffles.map((id) => graph.operators[id]!).some(usesGroupTable);
+  const needsTable = work.shuffles.map((id) => graph.operators[id]!).some(usesGroupTable);
   const shuffle =
     spec.partitions > 0
-      ? new ShuffleWriter(spec, hasGroups, progress, broadcastBytes(task))
+      ? new ShuffleWriter(spec, needsTable, progress, broadcastBytes(task))
       : undefined;
   // Kernels work in the slot's memory, which otherwise only the shuffle borrows.
   const memory = shuffle ? undefined : borrowSlotMemory(arenaBytesFor(spec.memoryBytes));

@@ -1,7 +1,7 @@
 /**
  * The states of a `fold` as rows of numbers, while all are objects with the same fields of numbers.
  * Each call of `add` then gets a new object, which dies young. Objects that wait for the next value
- * of their group would be copied by the garbage collector, which takes ten times as long.
+ * of their group would be copied by the garbage collector, and the query would take twice as long.
  */
 
 import { grown } from "../../../../base/bytes/key-table.ts";
@@ -23,7 +23,7 @@ export class FlatStates {
 
   /** Undefined unless all these states fit, and have the fields that are `read`. */
   static of(states: readonly unknown[], read: readonly string[]): FlatStates | undefined {
-    const names = isObject(states[0]) ? Object.keys(states[0]) : [];
+    const names = isLiteral(states[0]) ? Object.keys(states[0]) : [];
     if (names.length === 0 || names.length > FIELDS_MAX) return undefined;
     if (!read.every((name) => names.includes(name))) return undefined;
     const flat = new FlatStates(names);
@@ -43,7 +43,7 @@ export class FlatStates {
 
   /** False if the state does not fit. The group then has none. */
   put(group: number, state: unknown): boolean {
-    if (!isObject(state)) return false;
+    if (!isLiteral(state)) return false;
     const names = this.#names;
     const first = group * names.length;
     if (this.#numbers.length < first + names.length)
@@ -58,7 +58,7 @@ export class FlatStates {
   }
 }
 
-function isObject(state: unknown): state is Record<string, unknown> {
+function isLiteral(state: unknown): state is Record<string, unknown> {
   return (
     typeof state === "object" && state !== null && Object.getPrototypeOf(state) === Object.prototype
   );

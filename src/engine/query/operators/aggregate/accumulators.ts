@@ -112,6 +112,7 @@ export function stateWriterOf({
     bytes,
     number: (value) => writeNumber(bytes, value),
     value: (value, site) => encoder.write(bytes, value, site),
+    // No value begins with this byte.
     none: () => bytes.writeByte(TAG.end),
   };
 }

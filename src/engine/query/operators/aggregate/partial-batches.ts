@@ -170,7 +170,7 @@ class BatchedAggregate implements Sink {
     );
   }
 
-  /** It also forgets what a record has left before it was refused. */
+  /** A refused record may have left a value or a key behind, also if none is held. */
   #foldHeld(): void {
     const held = this.#held;
     if (held.count > 0) this.#fold();

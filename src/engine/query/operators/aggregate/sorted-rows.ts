@@ -32,7 +32,7 @@ import {
 } from "./accumulators.ts";
 import { isValidInput, takesAnyRecord } from "./input-values.ts";
 
-/** Values are checked here, where a failure can name its record. That of a `fold` names its group. */
+/** Values are checked here, where a failure can name its record. A `fold` fails in the reduce. */
 export function sortedRowsSink(
   task: FlowTask,
   operator: OperatorOf<"aggregate">,

@@ -186,7 +186,7 @@ export class Probe {
     return keepsUnmatched(this.#how, this.#port) ? rows : kept.subarray(0, this.#keptCount);
   }
 
-  /** The results for the rows that `find` has returned. With `isDense`, pairs get rows without gaps. */
+  /** The results for the rows that `find` has returned. With `isDense`, pairs have no gaps. */
   *results(table: JoinTable, own: Column, rows: Int32Array, isDense = false): Generator<Batch> {
     if (rows.length === 0) return;
     if (isFilter(this.#how)) return yield asBatch(own, rows);

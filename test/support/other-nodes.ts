@@ -5,9 +5,14 @@
 
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import process from "node:process";
-import { ForksPoolWorker, type PoolOptions, type PoolRunnerInitializer } from "vitest/node";
+import {
+  ForksPoolWorker,
+  type PoolOptions,
+  type PoolRunnerInitializer,
+  type WorkerRequest,
+} from "vitest/node";
 import { authorities } from "./authorities.ts";
 
 const CACHE = join(import.meta.dirname, "../../node_modules/.cache/nodes");
@@ -46,6 +51,9 @@ export function poolOn(binary: string): PoolRunnerInitializer {
 class OtherNode extends ForksPoolWorker {
   override readonly name: string;
   readonly #binary: string;
+  /** The files that the process was given, in order. */
+  readonly #files: string[] = [];
+  #isStopping = false;
 
   constructor(options: PoolOptions, name: string, binary: string) {
     super(options);
@@ -61,6 +69,25 @@ class OtherNode extends ForksPoolWorker {
       return super.start();
     } finally {
       process.execPath = ours;
+      this.on("exit", (code: number | null, signal?: string) => {
+        if (!this.#isStopping) this.#reportDeath(signal ?? `exit code ${code}`);
+      });
     }
+  }
+
+  override send(request: WorkerRequest): void {
+    if (request.type === "stop") this.#isStopping = true;
+    if (request.type === "run") {
+      this.#files.push(...request.context.files.map(({ filepath }) => relative(".", filepath)));
+    }
+    super.send(request);
+  }
+
+  /** Vitest names neither the file nor the cause. They follow its summary, where a cut log has them. */
+  #reportDeath(cause: string): void {
+    const files = this.#files.toReversed().join(", after ");
+    process.once("exit", () => {
+      process.stderr.write(`${this.#binary} ended with ${cause} in ${files}.\n`);
+    });
   }
 }

@@ -16,3 +16,12 @@ test("a function of the API can be a callback", () => {
   expect([{}, {}].map(sheaf.csv as (options: object) => unknown)).toHaveLength(2);
   expect(Array.from({ length: 2 }, sheaf.int)).toEqual([sheaf.int(), sheaf.int()]);
 });
+
+test.each(functions.filter(([name]) => /^(csv|ndjson|parquet|arrow|xlsx|text)$/.test(name)))(
+  "%s rejects a path in place of its options",
+  (_name, format) => {
+    expect(() => (format as (options: unknown) => unknown)("sales")).toThrow(
+      /takes an object of options .*, not 'sales'/,
+    );
+  },
+);

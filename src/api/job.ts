@@ -25,7 +25,7 @@ import type {
 } from "./functions.ts";
 import type { InputFormat } from "./input.ts";
 import type { OutputFormat } from "./output.ts";
-import type { Schema } from "./params.ts";
+import { isSchema, type Schema } from "./params.ts";
 import { hash, type Partitioner } from "./partitioner.ts";
 
 /**
@@ -295,11 +295,6 @@ function hasField(value: unknown, name: string): boolean {
 
 function isFormat(value: unknown, method: string): boolean {
   return typeof value === "function" || hasField(value, method);
-}
-
-/** The schemas of some libraries are functions. */
-function isSchema(value: unknown): boolean {
-  return typeof value === "function" ? "~standard" in value : hasField(value, "~standard");
 }
 
 /** Calling a generator function runs nothing: it only returns an object to iterate. */

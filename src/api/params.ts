@@ -128,3 +128,8 @@ type PathStep = PropertyKey | { readonly key: PropertyKey };
 export function keyOf(step: PathStep): string {
   return String(typeof step === "object" ? step.key : step);
 }
+
+/** The schemas of some libraries are functions. */
+export function isSchema(value: unknown): value is Schema<unknown, unknown> {
+  return "~standard" in Object(value);
+}

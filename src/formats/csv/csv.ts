@@ -10,7 +10,7 @@
 
 import { checkArity } from "../../api/arity.ts";
 import type { InputFormat, Position } from "../../api/input.ts";
-import type { Schema } from "../../api/params.ts";
+import { isSchema, type Schema } from "../../api/params.ts";
 import { HEAD_BYTES } from "../../files/read/file-head.ts";
 import { READING } from "../../files/read/open-source.ts";
 import { typesOf } from "../rows/columns.ts";
@@ -115,8 +115,8 @@ export function csv(
   schemaOrOptions: Schema<unknown, unknown> | (CsvOptions & { readonly columns?: unknown }) = {},
   optionsAfterSchema: CsvOptions = {},
 ): InputFormat<Position, unknown> {
-  checkArity("csv()", arguments, "~standard" in schemaOrOptions ? 2 : 1);
-  const schema = "~standard" in schemaOrOptions ? schemaOrOptions : undefined;
+  checkArity("csv()", arguments, isSchema(schemaOrOptions) ? 2 : 1);
+  const schema = isSchema(schemaOrOptions) ? schemaOrOptions : undefined;
   const options = schema === undefined ? (schemaOrOptions as CsvOptions) : optionsAfterSchema;
   return csvFormat(csvSettings(options, schema && rowSchema(schema)));
 }

@@ -8,7 +8,7 @@ import { checkArity } from "../../api/arity.ts";
 import type { LookedAt } from "../../api/batch.ts";
 import { byteCount, checkNames, flag, oneOf, timeZoneOption } from "../../api/format-options.ts";
 import type { InputFile, InputFormat, Position } from "../../api/input.ts";
-import type { Schema } from "../../api/params.ts";
+import { isSchema, type Schema } from "../../api/params.ts";
 import { jobInvalid } from "../../base/error.ts";
 import { LINE_BYTES_MAX } from "../../base/limits.ts";
 import { show } from "../../base/wording/show.ts";
@@ -137,8 +137,8 @@ export function ndjson(
   schemaOrOptions: Schema<unknown, unknown> | AnyOptions = {},
   optionsAfterSchema: NdjsonOptions = {},
 ): InputFormat<Position, unknown> {
-  checkArity("ndjson()", arguments, "~standard" in schemaOrOptions ? 2 : 1);
-  const schema = "~standard" in schemaOrOptions ? schemaOrOptions : undefined;
+  checkArity("ndjson()", arguments, isSchema(schemaOrOptions) ? 2 : 1);
+  const schema = isSchema(schemaOrOptions) ? schemaOrOptions : undefined;
   const options: AnyOptions =
     schema === undefined ? (schemaOrOptions as AnyOptions) : optionsAfterSchema;
   const names = ["each", "array", "bigIntegers", "lineBytesMax"];

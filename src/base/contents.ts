@@ -1,6 +1,8 @@
 /** Looks into plain data, without running a getter or a trap. */
 
-import { types } from "node:util";
+import { inspect, types } from "node:util";
+
+const LISTED_ITEMS_MAX = 32;
 
 /** The values directly inside a built-in container; undefined for any other object. */
 export function contentsOf(value: object): readonly unknown[] | undefined {
@@ -27,4 +29,18 @@ export function contentsOf(value: object): readonly unknown[] | undefined {
     return [...value.keys(), ...value.values()];
   if (types.isSet(value) && prototype === Set.prototype) return [...value];
   return types.isDate(value) && prototype === Date.prototype ? [] : undefined;
+}
+
+/** It takes long to list the indices of a large typed array, which `inspect` leaves out. */
+export function hasNamedProperties(bytes: object): boolean {
+  const length = types.isTypedArray(bytes) ? bytes.length : 0;
+  if (length <= LISTED_ITEMS_MAX) return Reflect.ownKeys(bytes).length > length;
+  const text = inspect(bytes, {
+    maxArrayLength: 0,
+    depth: 0,
+    customInspect: false,
+    showHidden: true,
+  });
+  // Own properties follow `[buffer]`. A text of any other form counts as having some.
+  return !/\[buffer]: \w+ \{[^}]*\}(,\s+(parent|offset): \[Getter])*\s+]$/.test(text);
 }

@@ -250,6 +250,11 @@ describe("a self-contained query", () => {
     expect(result.counters.task.MAP_INPUT_RECORDS).toBe(ROWS.length);
   });
 
+  test("has the program's own script in process.argv", async () => {
+    const query = from([1]).map(() => [process.argv[1], threadId > 0]);
+    expect(await query.toArray({ slots: 2 })).toEqual([[process.argv[1], true]]);
+  });
+
   test("has the present value of a captured decimal in the keys of its cache", async () => {
     const results: unknown[] = [];
     for (const rate of ["1.19", "1.07", "1.19"].map((each) => Decimal.from(each))) {

@@ -58,6 +58,13 @@ export class CopyContext {
       throw new NotCopyable(`it may change ${what}`);
   }
 
+  /** Methods reach the objects in a prototype through `this`, which the proof does not follow. */
+  notePrototype(prototype: object): void {
+    for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(prototype)))
+      if (isObject(value) && typeof value !== "function" && !this.isInert(value))
+        this.noteChange(`"${name}" of a prototype`, true);
+  }
+
   noteShared(what: string): void {
     if (this.#guarantee === "equivalent") throw new NotCopyable(`it uses ${what}`);
   }
@@ -83,8 +90,8 @@ export class CopyContext {
     if (typeof value !== "function") return codeFromOptions(value) !== undefined;
     const fields = Object.entries(Object.getOwnPropertyDescriptors(value));
     const hasState = fields.some(
-      ([name, field]) =>
-        name !== "prototype" && typeof field.value === "object" && field.value !== null,
+      ([name, { value: held, writable }]) =>
+        name !== "prototype" && (isObject(held) ? typeof held === "object" : writable),
     );
     const parent: unknown = Object.getPrototypeOf(value);
     return !hasState && (typeof parent !== "function" || this.isInert(parent));

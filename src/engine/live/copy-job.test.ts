@@ -3,10 +3,12 @@ import fc from "fast-check";
 import * as sheaf from "sheaf";
 import { expect, test } from "vitest";
 import { exportNames, recipes } from "../../api/recipes.ts";
+import type { Guarantee } from "./copy-context.ts";
 import { moduleOf } from "./copy-job.ts";
 import { liveJob } from "./live-job.ts";
 
-const sourceOf = (value: object) => moduleOf({ ...liveJob(sheaf.from([]), "/"), value }, "equal");
+const sourceOf = (value: object, guarantee: Guarantee = "equal") =>
+  moduleOf({ ...liveJob(sheaf.from([]), "/"), value }, guarantee);
 /** The test runner would rewrite functions in this file. */
 const made = (body: string) => runInThisContext(`(() => { "use strict"; ${body} })()`, "/a.js");
 
@@ -65,6 +67,10 @@ test.each([
     "a field named __proto__",
     "const o = JSON.parse('{\"__proto__\": 1}'); o.f = isNaN; return () => Object.keys(o);",
   ],
+  [
+    "a property of a bound function",
+    "const f = Object.assign(isNaN.bind(null), { unit: 'm' }); return () => f.unit;",
+  ],
   ["strings that look like code", "const s = '`\\0${\\u2028\\\\\"'; return () => s;"],
 ])("a copy with %s behaves as the original", async (_what, body) => {
   const original = made(body);
@@ -81,9 +87,41 @@ test.each([
   ["const { compare } = new Intl.Collator(); return () => compare;", '"compare"'],
   ["const make = (n) => () => ++n; return [make(1), make(1)];", 'assigns to "n"'],
   ["return function () { return () => this.n; }.call({});", '"this"'],
+  ["const m = Object.assign(new Int8Array(6), { width: 3 }); return () => m;", '"m" (Int8Array)'],
   ["return () => eval('1');", "eval"],
 ])("%s is refused", async (body, reason) => {
   await expect(copyOf(made(body))).rejects.toThrow(reason);
+});
+
+test.each([
+  "class A { static n = 0; id = ++this.constructor.n; } return () => new A();",
+  "class A { static n = 0; constructor() { new.target.n++; } } return () => new A();",
+  "class A { f() { this.constructor.all.add(1); } } class B extends A { static all = new Set(); } return () => new B().f();",
+  "class A { f() { this.all.add(1); } } A.prototype.all = new Set(); return () => new A().f();",
+  "class A { static n = 0; } const next = (it) => ++it.n; return () => next(A);",
+  "const list = { add: [].push }; return () => list.add(1);",
+])("%s may change something", async (body) => {
+  expect(await sourceOf(made(body), "stateless")).toMatchObject({
+    reason: expect.stringMatching(/may change/),
+  });
+});
+
+test.each([
+  "return function (a) { a = 2; return arguments[0]; };",
+  "return (a) => { if (a) { function g() {} } return typeof g; };",
+])("%s may give something else in a thread", async (body) => {
+  expect(await sourceOf(made(body), "equivalent")).toMatchObject({
+    reason: expect.stringMatching(/it uses the/),
+  });
+});
+
+test.each([
+  "class A { static MAX = 3; f() { return A.MAX; } } return () => [new A().f(), A.MAX];",
+  "class A { name = this.constructor.name; f() { return new this.constructor(); } } return () => new A();",
+  "const all = { max: Math.max, f: (a) => a }; return () => all.max(all.f(1));",
+  "return () => [process.argv[2], process.argv.slice(2), process.argv.includes('-v')];",
+])("%s gives the same in a thread", async (body) => {
+  expect(await sourceOf(made(body), "equivalent")).toBeTypeOf("string");
 });
 
 test("every exported function is recorded, or does not build a part of a job", () => {

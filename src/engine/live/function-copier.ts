@@ -20,7 +20,9 @@ import { isObject } from "./platform.ts";
 import { ReadOnly } from "./read-only.ts";
 
 const OF_ANY_THREAD =
-  /^(env|argv|pid|platform|arch|versions?|execPath|cwd|hrtime|exit|nextTick|memoryUsage)$/;
+  /^(env|pid|platform|arch|versions?|execPath|cwd|hrtime|exit|nextTick|memoryUsage)$/;
+/** The proof can look into none of its fields. */
+const UNREADABLE = new WeakMap();
 
 export class FunctionCopier {
   readonly source: FunctionSource;
@@ -46,6 +48,7 @@ export class FunctionCopier {
   }
 
   code(): string {
+    if (this.source.mayNeedSloppyMode) this.#context.noteShared("the rules of sloppy mode");
     for (const node of this.source.nodes) this.#at(node, () => this.#visit(node));
     return this.source.code(this.#context.writer);
   }
@@ -124,6 +127,15 @@ export class FunctionCopier {
     if (owner === undefined || (node.type === "Super" && owner === source.root))
       throw new NotCopyable(`it uses the "${source.textOf(node)}" of the code around it`);
     if (owner === source.root || ("static" in owner && owner.static)) this.#mayChange('"this"');
+    else if (node.type === "MetaProperty") this.#ownClass(node);
+    else if (memberName(source.parentOf(node), node) === "constructor")
+      this.#ownClass(source.parentOf(node));
+  }
+
+  /** `node` gives this class or one that extends it, which may have any static fields. */
+  #ownClass(node: Node): void {
+    const isName = memberName(this.source.parentOf(node), node) === "name";
+    if (!isName) this.#prove(node, UNREADABLE);
   }
 
   #importMeta(node: Node): void {
@@ -148,8 +160,8 @@ export class FunctionCopier {
     if (scope === undefined) return this.#global(id, name);
     const value = scope[name];
     const member = memberName(source.parentOf(id), id);
-    if (member !== undefined && isNamespace(value))
-      return this.#import(source.parentOf(id), value, member);
+    if (member !== undefined && (isNamespace(value) || isArgv(value, member)))
+      return this.#import(source.parentOf(id), value as object, member);
     if (scope === scopes.at(-1) && this.#isOfThread(name, scope))
       return this.#import(id, threads, name);
     this.#prove(id, value);
@@ -191,6 +203,7 @@ export class FunctionCopier {
     const value: unknown = Reflect.get(globalThis, name);
     const member = memberName(parent, node);
     if (value === globalThis && member !== undefined) return this.#global(parent, member);
+    if (isArgv(value, member)) return this.#import(parent, process, "argv");
     if (isWritten(node, source.variables.parents))
       throw new NotCopyable(`it assigns to the global "${name}"`);
     const isTypeOf = parent.type === "UnaryExpression" && parent.operator === "typeof";
@@ -239,4 +252,9 @@ function isNamespace(value: unknown): value is object {
     own(Symbol.toStringTag) === "Module" ||
     own("__esModule") === true
   );
+}
+
+/** It is copied, because a thread's own has another script. */
+function isArgv(owner: unknown, member: string | undefined): boolean {
+  return owner === process && member === "argv";
 }

@@ -76,6 +76,20 @@ export class FunctionSource {
     return [...this.variables.named.values()].some((variable) => variable?.id.name === name);
   }
 
+  /**
+   * A copy is strict. There, `arguments` is no alias of the parameters, and a function that a block
+   * declares is not visible outside it.
+   */
+  get mayNeedSloppyMode(): boolean {
+    if (this.place.script.isModule) return false;
+    const free = this.nodes.filter((it) => this.isFree(it)).map((it) => it.name);
+    return [...this.variables.named.values()].some((it) =>
+      it?.scope.type === "BlockStatement"
+        ? this.parentOf(it.id).type === "FunctionDeclaration" && free.includes(it.id.name)
+        : it !== undefined && !it.keyword && it.writes.length > 0 && free.includes("arguments"),
+    );
+  }
+
   /** The node whose `this` holds at `node`; undefined if that is outside the function. */
   ownerOfThis(node: Node): Node | undefined {
     if (OWNS_THIS.test(node.type)) return node;

@@ -1,6 +1,7 @@
 /** Tells which values survive V8's serialization unchanged, and so can travel as bytes. */
 
-import { contentsOf } from "../../base/contents.ts";
+import { types } from "node:util";
+import { contentsOf, hasNamedProperties } from "../../base/contents.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
 import { NotCopyable } from "./module-writer.ts";
 import { isObject } from "./platform.ts";
@@ -30,6 +31,7 @@ export class PlainData {
       throw new NotCopyable(`it holds more than ${withCommas(this.#objectsMax)} objects`);
     const contents = this.#isSpecial(value) ? undefined : contentsOf(value);
     verdict = contents?.every((each) => this.includes(each)) ?? false;
+    if (verdict && types.isTypedArray(value)) verdict = !hasNamedProperties(value);
     this.#verdicts.set(value, verdict);
     return verdict;
   }

@@ -83,7 +83,7 @@ export class ReadOnly {
 
   #method(call: Node & { arguments: Node[] }, name = "", mutable: readonly object[]): boolean {
     // An own method is a function of the job, for which the same is proven.
-    const owners = mutable.filter((each) => !Object.hasOwn(each, name));
+    const owners = mutable.filter((each) => !hasOwnMethod(each, name));
     if (owners.length === 0) return true;
     // Only the option `stream` leaves bytes in a decoder.
     if (owners.every((each) => each instanceof TextDecoder)) return call.arguments.length < 2;
@@ -125,6 +125,8 @@ export class ReadOnly {
   #fields(values: Values, name: string | undefined): Values | undefined {
     const fields = values.filter(isObject).map((each): Values | undefined => {
       if (this.#isInert(each)) return [each];
+      const field = typeof each === "function" && Object.getOwnPropertyDescriptor(each, name ?? "");
+      if (field && "value" in field && !isObject(field.value)) return [];
       const contents = contentsOf(each);
       return contents && name !== undefined ? [Reflect.get(each, name)] : contents;
     });
@@ -139,4 +141,10 @@ export class ReadOnly {
   #mutable(values: Values): object[] {
     return values.filter(isObject).filter((each) => !this.#isInert(each));
   }
+}
+
+/** The methods of arrays work on any object, and so may change one that has borrowed them. */
+function hasOwnMethod(owner: object, name: string): boolean {
+  const field = Object.getOwnPropertyDescriptor(owner, name);
+  return field !== undefined && field.value !== (Reflect.get([], field.value?.name) ?? owner);
 }

@@ -142,10 +142,11 @@ export class ValueCopier {
       const values = [bound.get("[[BoundThis]]"), ...(bound.get("[[BoundArgs]]") as unknown[])];
       if (values.some(isObject))
         this.#context.noteChange("the object that a function is bound to", true);
-      return writer.declare(
-        wanted,
-        `${this.refer(bound.get("[[TargetFunction]]"))}.bind(${values.map((each) => this.refer(each))})`,
-      );
+      const target = this.refer(bound.get("[[TargetFunction]]"));
+      const code = `${target}.bind(${values.map((each) => this.refer(each))})`;
+      this.#names.set(f, writer.declare(wanted, code));
+      this.#properties(f, (key) => IMPLICIT.has(key));
+      return this.#names.get(f)!;
     }
     const copier = this.#copierOf(f, wanted);
     // The methods of its parent class may have led to it.
@@ -169,9 +170,10 @@ export class ValueCopier {
       if (parent !== Object.prototype && parent !== Function.prototype)
         writer.add(`Object.setPrototypeOf(${this.refer(each)}, ${this.refer(parent)});`);
     }
-    if (ownsPrototype)
+    if (ownsPrototype) {
+      this.#context.notePrototype(prototype);
       this.#properties(prototype, (key, field) => key === "constructor" || isDeclared(key, field));
-    else if (prototype !== undefined && !types.isGeneratorFunction(f))
+    } else if (prototype !== undefined && !types.isGeneratorFunction(f))
       writer.add(`${name}.prototype = ${this.refer(prototype)};`);
     for (const on of dependenciesOf(f))
       writer.add(`${writer.imported("sheaf", "dependsOn")}(${this.refer(on)}, ${name});`);

@@ -7,9 +7,10 @@
  */
 
 import { createHash } from "node:crypto";
-import { inspect, types } from "node:util";
+import { types } from "node:util";
 import { definitionIndex } from "../../../api/defined-in.ts";
 import { type Dependencies, dependenciesOf } from "../../../api/depends-on.ts";
+import { hasNamedProperties } from "../../../base/contents.ts";
 import { standIns } from "../../../base/shipped-folder.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { isVolatileFunction } from "../../bundle/observe/intercept.ts";
@@ -30,7 +31,6 @@ const INSPECTIONS_MAX = 1000;
 /** A small helper of a package counts by value. A large package is opaque, which costs no time. */
 const PACKAGE_FUNCTIONS_MAX = 8;
 const VALUES_MAX = 20_000_000;
-const LISTED_ITEMS_MAX = 256;
 const FUNCTION_FIELDS = new Set<PropertyKey>(["arguments", "caller"]);
 /** Functions that run in tasks can do nothing with these. */
 const DEFINITIONS = /^(job|pipeline|dataset|output)$/;
@@ -283,20 +283,6 @@ export class Reach {
     }
     return this.#context.internals.of(object);
   }
-}
-
-/** It takes long to list the indices of a large typed array, which `inspect` leaves out. */
-function hasNamedProperties(bytes: object): boolean {
-  const length = types.isTypedArray(bytes) ? bytes.length : 0;
-  if (length <= LISTED_ITEMS_MAX) return Reflect.ownKeys(bytes).length > length;
-  const text = inspect(bytes, {
-    maxArrayLength: 0,
-    depth: 0,
-    customInspect: false,
-    showHidden: true,
-  });
-  // Own properties follow `[buffer]`. A text of any other form counts as having some.
-  return !/\[buffer]: \w+ \{[^}]*\}(,\s+(parent|offset): \[Getter])*\s+]$/.test(text);
 }
 
 /** Of a prototype without a class, such as that of an iterator or of `Object.create`. */

@@ -47,3 +47,12 @@ test("peek and eval take the sheet and the header that a workbook leaves open", 
     "count\n2\n",
   );
 });
+
+test("eval reads a column of a workbook whose first values lie beyond its sample", async () => {
+  const job = `import { from } from "sheaf";
+    export default from([...Array(300), 9, 100].map((late, n) => ({ n, late })));`;
+  using folder = new RunFolder({ "job.ts": job });
+  await sheaf(folder.path, "run", "job.ts", "-o", "in.xlsx");
+  const query = 'rows.aggregate((of) => ({ most: of.max("late") }))';
+  expect((await sheaf(folder.path, "eval", query, "in.xlsx")).stdout).toBe("most\n100\n");
+});

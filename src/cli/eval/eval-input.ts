@@ -89,14 +89,24 @@ export async function evalInput(
   if (format === "parquet" || format === "arrow")
     return { format, question, ...declaring(columns!, (all) => declareTyped(format, all)) };
   if (format === "xlsx" && columns !== undefined) {
-    const all = columns.map((it) => (isWhole ? it : { ...it, kind: it.kind.replace(/\??$/, "?") }));
+    const rows = records as Record<string, unknown>[];
+    const all = isWhole ? columns : columns.map((it) => guessedInSheet(it, rows, isFinal));
+    // Later codes must contradict a column of numbers, and later columns must not be lost.
+    const checks = isWhole ? "" : "leadingZeros: false, others: true";
     const declare: Declare = (each) => ({
-      call: columnsCall(format, each, options),
+      call: columnsCall(
+        format,
+        each.filter(({ isUnsure }) => !isUnsure),
+        [options, checks].filter(Boolean).join(", "),
+      ),
       record: recordOf(each),
     });
-    const guessedFiles = isWhole ? undefined : files.map(({ path }) => path);
-    const notesOnUse = columns.flatMap((it) => textNote(it, records as Record<string, unknown>[]));
-    return { format, question, guessedFiles, notesOnUse, ...declaring(all, declare) };
+    return {
+      ...{ format, question, notes: isFinal && !isWhole ? [FINAL_GUESS] : [] },
+      notesOnUse: columns.flatMap((it) => textNote(it, rows)),
+      guessedFiles: isWhole ? undefined : files.map(({ path }) => path),
+      ...declaring(all, declare),
+    };
   }
   if (format === "text") return { format, call, question, record: { kind: "line" } };
   if (columns === undefined || columns.length === 0 || !call.includes("columns:")) {
@@ -135,6 +145,21 @@ export async function evalInput(
       record: recordOf(each),
     })),
   };
+}
+
+/**
+ * As text, a column without values would take any later cell. So its cells keep their own types,
+ * or, without a header, where each column must be declared, it begins as the narrowest kind.
+ */
+function guessedInSheet(
+  { name, kind }: PeekedColumn,
+  rows: readonly Record<string, unknown>[],
+  isFinal: boolean,
+): PeekedColumn {
+  const isSeen = rows.some((row) => row[name] !== undefined);
+  if (!isSeen && !/^column\d+$/.test(name)) return { name, kind: "unknown?", isUnsure: true };
+  const seen = isSeen ? kind.replace("?", "") : "int";
+  return { name, kind: `${isFinal && seen === "int" ? "number" : seen}?` };
 }
 
 function areLargeIntegers(rows: readonly Record<string, string>[], name: string): boolean {
@@ -227,10 +252,10 @@ export function mendGuess(input: EvalInput, failure: string) {
   const column = columns.find(({ name }) => rest.startsWith(`"${name}" is `));
   if (column === undefined || column.kind === "string?") return undefined;
   if (!paths.includes(path) || isAmbiguous({ message: rest })) return undefined;
-  const isFraction = column.kind.startsWith("int") && rest.includes("not an integer");
+  const isNumber = column.kind.startsWith("int") && /not an integer|column as "number"/.test(rest);
   const hasTime = column.kind.startsWith("day") && rest.includes("midnight");
   const isLarge = input.bigints && rest.includes('Read the column as "bigint"');
-  const kind = isFraction ? "number" : hasTime ? "date" : isLarge ? "bigint" : "string";
+  const kind = isNumber ? "number" : hasTime ? "date" : isLarge ? "bigint" : "string";
   const wider = columns.map((each) =>
     each === column ? { ...each, kind: `${kind}?`, possibleCode: undefined } : each,
   );

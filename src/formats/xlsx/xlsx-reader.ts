@@ -13,9 +13,11 @@ import { typeNamed } from "../../types/type-names.ts";
 import {
   BadCell,
   cellValue,
+  isCode,
   isEmptyCell,
   isEmptyWord,
   isNumberOrDate,
+  lostZero,
   type Spelling,
 } from "../csv/cells/cell-values.ts";
 import { withoutCurrency } from "../csv/cells/currencies.ts";
@@ -122,6 +124,7 @@ function recordMaker(file: InputFile, table: SheetTable, settings: XlsxSettings)
   const { sheet, columns, left, isUsed } = table;
   const make = rowMaker(columns.map(({ name }) => name));
   const valueIn = cellReader(table.spelling, settings);
+  const isWhole = settings.hasOthers && settings.only === undefined;
   return ({ number, cells }: SheetRow, kind: RowKind): Row => {
     const refused = (at: number, why: string, advice: string) => {
       const place = `in the sheet "${sheet.name}" (cell ${columnLetters(at)}${number})`;
@@ -136,7 +139,7 @@ function recordMaker(file: InputFile, table: SheetTable, settings: XlsxSettings)
       const advice = "Give each table its own sheet. If it is data, use xlsx({ skip: false }).";
       throw refused(left, "it is the header of another table", advice);
     }
-    const stray = settings.hasOthers ? cells.findIndex((it, at) => it && !isUsed[at - left]) : -1;
+    const stray = isWhole ? cells.findIndex((it, at) => it && !isUsed[at - left]) : -1;
     if (stray !== -1) {
       const advice = "Give its column a header, or name the columns to read: xlsx({ columns }).";
       throw refused(stray, "it has a value outside the table", advice);
@@ -184,6 +187,7 @@ function cellReader(spelling: Spelling, { merged }: XlsxSettings) {
       if (type === "date") return cellValue(text, type, plain);
       return type === "number" ? number : text;
     }
+    if (spelling.refusesCodes && kind !== "string" && isCode(text)) return lostZero(text);
     if (type === "text")
       return cellValue(withoutCurrency(text, spelling.currencies?.get(name)), kind, spelling);
     if (number === undefined) return cellValue(text, kind, plain);

@@ -89,6 +89,13 @@ describe("xlsx()", () => {
     ]);
   });
 
+  test("with leadingZeros: false, refuses a code in a column of numbers", async () => {
+    const cells = [7, "8", "01067", styled(ZIP, 1067)];
+    expect(await column(cells, "int" as "string", { leadingZeros: false })).toEqual([
+      ...[7, 8, bad("begins with a zero"), bad("begins with a zero")],
+    ]);
+  });
+
   test("keeps text as it is, from runs, entities and escapes", async () => {
     const strings = "<si><r><t>a </t></r><r><t>&#128512;_x000D_</t></r><rPh><t>no</t></rPh></si>";
     const cells = [' t="s"><v>0</v>', "NULL", "007", '="1"', "a\r\nb"];

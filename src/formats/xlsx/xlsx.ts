@@ -18,13 +18,13 @@ import { typesOf } from "../rows/columns.ts";
 import { LazyReader } from "../rows/lazy-reader.ts";
 import type { XlsxSettings } from "./xlsx-settings.ts";
 
-const SHARED = "header totals skip decimal dates timeZone booleans empty others".split(" ");
+const SHARED = "header totals skip decimal leadingZeros dates timeZone booleans empty others";
 
 /** Options of `xlsx()`. `decimal` and `dates` apply to numbers and dates that are stored as text. */
 export interface XlsxOptions
   extends Pick<
     CsvOptions,
-    "totals" | "skip" | "decimal" | "dates" | "timeZone" | "booleans" | "empty"
+    "totals" | "skip" | "decimal" | "leadingZeros" | "dates" | "timeZone" | "booleans" | "empty"
   > {
   /** The name of the sheet, or a pattern for several. By default, the only one with the table. */
   readonly sheet?: string | RegExp;
@@ -79,7 +79,7 @@ export function xlsx(
 }
 
 function xlsxSettings(options: XlsxOptions & { readonly columns?: unknown }): XlsxSettings {
-  checkNames("xlsx()", options, ["columns", "sheet", "merged", ...SHARED]);
+  checkNames("xlsx()", options, ["columns", "sheet", "merged", ...SHARED.split(" ")]);
   const { sheet, merged, ...shared } = options;
   if (sheet !== undefined && typeof sheet !== "string" && !isRegExp(sheet))
     throw optionInvalid("xlsx()", `"sheet" is a name or a regular expression, not ${show(sheet)}.`);

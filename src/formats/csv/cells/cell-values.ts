@@ -101,6 +101,11 @@ export function isCode(text: string): boolean {
   return /^\s*'?0\d+\s*$/.test(text);
 }
 
+export function lostZero(code: string): BadCell {
+  const advice = 'Read the column as "string", or remove leadingZeros: false to drop the zero.';
+  return new BadCell(`is ${show(code)}, which begins with a zero`, advice);
+}
+
 /** Whether a text is a number or a date in any spelling. */
 export function isNumberOrDate(text: string): boolean {
   // Each run asks this of thousands of cells before its code is optimised.

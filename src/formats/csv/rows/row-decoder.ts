@@ -17,6 +17,7 @@ import {
   isCode,
   isEmptyCell,
   isNumberKind,
+  lostZero,
   type Spelling,
 } from "../cells/cell-values.ts";
 import { amountIn, withoutCurrency } from "../cells/currencies.ts";
@@ -133,8 +134,8 @@ export class RowDecoder {
       return this.#fail(name, `is ${what}`, `If it may be, write "${kind}?" and get undefined.`);
     }
     if (this.#refusesCodes && kind !== "string" && isCode(text)) {
-      const advice = 'Read the column as "string", or remove leadingZeros: false to drop the zero.';
-      return this.#fail(name, `is ${show(text)}, which begins with a zero`, advice);
+      const { why, advice } = lostZero(text);
+      return this.#fail(name, why, advice);
     }
     const currency = this.#spelling.currencies?.get(name);
     const value = cellValue(withoutCurrency(text, currency), kind, this.#spelling);

@@ -144,6 +144,24 @@ test("a runtime filter may stand in a branch of concat that lacks its key", asyn
   expect((await sheaf(folder.path, "run", "job.ts", "-o", "-")).stdout).toBe("k,count\n7,1\n");
 });
 
+test("a runtime filter stays above a concat whose branches differ in the type of the key", async () => {
+  const table = (key: (id: number) => string) =>
+    `k\n${Array.from({ length: 150_000 }, (_, id) => `${key(id % 5000)}\n`).join("")}`;
+  using folder = new RunFolder({
+    "a.csv": table((id) => `${id}.50`),
+    "b.csv": `k,id\n${Array.from({ length: 5000 }, (_, id) => `${id}.5,${id}\n`).join("")}`,
+    "write.ts": `import { csv, from, outputs } from "sheaf";
+      const read = (k) => from(csv({ columns: { k } }), { path: "a.csv" }).write({ format: "parquet" });
+      export default outputs({ narrow: read("decimal(10,2)"), wide: read("decimal(38,2)") });`,
+    "job.ts": `import { csv, from, parquet } from "sheaf";
+      const read = (path) => from(parquet({ columns: { k: "string" } }), { path });
+      const few = from(csv({ columns: { k: "string", id: "int" } }), { path: "b.csv" }).filter((it) => it.id < 1);
+      export default read("t/narrow").concat(read("t/wide")).groupBy("k").count().semiJoin(few, "k", "k");`,
+  });
+  await sheaf(folder.path, "run", "write.ts", "-o", "t");
+  expect((await sheaf(folder.path, "run", "job.ts", "-o", "-")).stdout).toBe("k,count\n0.50,60\n");
+});
+
 test("a measure that allows for missing records is not moved to where it would fail", async () => {
   const keys = (length: number) => from(Array.from({ length }, (_, n) => ({ k: n % 10, n })));
   const counted = keys(20_000)

@@ -110,7 +110,7 @@ function joinCast(join: OperatorOf<"join">, left: DataType, right: DataType): Ca
   const differs = hasTwoUnits
     ? !left.isTentative && !right.isTentative
     : one && other && one !== other;
-  if (!differs) return null;
+  if (!differs || join.isRuntimeFilter) return null;
   const example = hasTwoUnits ? 'at: "time(ns)"' : 'id: "int"';
   const [first, second] = keyNames(join);
   const message =

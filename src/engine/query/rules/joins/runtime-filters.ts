@@ -182,6 +182,8 @@ function routesDown(node: PlanNode, key: Expression, context: RuleContext): Rout
   // A scan's own predicates come first, so that it can skip data by them. And values that are one
   // key in a group may differ in what is computed from them.
   if (context.isShared(node) || isScan(node) || pathOf(key) === undefined) return [];
+  // The casts of a key follow its type in all branches together.
+  if (node.kind === "concat" && !isScalar(key, node, context)) return [];
   let routes = routesOf(node, key, properties);
   if (node.kind === "join" && node.how === "join" && routes.length > 0) {
     const both = [...routes, ...oppositeOf(node, routes[0]!, properties)];

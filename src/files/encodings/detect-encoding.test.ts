@@ -39,6 +39,7 @@ describe("detectEncoding", () => {
   test.each([
     ["names that zeros separate", "a.txt\0b.txt\0long name\0"],
     ["a log that was emptied while a program went on writing it", `${"\0".repeat(100)}one\ntwo\n`],
+    ["a table of Hive with one zero", `1\x01ab\0c\x01x\n${"22\x01name\x01town\n".repeat(20)}`],
     ["a text with one zero", "one\0two\n"],
   ])("%s is no UTF-16", async (_name, text) => {
     expect(await detectEncoding(Buffer.from(text))).toMatchObject({ encoding: "utf-8" });

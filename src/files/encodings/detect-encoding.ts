@@ -32,6 +32,12 @@ const CHARS_MIN = 8;
 /** Many programs write this character before colours in their logs, so it may be in a text. */
 const ESCAPE = "\x1B";
 const ASCII = /[\t\n\r -~]/g;
+/**
+ * Those of Hive and of ASCII. They are also halves of letters in UTF-16, so they count only between
+ * line ends of one byte.
+ */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: these are the separators
+const SEPARATORS = /[\x00-\x03\x1C-\x1F]/g;
 
 /**
  * Detects the encoding from the head of a file, which may end within a character. It returns a
@@ -84,7 +90,10 @@ function utf16WithoutMark(head: Buffer): "utf-16le" | "utf-16be" | undefined {
   if (counts[encoding] === 0) return undefined;
   // Zeros may also separate texts in UTF-8. If a file can be read in both ways, it is UTF-16 only
   // if all its characters are ASCII in UTF-16.
-  const isSeparated = isUtf8(head) && looksLikeText(head.toString().replaceAll("\0", ""));
+  const utf8 = withoutCutCharacter(head);
+  const hasShortEnds = lineEnds(head.toString("latin1")) > 2 * lineEnds(texts[encoding]!);
+  const separators = hasShortEnds ? SEPARATORS : "\0";
+  const isSeparated = isUtf8(utf8) && looksLikeText(utf8.toString().replaceAll(separators, ""));
   return isSeparated && counts[encoding] < texts[encoding]!.length ? undefined : encoding;
 }
 
@@ -97,6 +106,10 @@ function utf16Text(bytes: Buffer): string | undefined {
 function looksLikeText(text: string): boolean {
   const found = text.replaceAll(ESCAPE, "").match(NO_TEXT)?.length ?? 0;
   return found <= (text.length < CHARS_MIN ? 0 : Math.ceil(text.length / CHARS_PER_NO_TEXT));
+}
+
+function lineEnds(text: string): number {
+  return text.split("\n").length - 1;
 }
 
 function asciiCount(text: string | undefined): number {

@@ -49,14 +49,42 @@ class ValueCells implements ColumnCells {
 }
 
 export function columnOfCells(cells: ColumnCells, type: arrow.DataType): arrow.Column<unknown> {
-  if (!(cells instanceof NumberCells || cells instanceof TextCells))
-    return arrow.columnFromValues((cells as ValueCells).values, type);
+  if (!(cells instanceof NumberCells || cells instanceof TextCells)) {
+    const column = arrow.columnFromValues((cells as ValueCells).values, type);
+    for (const batch of column.data) mendFixedLists(batch as unknown as Built);
+    return column;
+  }
   const { rows: length, count, levels } = cells;
   const validity = packedBits(levels.subarray(0, count < length ? length : 0));
   const buffers =
     cells instanceof TextCells ? textsOf(cells, type) : { values: numbersOf(cells, type) };
   const batch = new arrow.Batch({ length, nullCount: length - count, type, validity, ...buffers });
   return new arrow.Column([batch], type);
+}
+
+/** A batch that Flechette has built. */
+interface Built {
+  readonly type: arrow.DataType;
+  readonly children?: readonly Built[];
+  length: number;
+  nullCount: number;
+  validity: Uint8Array;
+  values: Uint8Array;
+}
+
+/** Flechette skips the items of a null list of a fixed size, and neither counts nor stores them. */
+function mendFixedLists({ type, length, nullCount, children = [] }: Built): void {
+  children.forEach(mendFixedLists);
+  if (type.typeId !== Type.FixedSizeList || nullCount === 0) return;
+  const items = children[0]!;
+  const { values, validity } = items;
+  items.length = length * type.stride;
+  items.values = new (values.constructor as Uint8ArrayConstructor)(items.length);
+  items.values.set(values.subarray(0, items.length));
+  if (items.nullCount === 0) return;
+  const flags = new Uint8Array(items.length).map((_, at) => (validity[at >> 3]! >> (at & 7)) & 1);
+  items.validity = packedBits(flags);
+  items.nullCount = flags.reduce((nulls, flag) => nulls - flag, items.length);
 }
 
 function packedBits(flags: ArrayLike<number>): Uint8Array {

@@ -72,6 +72,8 @@ export class ArrowFile implements FileColumns {
         if (schema === undefined || !("fields" in schema)) throw new Error("it has no schema");
         return new ArrowFile(file, schema, undefined);
       } catch (error) {
+        // Flechette checks the parameters of types.
+        if (/ must be (one of|positive)/.test(messageOf(error))) throw unknownType(file);
         throw failure(file, error);
       } finally {
         source.close();
@@ -275,6 +277,11 @@ function notArrow(file: InputFile, head: Buffer): SheafError {
   if (magic.startsWith("FEA1"))
     return unreadable(file, "it is Feather version 1", "Write it again as version 2.");
   return unreadable(file, "it is not an Arrow file or stream", "Leave it out of the input.");
+}
+
+function unknownType(file: InputFile): SheafError {
+  const why = "a column has an unknown type, such as Int128 or a decimal with a negative scale";
+  return unreadable(file, why, "Cast that column, or leave it out.");
 }
 
 export function unreadable(file: InputFile, why: string, advice: string): UnreadableContent {

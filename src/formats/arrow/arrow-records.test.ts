@@ -1,6 +1,6 @@
 /** Batches and records give the same Arrow file, which holds the values of its input. */
 
-import { tableFromIPC } from "@uwdata/flechette";
+import { fixedSizeList, float32, tableFromIPC } from "@uwdata/flechette";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { readFormat } from "../../../test/support/read-format.ts";
@@ -61,5 +61,21 @@ test.each([0, 1, 3])(
     );
     expect((await readFormat(arrow(), file)).records).toEqual(rows);
     expect(tableFromIPC(file).schema.fields[0]!.type).toMatchObject({ timezone: "Asia/Tokyo" });
+  },
+);
+
+test.each([[[[1, null], undefined, [3, 4]]], [[[1, null], ...Array(5000)]], [[[1, 2], undefined]]])(
+  "the items of null lists of a fixed size are counted (%#)",
+  async (lists) => {
+    const item = { kind: "float", bits: 32 } as const;
+    const stated = fixedSizeList(float32(), 2);
+    const type = { kind: "list", item, arrow: JSON.stringify({ type: stated }) } as const;
+    const rows = lists.map((v) => ({ v }));
+    const encoder = arrowEncoder([{ name: "v", type }], false);
+    const file = await rewritten(parquet(), await tableOf({ v: type }, rows), encoder, "records");
+    const items = tableFromIPC(file).children[0]!.data[0]!.children[0]!;
+    expect(items).toHaveLength(2 * rows.length);
+    expect(items.nullCount).toBe([...items].filter((it) => it === null).length);
+    expect((await readFormat(arrow(), file)).records).toEqual(rows);
   },
 );

@@ -10,7 +10,7 @@ const HAS_SCRIPT = spawnSync("script", ["--version"]).status === 0;
 const NUMBERS = Array.from({ length: 600 }, (_, n) => n);
 
 function folderWith(exported: string): RunFolder {
-  const program = `import { from, outputs, text } from "sheaf";
+  const program = `import { Decimal, from, outputs, text } from "sheaf";
 const rows = from(text()).map((line) => {
   if (line === "bad") throw new Error("bad");
   const n = Number(line);
@@ -87,4 +87,27 @@ test("a job gets the layout of datasets with partEndings", async () => {
   expect(result.folder).toBe(folder.at(".out.sheaf"));
   await folder.run({ output, partitions: 1, overwrite: true });
   expect([folder.has("out/part-00000.gz"), folder.has(".out.sheaf")]).toEqual([true, false]);
+});
+
+test.each(["parquet", "csv", "arrow"])(
+  "a partition column of %s is not taken for a column that is spelt alike",
+  async (format) => {
+    using folder = folderWith(
+      `rows.map(({ n }) => ({ Kind: n, kind: n % 2 })).write({ format: "${format}", partitionBy: ["kind"] })`,
+    );
+    await run(folder, "-o", "out");
+    const next = `import { from, ${format} } from "sheaf";
+      export default from(${format}({ columns: { Kind: "int", kind: "int" } })).filter((it) => it.kind === 1).count();`;
+    folder.write("next.ts", next);
+    const { stdout } = await sheaf(folder.path, "run", "next.ts", "out", "-o", "-");
+    expect(stdout).toBe("count\n300\n");
+  },
+);
+
+test("equal decimals of two scales share a partition", async () => {
+  using folder = folderWith(
+    'rows.map(({ n }) => ({ n, rate: Decimal.from(n % 2 ? "1.50" : "1.5") })).write({ format: "csv", partitionBy: ["rate"] })',
+  );
+  await run(folder, "-o", "out");
+  expect(readdirSync(folder.at("out"), { recursive: true })).toHaveLength(3);
 });

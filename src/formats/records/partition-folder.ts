@@ -9,6 +9,7 @@ import { jobInvalid } from "../../base/error.ts";
 import { copyDate, nanosOf } from "../../base/fine-date.ts";
 import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
+import { Decimal } from "../../types/decimal.ts";
 import type { Row } from "../rows/make-row.ts";
 import { HIVE_NULL } from "../rows/partition-values.ts";
 import { isNested, kindOf, unwritable } from "./record-values.ts";
@@ -93,7 +94,9 @@ function fieldOf(row: Row, field: string): unknown {
   );
 }
 
+/** Decimals of two scales are one key of the shuffle, so they share the folder of the first. */
 function isSame(a: unknown, b: unknown): boolean {
+  if (a instanceof Decimal && b instanceof Decimal) return a.equals(b);
   return (
     a === b ||
     (a instanceof Date &&

@@ -60,7 +60,7 @@ function indexOf(names: readonly string[]): NameIndex {
 }
 
 /** Trims a name and normalizes its Unicode form. */
-function exactName(name: string): string {
+export function exactName(name: string): string {
   return name.normalize("NFC").trim();
 }
 

@@ -11,7 +11,7 @@ import { withSlashes } from "../../base/paths/slashes.ts";
 import { show } from "../../base/wording/show.ts";
 import { UnreadableContent } from "../../files/input-error.ts";
 import { type TypeName, typeNamed } from "../../types/type-names.ts";
-import { columnIndexes } from "./columns.ts";
+import { columnIndexes, exactName } from "./columns.ts";
 
 /** The name of the folder that holds the rows without a value. */
 export const HIVE_NULL = "__HIVE_DEFAULT_PARTITION__";
@@ -35,6 +35,17 @@ export interface NamedColumn {
   readonly column: string;
   readonly kind: TypeName;
   readonly isOptional: boolean;
+}
+
+/** As `columnIndexes`, but a folder with exactly this name wins over a column that is spelt alike. */
+export function ownIndexes(
+  file: InputFile,
+  column: string,
+  names: readonly string[],
+): readonly number[] {
+  const indexes = columnIndexes(column, names);
+  const isLoose = indexes.length > 0 && exactName(names[indexes[0]!]!) !== exactName(column);
+  return isLoose && partitionTextsOf(foldersOf(file)).has(column) ? [] : indexes;
 }
 
 /**

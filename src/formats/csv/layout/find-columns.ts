@@ -7,7 +7,7 @@ import type { SheafError } from "../../../base/error.ts";
 import { counted } from "../../../base/wording/numbers.ts";
 import { nearest } from "../../../base/wording/suggest.ts";
 import { columnIndexes } from "../../rows/columns.ts";
-import { partitionTexts, partitionValue } from "../../rows/partition-values.ts";
+import { ownIndexes, partitionTexts, partitionValue } from "../../rows/partition-values.ts";
 import { type TableFile, termsOf, unreadableCsv } from "../unreadable-csv.ts";
 import type { WantedColumn } from "./csv-columns.ts";
 
@@ -59,7 +59,7 @@ export function findColumns(
   distinct: readonly string[],
 ): FoundColumn[] {
   const folders = wanted.map(({ column, ...type }) => {
-    if (typeof column === "number" || (hasHeader && columnIndexes(column, names).length > 0))
+    if (typeof column === "number" || (hasHeader && ownIndexes(file, column, names).length > 0))
       return undefined;
     // Without a header, a job that names as many columns as the file has means those of the file.
     const isOwn = !hasHeader && wanted.length === names.length;
@@ -92,7 +92,7 @@ export function folderColumns(
     if (found !== undefined) texts.set(column, found.value);
   }
   return [...texts]
-    .filter(([name]) => columnIndexes(name, names).length === 0)
+    .filter(([name]) => ownIndexes(file, name, names).length === 0)
     .map(([name, value]) => ({ name, field: -1, kind: "text", folder: { value: value ?? "" } }));
 }
 

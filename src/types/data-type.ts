@@ -73,7 +73,7 @@ export interface StructType extends Traits {
   readonly scales?: CommonScales | undefined;
 }
 
-/** By path: the scale of decimals, times of day or nested numbers that differs among files. */
+/** By path: the scale of decimals, times, durations or nested numbers that differs among files. */
 export type CommonScales = Readonly<Record<string, number>>;
 
 export type DataType =

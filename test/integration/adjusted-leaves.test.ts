@@ -1,9 +1,10 @@
 /** Time zones and the common scales of a table apply at any depth, in Parquet and in Arrow. */
 
 import { writeFileSync } from "node:fs";
+import { duration, list } from "@uwdata/flechette";
 import { arrow, type Dataset, from, parquet, run } from "sheaf";
 import { describe, expect, test } from "vitest";
-import { type DataType, STRING, structOf } from "../../src/types/data-type.ts";
+import { type DataType, INT64, STRING, structOf } from "../../src/types/data-type.ts";
 import { type TypeName, typeNamed } from "../../src/types/type-names.ts";
 import { onFastPath } from "../support/fast-paths.ts";
 import { tableOf } from "../support/typed-tables.ts";
@@ -20,9 +21,9 @@ const everywhere = (v: unknown, inner = v) => ({
 function fileOf(name: TypeName, value: unknown) {
   const { type } = typeNamed(name);
   const struct = structOf([{ name: "v", type }]);
-  const list = (item: DataType): DataType => ({ kind: "list", item });
+  const listOf = (item: DataType): DataType => ({ kind: "list", item });
   const map: DataType = { kind: "map", key: STRING, item: type };
-  const columns = { v: type, struct, list: list(type), items: list(struct), map };
+  const columns = { v: type, struct, list: listOf(type), items: listOf(struct), map };
   return tableOf(columns, [everywhere(value)]);
 }
 
@@ -49,6 +50,21 @@ describe.each([
     // An output that still had no zone would be moved again.
     expect(await from(parquet({ timeZone: "Asia/Tokyo" }), { path }).toArray()).toEqual(all);
   }
+
+  test("durations have the finest unit of their table", async () => {
+    using folder = new RunFolder({});
+    const fileWith = (unit: 0 | 3, count: bigint) => {
+      const stating = (type: object) => ({ arrow: JSON.stringify({ type }) });
+      const v = { ...INT64, ...stating(duration(unit)) };
+      const all = { kind: "list", item: INT64, ...stating(list(duration(unit))) } as const;
+      return tableOf({ id: INT64, all, v }, [{ id: 5n, all: [count], v: count }]);
+    };
+    const table = await tableIn(folder, fileWith(0, 5n), fileWith(3, 5_000_000_000n));
+    const rows = from(format(), table);
+    const row = { id: 5, all: [5_000_000_000n], v: 5e9 };
+    expect(await rows.toArray()).toEqual([row, row]);
+    expect(await rows.filter((it) => it.v === 5e9).toArray()).toHaveLength(2);
+  });
 
   test("timeZone applies to nested timestamps", async () => {
     using folder = new RunFolder({});

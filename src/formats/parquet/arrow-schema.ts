@@ -1,7 +1,7 @@
 /**
  * The Arrow schema that pyarrow, pandas and polars add to a footer. It has what Parquet cannot
  * state: the names of time zones, durations, categories, large strings and fixed-size lists. Sheaf
- * does not interpret it, but carries each column's entry from the input to the output.
+ * carries each column's entry from the input to the output, and reads only the units of durations.
  */
 
 import * as arrow from "@uwdata/flechette";
@@ -13,18 +13,31 @@ const UNITS = { ms: 1, us: 2, ns: 3 } as const;
 
 /** Adds their entries to the columns of a file, where these say more than the types. */
 export function withArrowTypes(columns: readonly Field[], encoded: string): readonly Field[] {
-  let fields: readonly arrow.Field[];
-  try {
-    ({ fields } = arrow.tableFromIPC(Buffer.from(encoded, "base64")).schema);
-  } catch {
-    // The Parquet schema is complete without it.
-    return columns;
-  }
+  const fields = decoded(encoded);
   return columns.map((column, index) => {
     const [{ name, type }, field] = [column, fields[index]];
     const isPlain = field?.name !== name || jsonOf(field) === jsonOf(fieldOf(column));
     return isPlain ? column : { name, type: { ...type, arrow: jsonOf(field) } };
   });
+}
+
+/** For each leaf that is a duration, the digits of its seconds after the point. */
+export function durationScales(encoded: string): (number | undefined)[] {
+  const scalesOf = (type: arrow.DataType): (number | undefined)[] => {
+    if (type.typeId === arrow.Type.Dictionary) return scalesOf(type.dictionary);
+    if ("children" in type) return type.children.flatMap((it) => scalesOf(it.type));
+    return [type.typeId === arrow.Type.Duration ? 3 * type.unit : undefined];
+  };
+  return decoded(encoded).flatMap((it) => scalesOf(it.type));
+}
+
+function decoded(encoded: string): readonly arrow.Field[] {
+  try {
+    return arrow.tableFromIPC(Buffer.from(encoded, "base64")).schema.fields;
+  } catch {
+    // The Parquet schema is complete without it.
+    return [];
+  }
 }
 
 export function arrowFields(columns: readonly Field[]): arrow.Field[] {

@@ -10,13 +10,13 @@ import { excerptOf } from "../../files/encodings/decode-text.ts";
 import { UnreadableContent } from "../../files/input-error.ts";
 import type { TypeName } from "../../types/type-names.ts";
 import { columnIndexes } from "../rows/columns.ts";
-import { partitionTexts, partitionValue } from "../rows/partition-values.ts";
+import { ownIndexes, partitionTexts, partitionValue } from "../rows/partition-values.ts";
 import { twinOf } from "../rows/twins.ts";
 import type { ParquetField, ParquetFile } from "./parquet-file.ts";
 import { projectedNode, type StoredColumn } from "./parquet-schema.ts";
 import { typeOfLeaf } from "./parquet-types.ts";
 import type { Selection, WantedField } from "./selection.ts";
-import { adjusted } from "./values/adjusted-leaves.ts";
+import { adjusted, durationsOf, rescalesDurations } from "./values/adjusted-leaves.ts";
 import type { Convert } from "./values/unfit-value.ts";
 import { conversionTo, unmarkedType } from "./values/value-types.ts";
 
@@ -51,7 +51,8 @@ export async function fieldsOf(
   );
   last = { columns, wanted, names, named };
   const stored = hasOthers ? await withOthers(file, parquet, named) : named;
-  const fields = stored.map((field) => adjusted(withFineTimes(field, selection), selection));
+  const durations = rescalesDurations(selection) ? await durationsOf(parquet.schema) : [];
+  const fields = stored.map((it) => adjusted(withFineTimes(it, selection), selection, durations));
   const twins = fields.filter(({ name }) => selection.twins?.includes(name)).map(twinField);
   return [...fields, ...twins];
 }
@@ -126,7 +127,7 @@ function fieldOf(
     const message = `${file.path} ${problem} It has ${excerptOf(names.join(", "), 300)}.`;
     return new UnreadableContent(file, message, "JOB_INVALID");
   };
-  const [column, ...others] = columnIndexes(field.column, names).map((index) => columns[index]!);
+  const [column, ...others] = ownIndexes(file, field.column, names).map((at) => columns[at]!);
   if (others.length > 0) {
     const count = others.length + 1;
     throw refused(`has ${count} columns that "${field.column}" may mean: use the exact name.`);

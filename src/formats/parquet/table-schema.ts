@@ -25,7 +25,7 @@ import { type ParquetField, ParquetFile } from "./parquet-file.ts";
 import { ARROW_SCHEMA, type FileSchema } from "./parquet-metadata.ts";
 import { dataTypeOf } from "./parquet-schema.ts";
 import type { Selection } from "./selection.ts";
-import { commonScales, scalesOf } from "./values/adjusted-leaves.ts";
+import { SeenScales } from "./values/seen-scales.ts";
 
 const FOOTERS_AT_ONCE = 16;
 const NULL: DataType = { kind: "null" };
@@ -59,9 +59,8 @@ export async function unitedSchema(
     if (!distinct.has(key)) distinct.set(key, schema);
     return distinct.get(key)!;
   };
-  const seenScales = new Map<string, Set<number>>();
+  const seenScales = new SeenScales();
   let last: { stored: object; log: unknown; key: string; schema: Promise<DataType> } | undefined;
-  let lastScales: ReturnType<typeof scalesOf> = [];
   const found = await inParallel(files, FOOTERS_AT_ONCE, async (file) => {
     if (file.sizeBytes === 0) return [];
     try {
@@ -75,18 +74,17 @@ export async function unitedSchema(
       if (last?.stored !== parquet.schema || last.log !== log || last.key !== key) {
         const schema = fileSchema(parquet.schema, fields, selection, log).then(shared);
         last = { stored: parquet.schema, log, key, schema };
-        lastScales = scalesOf(fields);
       }
-      for (const [path, scale] of parquet.rows === 0 ? [] : lastScales)
-        seenScales.set(path, (seenScales.get(path) ?? new Set()).add(scale));
-      return [{ schema: await last.schema, rows: parquet.rows }];
+      const { schema } = last;
+      if (parquet.rows !== 0) await seenScales.add(parquet.schema, fields);
+      return [{ schema: await schema, rows: parquet.rows }];
     } catch (error) {
       // The task that reads the file reports it, or skips it.
       if (isBroken(error)) return [];
       throw error;
     }
   });
-  const scales = selection.scales ? undefined : commonScales(seenScales);
+  const scales = selection.scales ? undefined : seenScales.common();
   if (scales !== undefined) {
     const schema = await unitedSchema(files, { ...selection, scales }, logs, open);
     return schema.kind === "struct" ? { ...schema, scales } : schema;

@@ -1,15 +1,16 @@
 /**
  * Reads leaves as another type than the stored one, at any depth: timestamps without a zone as
- * instants, and times of day, decimals and nested numbers with the finest scale that a file of
- * their table has. Equal values of two files are then equal in JavaScript.
+ * instants, and times of day, durations, decimals and nested numbers with the finest scale that a
+ * file of their table has. Equal values of two files are then equal in JavaScript.
  */
 
-import type { CommonScales, DataType } from "../../../types/data-type.ts";
+import type { DataType } from "../../../types/data-type.ts";
 import { powerOfTen } from "../../../types/decimal.ts";
 import { type TimeZone, zoneNamed } from "../../../types/time-zones.ts";
 import { namesZone } from "../../../types/times.ts";
 import { isInstant, type TypeName, typeNamed } from "../../../types/type-names.ts";
 import type { ParquetField } from "../parquet-file.ts";
+import { ARROW_SCHEMA, type FileSchema } from "../parquet-metadata.ts";
 import { groupOf, type SchemaNode } from "../parquet-schema.ts";
 import { leafOf, typeOfLeaf } from "../parquet-types.ts";
 import type { Selection } from "../selection.ts";
@@ -20,8 +21,26 @@ import { after, conversionTo, valueTypeOf } from "./value-types.ts";
 const UNITS = ["ms", "us", "ns"] as const;
 /** What stands for the scale of a nested number. Only a 64-bit integer is a bigint there. */
 const WIDTHS = { narrow: 0, long: 1, float: 2 };
+/** Ends the path of a duration. */
+const DURATION = " duration";
 
-export function adjusted(field: ParquetField, { timeZone, scales }: Selection): ParquetField {
+/** The scale of each leaf of a file that is a duration, which only its Arrow schema tells. */
+type Durations = readonly (number | undefined)[];
+
+export async function durationsOf({ notes }: FileSchema): Promise<Durations> {
+  const encoded = notes.get(ARROW_SCHEMA);
+  return encoded ? (await import("../arrow-schema.ts")).durationScales(encoded) : [];
+}
+
+export function rescalesDurations({ scales = {} }: Selection): boolean {
+  return Object.keys(scales).some((path) => path.endsWith(DURATION));
+}
+
+export function adjusted(
+  field: ParquetField,
+  { timeZone, scales }: Selection,
+  durations: Durations,
+): ParquetField {
   if (field.column === undefined || (timeZone === undefined && scales === undefined)) return field;
   const { name, kind, column } = field;
   const wantsInstants = kind === undefined || kind === "json" || isInstant(kind);
@@ -30,6 +49,8 @@ export function adjusted(field: ParquetField, { timeZone, scales }: Selection): 
     return { ...field, convert: placingTexts(field.convert, zone) };
   const node = mapLeaves(column.node, JSON.stringify(name), (leaf, path) => {
     const stored = typeOfLeaf(leaf.element);
+    const own = durationAt(leaf, durations);
+    if (own !== undefined) return multiplied(leaf, (scales?.[path + DURATION] ?? own) - own);
     if (column.isNested && widthOf(stored) !== undefined) return widened(leaf, scales?.[path]);
     if (stored.kind !== "timestamp") return rescaled(leaf, kind, scales?.[path]);
     // Spark writes INT96 in UTC.
@@ -47,7 +68,10 @@ export function adjusted(field: ParquetField, { timeZone, scales }: Selection): 
 }
 
 /** The leaves whose values depend on their scale, by their paths. */
-export function scalesOf(fields: readonly ParquetField[]): [path: string, scale: number][] {
+export function scalesOf(
+  fields: readonly ParquetField[],
+  durations: Durations = [],
+): [path: string, scale: number][] {
   const scales: [string, number][] = [];
   for (const { name, kind, column } of fields) {
     if (column === undefined) continue;
@@ -55,17 +79,12 @@ export function scalesOf(fields: readonly ParquetField[]): [path: string, scale:
       const stored = typeOfLeaf(leaf.element);
       const scale = scaleOf(stored, kind) ?? (column.isNested ? widthOf(stored) : undefined);
       if (scale !== undefined) scales.push([path, scale]);
+      const own = durationAt(leaf, durations);
+      if (own !== undefined) scales.push([path + DURATION, own]);
       return leaf;
     });
   }
   return scales;
-}
-
-/** The finest scale of each leaf that has several; undefined if there is no such leaf. */
-export function commonScales(all: ReadonlyMap<string, Set<number>>): CommonScales | undefined {
-  const mixed = [...all.keys()].filter((path) => all.get(path)!.size > 1).sort();
-  if (mixed.length === 0) return undefined;
-  return Object.fromEntries(mixed.map((path) => [path, Math.max(...all.get(path)!)]));
 }
 
 /** The digits after the point, which for a time are those of its seconds. */
@@ -89,6 +108,19 @@ function rescaled(leaf: SchemaNode, kind: TypeName | undefined, scale = 0): Sche
     valueTypeOf({ name: "", ...leafOf(readAs) }),
   );
   return { ...leaf, type, readAs };
+}
+
+function durationAt(leaf: SchemaNode, durations: Durations): number | undefined {
+  const scale = durations[leaf.firstLeaf];
+  return scale !== undefined && widthOf(typeOfLeaf(leaf.element)) === WIDTHS.long
+    ? scale
+    : undefined;
+}
+
+function multiplied(leaf: SchemaNode, digits: number): SchemaNode {
+  if (digits === 0) return leaf;
+  const type = after((value: Buffer) => unscaledOf(value) * powerOfTen(digits), leaf.type!);
+  return { ...leaf, type, readAs: typeOfLeaf(leaf.element) };
 }
 
 function widthOf(stored: DataType): number | undefined {

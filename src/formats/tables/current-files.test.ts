@@ -185,3 +185,17 @@ test("planInput refuses the files that write.data.path puts outside an Iceberg t
   expect(await namesOf(folder.path, "plain")).toHaveLength(2);
   expect(await namesOf(folder.path, `python/00000-0-${id}.parquet`)).toHaveLength(1);
 });
+
+test("a Delta table that was converted in place has files of any names", async () => {
+  const [old, kept] = [
+    ["000000_0", "old.parq", "part-0-c000"],
+    ["000001_0", "part-1-c000"],
+  ];
+  using folder = new InputFolder({
+    [logFile(0)]: commit({ metaData: {} }, ...[...old, ...kept].map((it) => add(it))),
+    [logFile(1)]: commit(...old.map(remove)),
+    ...Object.fromEntries([...old, ...kept].map((name) => [`t/${name}`, "PAR1"])),
+    "t/notes.txt": "text",
+  });
+  expect(await namesOf(folder.path, "t")).toEqual(["000001_0", "notes", "part-1-c000"]);
+});

@@ -12,13 +12,19 @@ import { inParallel } from "../../base/in-parallel.ts";
 import { withSlashes } from "../../base/paths/slashes.ts";
 import { findInputFiles } from "../../files/find/find-input-files.ts";
 import type { LeftOutNames } from "../../files/find/left-out-names.ts";
+import { readUpTo } from "../../files/read/memory-source.ts";
+import { openStored } from "../../files/read/open-source.ts";
 import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import type { TypeName } from "../../types/type-names.ts";
 import { type TableKind, tableRefused } from "./table-error.ts";
 import { hasEntry, parentOf, realFolder, splitPath } from "./table-folders.ts";
 
-/** The names of files that tables have, so that other inputs cost no look. Trino adds no ending. */
-const TABLE_FILE = /\.(?:parquet|orc|avro)$|^\d{8}_\d{6}_\d{5}_\w{5}[-_][\w-]+$|^deletion_vector_/;
+/**
+ * The names of files that tables have, so that other inputs cost no look. Trino and Hive add no
+ * ending, and a table that is converted to Delta keeps their files.
+ */
+const TABLE_FILE =
+  /\.(?:parq(?:uet)?|pq|orc|avro)$|^(?:\d{8}_\d{6}_\d{5}_\w{5}[-_][\w-]+|\d{6}_\d+(?:_copy_\d+)?)$|^deletion_vector_/;
 /** Hudi's files end with the attempt that wrote them, and the time of their commit. */
 const HUDI_FILE = /_\d+-\d+-\d+_\d+\.\w+$/;
 const UUID = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
@@ -26,6 +32,8 @@ const UUID = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
 const ICEBERG_FILE = new RegExp(`^\\d{5,}-\\d+-${UUID}[-.]`);
 /** Other writers of Iceberg tables use an id too. Spark's plain files begin with `part-`. */
 const FILE_WITH_ID = new RegExp(`^(?!part-).*${UUID}`);
+/** The path of a file that a Delta table keeps beside its rows. */
+const OWN_FILE = /^_[^=/]*\//;
 const FOLDERS_AT_ONCE = 32;
 
 type ColumnTypes = ReadonlyMap<string, TypeName>;
@@ -55,7 +63,7 @@ export async function findCurrentFiles(
   const current = new Map<string, ReadonlySet<string>>();
   for (const { kind, root, path } of (await tables.of(found)).values()) {
     // One file adds up no versions, and a job may want the table's own files, such as its log.
-    if (kind === "Delta" ? /^_[^=/]*\//.test(path) : isOneFile(patterns, found)) continue;
+    if (kind === "Delta" ? OWN_FILE.test(path) : isOneFile(patterns, found)) continue;
     if (kind !== "Delta") {
       const why = "its folder also keeps replaced and deleted rows, which Sheaf cannot tell apart";
       throw tableRefused(root, kind, why);
@@ -67,6 +75,11 @@ export async function findCurrentFiles(
   // A commit after the first listing may have replaced files by others that it does not have.
   const files = await findInputFiles(patterns, cwd);
   const tableFiles = await tables.of(files);
+  const others = files.filter((file) => !tableFiles.has(file));
+  await inParallel([...(await tables.ofAll(others))], FOLDERS_AT_ONCE, async ([file, place]) => {
+    const isData = current.has(place.root) && !OWN_FILE.test(place.path);
+    if (isData && (await isParquet(file))) tableFiles.set(file, place);
+  });
   const unread = new Map([...current].map(([root, paths]) => [root, new Set(paths)]));
   const kept = files.filter((file) => {
     const { root = "", path = "" } = tableFiles.get(file) ?? {};
@@ -105,6 +118,15 @@ export async function deltaTypesByFile(
   return types;
 }
 
+async function isParquet(file: InputFile): Promise<boolean> {
+  const source = openStored(file, 0, Math.min(4, file.sizeBytes));
+  try {
+    return (await readUpTo(source, 4)).toString() === "PAR1";
+  } finally {
+    source.close();
+  }
+}
+
 function isOneFile(patterns: readonly string[], files: readonly InputFile[]): boolean {
   return files.length === 1 && withSlashes(patterns[0]!).split("/").at(-1) === files[0]!.name;
 }
@@ -125,11 +147,15 @@ class Tables {
   readonly #realFolders = new Map<string, Promise<string>>();
   readonly #tables = new Map<string, Promise<Table | undefined>>();
 
-  async of(files: readonly InputFile[]): Promise<Map<InputFile, TableFile>> {
-    const candidates = files.filter(({ name }) =>
-      TABLE_FILE.test(name.slice(name.lastIndexOf("/") + 1)),
+  of(files: readonly InputFile[]): Promise<Map<InputFile, TableFile>> {
+    return this.ofAll(
+      files.filter(({ name }) => TABLE_FILE.test(name.slice(name.lastIndexOf("/") + 1))),
     );
-    const found = await inParallel(candidates, FOLDERS_AT_ONCE, async (file) => {
+  }
+
+  /** Whatever their names are. */
+  async ofAll(files: readonly InputFile[]): Promise<Map<InputFile, TableFile>> {
+    const found = await inParallel(files, FOLDERS_AT_ONCE, async (file) => {
       const [given, name] = splitPath(file.path);
       const folder = await once(this.#realFolders, given, () => realFolder(given));
       const likely = HUDI_FILE.test(name) ? "Hudi" : FILE_WITH_ID.test(name) ? "Iceberg" : "Delta";

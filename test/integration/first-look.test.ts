@@ -51,6 +51,39 @@ test("peek --stats tells large integers, empty columns, days and damage", async 
   expect((await stats("a.parquet")).stderr).toContain("may be truncated");
 });
 
+test("peek --stats has large numbers in its means, and says which fields of JSON it shows", async () => {
+  using folder = new RunFolder({
+    "a.ndjson": `${'{"n":0}\n'.repeat(511)}{"n":${2n ** 60n},"late":1}\n`,
+    "a.csv": `v\n${10n ** 20n}\n`,
+    "b.csv": "v\n0.25\n",
+    "job.js": `import { csv, from, outputs } from "sheaf";
+      const read = (path, v) => from(csv({ columns: { v } }), { path }).write({ format: "parquet" });
+      export default outputs({ a: read("a.csv", "decimal(38,0)"), b: read("b.csv", "decimal(38,2)") });`,
+  });
+  const { stdout, stderr } = await sheaf(folder.path, "peek", "--stats", "a.ndjson");
+  expect(stdout).toContain(`n,json,512,0,2,0,${2n ** 60n},${2 ** 51},`);
+  expect(stderr).toContain("the first 200 records");
+  await sheaf(folder.path, "run", "job.js", "-o", "t");
+  expect((await sheaf(folder.path, "peek", "--stats", "t/a", "t/b")).stdout).toContain(
+    `,2,0,2,0.25,${10n ** 20n},${5e19},`,
+  );
+});
+
+test("eval keeps _id and id apart, and takes from a folder what a record of JSON lacks", async () => {
+  using folder = new RunFolder({
+    "csv/a.csv": "id,name\n1,x\n",
+    "csv/b.csv": "id,_id,name\n2,77,y\n",
+    "json/k=1/id=5/a.json": '{"_id":1,"k":1}\n',
+    "json/k=2/id=6/a.json": '{"_id":2}\n',
+  });
+  const rows = async (path: string) => (await sheaf(folder.path, "eval", "rows", path)).stdout;
+  for (const name of ["a", "b"])
+    await sheaf(folder.path, "eval", "rows", `csv/${name}.csv`, "-o", `parquet/${name}.parquet`);
+  for (const path of ["csv", "parquet"])
+    expect(await rows(path)).toBe("id,name,_id\n1,x,\n2,y,77\n");
+  expect(await rows("json")).toBe("_id,k,id\n1,1,5\n2,2,6\n");
+});
+
 test("eval knows named joins, windows, sample and count", async () => {
   using folder = new RunFolder({ "a.csv": "id,n\n1,5\n2,7\n" });
   const query = `rows.join(rows, "id", "id", { as: "same" }).sortBy("id")

@@ -4,6 +4,7 @@ import { usage } from "../../base/error.ts";
 import { DAY_MS } from "../../types/times.ts";
 import { typeName } from "../../types/type-names.ts";
 import type { Dependencies } from "../dependencies.ts";
+import { ROWS_TRIED } from "../peek/column-kinds.ts";
 import { filesToPeek, peekFile } from "../peek/peek-file.ts";
 import type { PeekedColumn, ReadFlags } from "../peek/peeked-file.ts";
 import { withStandardInput } from "../run/standard-input.ts";
@@ -33,6 +34,8 @@ export async function statsCommand(
   // A table has no columns if its files are damaged. The reader of a file names the cause.
   if (input.declared?.columns.length === 0)
     await peekFile((await filesToPeek(paths, dependencies.cwd))[0]!, { given });
+  if (input.record && "sampleOf" in input.record && input.record.sampleOf !== undefined)
+    dependencies.stderr.write(`Only the fields of the first ${ROWS_TRIED} records are shown.\n`);
   const { sheet, header } = given;
   const read = { ...(sheet !== undefined && { sheet }), ...(header !== undefined && { header }) };
   const flags = { ...read, bigints: true, quiet: true, records: true } as const;
@@ -75,14 +78,19 @@ function measuresOf({ name, kind, type, isUnsure }: PeekedColumn): Record<string
   const only = (test: string) => `(row) => (${test} ? ${value} : undefined)`;
   // Lists and objects have no order.
   const ordered = /^(json|bytes)/.test(kind) ? only(`typeof ${value} !== "object"`) : field;
-  const isNumeric = /^(decimal|bigint)/.test(kind) || (/^(int|number)/.test(kind) && !isUnsure);
-  const numeric = isNumeric ? field : only(`typeof ${value} === "number"`);
+  const isNumeric =
+    /^(int|decimal)$/.test(type?.kind ?? "") ||
+    /^(decimal|bigint)/.test(kind) ||
+    (/^(int|number)/.test(kind) && !isUnsure);
+  const numeric = isNumeric
+    ? field
+    : only(`typeof ${value} === "number" || typeof ${value} === "bigint"`);
   return {
     missing: `count((row) => ${value} == null)`,
     distinct: `countDistinct(${field})`,
     min: `min(${ordered})`,
     max: `max(${ordered})`,
-    ...(!/^(string|date|day|boolean|bytes)/.test(kind) && {
+    ...((isNumeric || !/^(string|date|day|boolean|bytes)/.test(kind)) && {
       mean: `average(${numeric})`,
       std: `standardDeviation(${numeric})`,
       q25: `quantile(${numeric}, 0.25)`,
@@ -97,9 +105,10 @@ function measuresOf({ name, kind, type, isUnsure }: PeekedColumn): Record<string
 }
 
 /** An expression for the type of a column. Where the file states none, the results tell. */
-function typeOf({ kind, type }: PeekedColumn, result: (stat: string) => string): string {
+function typeOf({ kind, type, isUnsure }: PeekedColumn, result: (stat: string) => string): string {
   const name = kind.replace("?", "");
-  if (type !== undefined) return JSON.stringify(name === "date" ? typeName(type) : name);
+  const isStated = name === "date" || (isUnsure && type?.kind === "decimal");
+  if (type !== undefined) return JSON.stringify(isStated ? typeName(type) : name);
   const own = name === "date" ? `${result("times")} > 0 ? "date" : "day"` : JSON.stringify(name);
   return `${result("missing")} === all.rows ? "empty" : ${own}`;
 }

@@ -4,7 +4,7 @@ import { usage } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import { isCode, isEmptyWord, isNumberOrDate } from "../../formats/csv/cells/cell-values.ts";
 import { amountIn } from "../../formats/csv/cells/currencies.ts";
-import { columnIndexes } from "../../formats/rows/columns.ts";
+import { areDistinct, columnIndexes } from "../../formats/rows/columns.ts";
 import { partitionTexts } from "../../formats/rows/partition-values.ts";
 import { type DataType, isScalar } from "../../types/data-type.ts";
 import { scalarOf } from "../../types/scalars.ts";
@@ -72,9 +72,7 @@ export async function evalInput(
   if (format === "ndjson") {
     const record = shapeOf(records, isWhole ? undefined : name);
     const own = record && "fields" in record ? record : undefined;
-    const inFolders = partitionColumns(files).filter(
-      (it) => own && columnIndexes(it.name, [...own.fields.keys()]).length === 0,
-    );
+    const inFolders = own ? partitionColumns(files).flatMap((it) => besideFields(it, own)) : [];
     if (inFolders.length === 0) return { format, call, question, record };
     const declare: Declare = (all) => ({
       call: columnsCall(format, all, "others: true"),
@@ -145,6 +143,18 @@ export async function evalInput(
       record: recordOf(each),
     })),
   };
+}
+
+/**
+ * Any record of JSON may have a folder's column itself, or lack it. If the sample has it, its values
+ * decide the kind, and it stays undeclared unless they are all strings or all numbers.
+ */
+function besideFields(column: PeekedColumn, { fields }: RecordShape): PeekedColumn[] {
+  const names = [...fields.keys()].filter((name) => !areDistinct(name, column.name));
+  if (columnIndexes(column.name, names).length === 0)
+    return [{ ...column, kind: column.kind.replace(/\??$/, "?") }];
+  const shape = fields.get(column.name);
+  return shape && "kind" in shape ? [{ name: column.name, kind: `${shape.kind}?` }] : [];
 }
 
 /**

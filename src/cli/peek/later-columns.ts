@@ -3,7 +3,7 @@
 import type { InputFile } from "../../api/input.ts";
 import { inParallel } from "../../base/in-parallel.ts";
 import { openHead } from "../../files/read/open-head.ts";
-import { columnIndexes, looseName } from "../../formats/rows/columns.ts";
+import { columnIndexes, looseName, unclaimedNames } from "../../formats/rows/columns.ts";
 import { peekFile } from "./peek-file.ts";
 import type { PeekedColumn } from "./peeked-file.ts";
 
@@ -29,7 +29,10 @@ export async function withLaterColumns(
     const found = isHeader ? await peekFile(files[index]!).catch(() => undefined) : undefined;
     if (found?.format !== "csv" || found.columns === undefined) continue;
     const names = all.map(({ name }) => name);
-    const added = found.columns.filter(({ name }) => columnIndexes(name, names).length === 0);
+    const own = found.columns.map(({ name }) => ({ column: name }));
+    const added = found.columns.filter(
+      ({ name }) => columnIndexes(name, unclaimedNames(name, names, own)).length === 0,
+    );
     if (added.length === found.columns.length || found.facts.includes("no header")) continue;
     all.push(...added.map((it) => ({ ...it, kind: it.kind.replace(/\??$/, "?") })));
   }

@@ -129,7 +129,10 @@ async function sampled(first: PeekedFile, name: string, type: DataType, facts: S
   const kinds = facts?.kinds ?? [];
   const [found] = kinds.length > 0 ? (await findKinds(first, [name], kinds, read)).columns : [];
   const kind = found?.kind.replace("?", "") ?? "json";
+  const isWhole = type.kind === "int" || (type.kind === "decimal" && type.scale === 0);
   const takesAll =
-    kind === "bytes" || (/int|decimal/.test(type.kind) && /^(bigint|string)$/.test(kind));
+    kind === "bytes" ||
+    (kind === "bigint" && isWhole) ||
+    (kind === "string" && /int|decimal/.test(type.kind));
   return { kind, isUnsure: !takesAll };
 }

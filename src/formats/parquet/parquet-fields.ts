@@ -9,7 +9,7 @@ import { nearest } from "../../base/wording/suggest.ts";
 import { excerptOf } from "../../files/encodings/decode-text.ts";
 import { UnreadableContent } from "../../files/input-error.ts";
 import type { TypeName } from "../../types/type-names.ts";
-import { columnIndexes } from "../rows/columns.ts";
+import { columnIndexes, unclaimedNames } from "../rows/columns.ts";
 import { ownIndexes, partitionTexts, partitionValue } from "../rows/partition-values.ts";
 import { twinOf } from "../rows/twins.ts";
 import type { ParquetField, ParquetFile } from "./parquet-file.ts";
@@ -127,7 +127,8 @@ function fieldOf(
     const message = `${file.path} ${problem} It has ${excerptOf(names.join(", "), 300)}.`;
     return new UnreadableContent(file, message, "JOB_INVALID");
   };
-  const [column, ...others] = ownIndexes(file, field.column, names).map((at) => columns[at]!);
+  const indexes = ownIndexes(file, field.column, unclaimedNames(field.column, names, wanted));
+  const [column, ...others] = indexes.map((at) => columns[at]!);
   if (others.length > 0) {
     const count = others.length + 1;
     throw refused(`has ${count} columns that "${field.column}" may mean: use the exact name.`);

@@ -50,6 +50,23 @@ export function columnIndexes(column: string, names: readonly string[]): readonl
   return index.loose.get(looseName(column)) ?? [];
 }
 
+/** Beside each other, `_id` and `id` are two columns, as in the exports of MongoDB. */
+export function areDistinct(one: string, other: string): boolean {
+  return one.startsWith("_") !== other.startsWith("_") && looseName(one) === looseName(other);
+}
+
+/** `names` without those that the job reads as columns of their own beside `column`. */
+export function unclaimedNames(
+  column: string,
+  names: readonly string[],
+  wanted: readonly { readonly column: string | number }[],
+): readonly string[] {
+  const isClaimed = (name: string) =>
+    areDistinct(name, column) && wanted.some((it) => it.column === name);
+  const claimed = columnIndexes(column, names).filter((at) => isClaimed(names[at]!));
+  return claimed.length === 0 ? names : names.map((it, at) => (claimed.includes(at) ? "" : it));
+}
+
 function indexOf(names: readonly string[]): NameIndex {
   const index = new Map<string, number[]>();
   for (const [at, name] of names.entries()) {

@@ -6,7 +6,7 @@
 import type { SheafError } from "../../../base/error.ts";
 import { counted } from "../../../base/wording/numbers.ts";
 import { nearest } from "../../../base/wording/suggest.ts";
-import { columnIndexes } from "../../rows/columns.ts";
+import { columnIndexes, unclaimedNames } from "../../rows/columns.ts";
 import { ownIndexes, partitionTexts, partitionValue } from "../../rows/partition-values.ts";
 import { type TableFile, termsOf, unreadableCsv } from "../unreadable-csv.ts";
 import type { WantedColumn } from "./csv-columns.ts";
@@ -75,7 +75,8 @@ export function findColumns(
       const asText = { column: String(column.column), kind: "string", isOptional: true } as const;
       return { ...column, field: -1, folder, folderText: partitionValue(file, asText)?.value };
     }
-    const field = isByOrder ? nextField++ : fieldOf(file, column, names, hasHeader, distinct);
+    const free = unclaimedNames(String(column.column), names, wanted);
+    const field = isByOrder ? nextField++ : fieldOf(file, column, free, hasHeader, distinct);
     return { ...column, field };
   });
 }

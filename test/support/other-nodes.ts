@@ -3,7 +3,7 @@
  * installed once each into node_modules/.cache, and never a dependency of Sheaf.
  */
 
-import { spawnSync } from "node:child_process";
+import { type ChildProcess, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync } from "node:fs";
 import { join, relative } from "node:path";
 import process from "node:process";
@@ -16,6 +16,7 @@ import {
 import { authorities } from "./authorities.ts";
 
 const CACHE = join(import.meta.dirname, "../../node_modules/.cache/nodes");
+const LAST_CHARS_MAX = 3000;
 
 /** The binaries of major versions. Those that are neither ours nor installed, npm installs. */
 export function nodeBinaries(versions: readonly string[]): readonly string[] {
@@ -53,6 +54,8 @@ class OtherNode extends ForksPoolWorker {
   readonly #binary: string;
   /** The files that the process was given, in order. */
   readonly #files: string[] = [];
+  /** The end of its stderr, where a crash leaves its stack. */
+  #lastWords = "";
   #isStopping = false;
 
   constructor(options: PoolOptions, name: string, binary: string) {
@@ -69,6 +72,9 @@ class OtherNode extends ForksPoolWorker {
       return super.start();
     } finally {
       process.execPath = ours;
+      (Reflect.get(this, "fork") as ChildProcess).stderr?.on("data", (text) => {
+        this.#lastWords = `${this.#lastWords}${text}`.slice(-LAST_CHARS_MAX);
+      });
       this.on("exit", (code: number | null, signal?: string) => {
         if (!this.#isStopping) this.#reportDeath(signal ?? `exit code ${code}`);
       });
@@ -87,7 +93,7 @@ class OtherNode extends ForksPoolWorker {
   #reportDeath(cause: string): void {
     const files = this.#files.toReversed().join(", after ");
     process.once("exit", () => {
-      process.stderr.write(`${this.#binary} ended with ${cause} in ${files}.\n`);
+      process.stderr.write(`${this.#binary} ended with ${cause} in ${files}.\n${this.#lastWords}`);
     });
   }
 }

@@ -6,7 +6,9 @@
 import { resolve } from "node:path";
 import type { GlobOptions } from "tinyglobby";
 import { SUCCESS_FILE } from "../../api/results/manifest.ts";
+import { usage } from "../../base/error.ts";
 import { withSlashes } from "../../base/paths/slashes.ts";
+import { withoutRanges } from "./glob-ranges.ts";
 import { isMarker } from "./hidden-names.ts";
 import type { LeftOutNames } from "./left-out-names.ts";
 import type { Tree, TreeEntry } from "./tree.ts";
@@ -17,6 +19,10 @@ const MAGIC = /(?<!\\)(?:[*?[{]|[!+@]\()/;
 const BEFORE_PART = /[/{,(|]/;
 /** The end of a list of alternatives, and all that follows it. */
 const AFTER_CHOICES = /[})].*/;
+/** Alternatives that begin no name, as in `*.csv{,.gz}`. */
+const CHOICES_IN_NAME = /(?<=[^/{,])\{[^/{}]*\}/g;
+/** What is escaped or in brackets, or else parentheses that tinyglobby would take for a group. */
+const PARENTHESES = /\\.|\[[^\]]*\]|(?<![?*+@!])\(([^()|\\]*)\)/g;
 
 /** Whether a pattern has special characters. It may still be the name of a file. */
 export function isGlob(pattern: string): boolean {
@@ -50,7 +56,10 @@ export async function matchGlob(
   leftOut: LeftOutNames,
   platform: NodeJS.Platform = process.platform,
 ): Promise<string[]> {
-  const parts = glob.split(BEFORE_PART).map((part) => part.replace(AFTER_CHOICES, ""));
+  if (/[{,]\.\.\//.test(glob))
+    throw usage(`The alternatives in ${glob} cannot begin with "..". Give each as an input.`);
+  const starts = glob.replace(CHOICES_IN_NAME, "*").split(BEFORE_PART);
+  const parts = starts.map((part) => part.replace(AFTER_CHOICES, ""));
   const goesDown = glob.includes("**");
   const matched = await match(tree, glob, parts, !goesDown, new NormalizedNames(platform));
   const outputs = new HiddenOutputs(tree, parts, leftOut);
@@ -155,7 +164,9 @@ async function match(
     );
   };
   const { glob: run } = await import("tinyglobby");
-  const pattern = normalized.form(glob);
+  const pattern = withoutRanges(normalized.form(glob)).replace(PARENTHESES, (text, inner) =>
+    inner === undefined ? text : `\\(${inner}\\)`,
+  );
   // At the start of a pattern, tinyglobby reads a "!" as "exclude these files".
   const needsEscape = pattern.startsWith("!") && !pattern.startsWith("!(");
   const found = await run(needsEscape ? `\\${pattern}` : pattern, {

@@ -3,6 +3,7 @@
  * tar archive come one by one, so each is matched alone, and not as part of a tree of folders.
  */
 
+import { withoutRanges } from "./glob-ranges.ts";
 import { isMarker } from "./hidden-names.ts";
 
 const ARCHIVE = /^(.+?\.(?:zip|jar|wacz|tar|tar\.\w+|tgz|tzst|tbz2|txz))\/+(.+)$/is;
@@ -16,11 +17,11 @@ export function splitAtArchive(input: string): { archive: string; members: strin
 /**
  * Returns a function that says how many of the first parts of a name the pattern matches: all for
  * the file itself, fewer for one of its folders, -1 for none. The wildcards are those of a folder:
- * `*`, `**`, `?`, `[a-z]` and `{a,b}`. They match no name that begins with ".", and no marker.
+ * `*`, `**`, `?`, `[a-z]`, `{a,b}` and `{1..12}`. They match no hidden name, and no marker.
  */
 export function memberMatcher(pattern: string): (name: string) => number {
   const glob = pattern.replace(/^(\.\/)+|\/+$/g, "").normalize("NFC");
-  const expression = expressionOf(glob);
+  const expression = expressionOf(withoutRanges(glob));
   return (stored) => {
     // macOS stores names in decomposed form.
     const name = stored.normalize("NFC");

@@ -19,12 +19,10 @@ import type { TypeName } from "../../types/type-names.ts";
 import { type TableKind, tableRefused } from "./table-error.ts";
 import { hasEntry, parentOf, realFolder, splitPath } from "./table-folders.ts";
 
-/**
- * The names of files that tables have, so that other inputs cost no look. Trino and Hive add no
- * ending, and a table that is converted to Delta keeps their files.
- */
-const TABLE_FILE =
-  /\.(?:parq(?:uet)?|pq|orc|avro)$|^(?:\d{8}_\d{6}_\d{5}_\w{5}[-_][\w-]+|\d{6}_\d+(?:_copy_\d+)?)$|^deletion_vector_/;
+/** The names of files that tables have, so that other inputs cost no look. */
+const TABLE_FILE = /\.(?:parq(?:uet)?|pq|orc|avro)$|^deletion_vector_/;
+/** Trino and Hive add no ending, and a table that is converted to Delta keeps their files. */
+const BARE_FILE = /^(?:\d{8}_\d{6}_\d{5}_\w{5}[-_][\w-]+|\d{6}_\d+(?:_copy_\d+)?)$/;
 /** Hudi's files end with the attempt that wrote them, and the time of their commit. */
 const HUDI_FILE = /_\d+-\d+-\d+_\d+\.\w+$/;
 const UUID = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
@@ -148,9 +146,8 @@ class Tables {
   readonly #tables = new Map<string, Promise<Table | undefined>>();
 
   of(files: readonly InputFile[]): Promise<Map<InputFile, TableFile>> {
-    return this.ofAll(
-      files.filter(({ name }) => TABLE_FILE.test(name.slice(name.lastIndexOf("/") + 1))),
-    );
+    const isOfTable = (name: string) => TABLE_FILE.test(name) || BARE_FILE.test(name);
+    return this.ofAll(files.filter(({ name }) => isOfTable(name.slice(name.lastIndexOf("/") + 1))));
   }
 
   /** Whatever their names are. */

@@ -5,6 +5,7 @@
 
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
+import { sheaf } from "./support/command.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 function job(options: string): string {
@@ -80,4 +81,45 @@ test.each([
     "in/day=2026-02-02/shop=__HIVE_DEFAULT_PARTITION__/0.csv": "n\n3\n",
   });
   expect((await folder.run({ partitions: 1 })).text).toBe(text);
+});
+
+test.each([
+  [
+    "a separator ends its rows",
+    '{ n: "int", q: "int" }',
+    "n,q\n7,8\n",
+    "n,q\n1,4,\n2,4,\n",
+    "n=1 q=4",
+  ],
+  [
+    "a cell of its first row is a name",
+    '{ n: "int?", via: "string?" }',
+    "n,via\n1,x\n",
+    "2,via\n3,y\n",
+    "n=2 via=via",
+  ],
+  [
+    "its only column has blanks",
+    '{ streetName: "string?" }',
+    "Street name\nElm\n",
+    "Street name\nOak 7\nAsh 9\n",
+    "streetName=Oak 7",
+  ],
+])("a later file keeps its columns if %s", async (_, columns, first, later, row) => {
+  const files = { "in/0.csv": first, "in/1.csv": later };
+  using folder = new RunFolder({ ...files, "job.ts": job(`{ columns: ${columns} }`) });
+  expect((await folder.run({ partitions: 1 })).text).toContain(`${row}\t1\n`);
+});
+
+test("the numbers of a later file are compared with those of the first", async () => {
+  using folder = new RunFolder({
+    "job.ts": job('{ columns: { id: "int", n: "number" } }'),
+    "in/0.csv": 'id,n\n1,"12,50"\n',
+    "in/1.csv": "id,n\n2,1.500\n",
+    "money/0.csv": "id,n\n1,$10\n",
+    "money/1.csv": "id,n\n2,¥1000\n",
+  });
+  expect((await folder.fail()).error.message).toMatch(/1\.csv.*1\.500.*decimal/s);
+  const { stderr } = await sheaf(folder.path, "run", "job.ts", "money", "-o", "sums");
+  expect(stderr).toContain('1.csv: the column "n" is in ¥, but in $ in the first file');
 });

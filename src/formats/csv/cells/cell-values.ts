@@ -26,6 +26,8 @@ export interface Spelling {
   readonly decimal: DecimalSign | undefined;
   /** Whether `1.799` has a decimal point if the sign is not known, as between commas. */
   readonly prefersPoint?: boolean;
+  /** Whether `decimal` is only the likelier sign, since no number shows it. */
+  readonly isSignGuessed?: boolean;
   /** The order of the day and the month; undefined if no date in the file shows it. */
   readonly dates: DateOrder | undefined;
   /** The zone of timestamps that name none; undefined for UTC. */

@@ -40,6 +40,7 @@ import {
   valueColumns,
 } from "./head-rows.ts";
 import { placeTable, type TablePlace } from "./place-table.ts";
+import { spellingInTable, type TableSpelling } from "./table-spelling.ts";
 import { areUsualRows, firstLines } from "./usual-rows.ts";
 
 /**
@@ -71,7 +72,7 @@ export interface CsvSettings extends LineOptions {
   readonly spelling: Spelling;
 }
 
-export interface CsvLayout {
+export interface CsvLayout extends TableSpelling {
   readonly grammar: CsvGrammar;
   readonly encoding: CsvEncoding;
   /** The line of the header, from 1; undefined if there is none. */
@@ -108,7 +109,6 @@ export interface CsvLayout {
   readonly swallowsRows: ((text: string) => boolean) | undefined;
   /** Whether blanks around fields are padding, which is trimmed. */
   readonly isPadded: boolean;
-  readonly spelling: Spelling;
   /** Undefined if the head has no row. */
   readonly firstRow: HeadRow | undefined;
 }
@@ -234,6 +234,8 @@ async function layoutBy(part: CsvHead, about: About): Promise<CsvLayout> {
     part === whole ? below : headRows({ ...head, ...whole }, grammar, decodeAny).slice(top.length);
   const table = { ...whole, grammar, top, rows: below, allRows, hasComments };
   const given = settings.grammar;
+  const spell = (options: Spelling) =>
+    detectSpelling(file, below, columns, options, grammar, header);
   return {
     grammar,
     encoding,
@@ -258,7 +260,7 @@ async function layoutBy(part: CsvHead, about: About): Promise<CsvLayout> {
       grammar.separator === TAB && grammar.escaping === -1 && given.escaping === undefined,
     swallowsRows: given.quote === undefined ? swallowedRowsTest(grammar, below) : undefined,
     isPadded: grammar.isAligned === true || isPadded(header ? [header].concat(below) : below),
-    spelling: detectSpelling(file, below, columns, settings.spelling, grammar, header),
+    ...(await spellingInTable(file, settings.spelling, spell, firstLayout)),
     firstRow: below[0],
   };
 }

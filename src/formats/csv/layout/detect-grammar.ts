@@ -100,6 +100,7 @@ export function detectGrammar(
     const first = named.length === 1 ? fitOfAll(named) : undefined;
     const fit = first !== undefined && first.names > 1 ? first : fitOfAll(present);
     if (fit !== undefined && (fit.share > DOUBTFUL_SHARE || fit.names > 0)) return fit.parsed;
+    if (wanted.find([{ cells: [firstLine] }]).count > 0) return readWith(NO_SEPARATOR);
     const spaced = readWith(BLANK);
     const hasGaps = spaced.rows.some(({ text }) => /^ | {2}/.test(text));
     const aligned = hasGaps ? readWith(BLANK, true) : undefined;

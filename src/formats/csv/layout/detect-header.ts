@@ -40,7 +40,9 @@ export interface HeaderPlace {
 export function findHeader(rows: readonly HeadRow[], wanted: WantedNames): HeaderPlace | "unclear" {
   const { index, count } = wanted.find(rows.slice(0, HEADER_ROWS_MAX));
   let first = firstFullRow(rows);
-  if (count > 0 && (index <= first || !hasValues(rows[index]!))) return below(index);
+  if (count > 0 && !hasValues(rows[index]!)) return below(index);
+  // A cell of data may equal a name.
+  if (count > 0 && index <= first) return { ...below(index), isWeak: count === 1 };
   const above = rows[first - 1];
   if (above !== undefined) {
     const others = rows.slice(first);
@@ -128,11 +130,14 @@ export function hasRowNames(header: HeadRow, rows: readonly HeadRow[]): boolean 
   // The numbers are the column `id`, and the rows have a field too many.
   if (/^id$/i.test(header.cells[0]!) && !header.quoted[0] && !isNumberOrDate(rows[0]!.cells[1]!))
     return false;
-  if (rows.every(({ cells }, index) => cells[0]!.trim() === String(index + 1))) return true;
   const isQuoted = !header.quoted.includes(false) && rows.every(({ quoted }) => quoted[0]);
+  // Otherwise each row may just end with a separator.
+  const hasLast = rows.some(({ cells }) => isFull(cells.at(-1)!));
+  if (rows.every(({ cells }, index) => cells[0]!.trim() === String(index + 1)))
+    return hasLast || isQuoted;
   return (
     (isQuoted || header.text.startsWith("  ")) &&
-    rows.some(({ cells }) => isFull(cells.at(-1)!)) &&
+    hasLast &&
     new Set(rows.map(({ cells }) => cells[0])).size === rows.length
   );
 }

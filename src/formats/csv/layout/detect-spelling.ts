@@ -52,6 +52,7 @@ export function detectSpelling(
   // Programs that write these grammars do not group digits with points. Spreadsheets do that in
   // amounts, such as `1.799 €`.
   const prefersPoint =
+    options.prefersPoint !== false &&
     ([COMMA, HIVE_SEPARATOR].includes(grammar.separator) || isBackslashed(grammar)) &&
     [...currencies.values()].every((currency) => currency === "$" || currency === "£");
   const known = { ...options, currencies, prefersPoint };
@@ -68,6 +69,7 @@ export function detectSpelling(
     ...known,
     prefersPoint: prefersPoint && likely.length < 2,
     decimal: options.decimal ?? (likely.length === 1 ? likely[0] : undefined),
+    ...(shown.length === 0 && likely.length > 0 && { isSignGuessed: true }),
     dates: options.dates ?? (orders.shown.length === 1 ? orders.shown[0] : undefined),
     // Only numbers, dates, booleans and empty cells have no quotes.
     quotesTexts:

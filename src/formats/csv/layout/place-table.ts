@@ -6,6 +6,7 @@
  */
 
 import { looseName } from "../../rows/columns.ts";
+import { isNumberOrDate } from "../cells/cell-values.ts";
 import type { CsvOptions } from "../csv-types.ts";
 import { isFull } from "../lines/line-forms.ts";
 import { type TableFile, termsOf, unreadableCsv } from "../unreadable-csv.ts";
@@ -69,11 +70,14 @@ function byFirstFile(
   const index = place === "unclear" ? firstFullRow(rows) : (place.header ?? place.first);
   const row = rows[index]!;
   const names = new Set(first.named.filter(isFull).map(looseName));
-  if (!hasNone && row.cells.some((cell) => names.has(looseName(cell)))) return undefined;
+  const named = row.cells.filter((cell) => names.has(looseName(cell))).length;
+  const hasValues = hasValuesIn(row.cells, first.valueColumns());
+  const isChance = named === 1 && hasValues && !first.named.some(isNumberOrDate);
+  if (!hasNone && named > 0 && !isChance) return undefined;
   const width = usualWidth(rows.slice(index));
   if (width < first.fieldsMin || width > first.named.length) return undefined;
   if (first.headerLine === undefined) return { header: undefined, first: index };
-  const isData = hasNone || hasValuesIn(row.cells, first.valueColumns());
+  const isData = hasNone || hasValues;
   if (isData && !first.isHeaderDoubtful) {
     return { header: undefined, first: index, continues: first };
   }

@@ -219,6 +219,7 @@ export class CsvReader implements RecordReader<Position, unknown> {
     const { layout, first, limit } = opened;
     const rows = new FileRows(layout, this.#settings, this.#counts);
     if (segment.start === 0) for (const counter of layout.above) this.#counts[counter]++;
+    if (segment.start === 0 && layout.warning !== undefined) this.#warn(layout.warning);
     this.#rows = rows;
     this.#late = layout.encoding.isAssumed ? new LateEncoding(this.#bytes) : undefined;
     this.#firstOffset = first;
@@ -234,8 +235,11 @@ export class CsvReader implements RecordReader<Position, unknown> {
     this.#late = undefined;
     if (encoding === undefined) return;
     this.#rows = new FileRows({ ...this.#rows!.layout, encoding }, this.#settings, this.#counts);
-    if (this.warnings.length >= INPUT_WARNINGS_MAX) return;
-    this.warnings.push(`${file.name}: read as ${encoding.name}; csv({ encoding }) overrides this`);
+    this.#warn(`${file.name}: read as ${encoding.name}; csv({ encoding }) overrides this`);
+  }
+
+  #warn(message: string): void {
+    if (this.warnings.length < INPUT_WARNINGS_MAX) this.warnings.push(message);
   }
 
   /** Fills the table with the next whole rows; false if there is none before `end` in the block. */

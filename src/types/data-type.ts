@@ -87,8 +87,8 @@ export type DataType =
         | { readonly kind: "tuple"; readonly items: readonly DataType[] }
         /** A variant or a geometry. Functions get any values, and files have them in `layout`. */
         | { readonly kind: "encoded"; readonly name: string; readonly layout: DataType }
-        /** What an opaque function returns. Only the values tell. */
-        | { readonly kind: "unknown" }
+        /** Only the values tell. Some have the type `partly`, which holds wide decimals. */
+        | { readonly kind: "unknown"; readonly partly?: DataType }
       ));
 
 export const UNKNOWN: DataType = { kind: "unknown" };
@@ -172,9 +172,20 @@ export function memberOf(type: DataType, name: string): DataType {
   if (type.kind === "struct") member = type.fields.find((field) => field.name === name)?.type;
   else if (type.kind === "tuple") member = type.items[Number(name)];
   else if (type.kind === "list" && /^\d+$/.test(name)) member = nullable(type.item);
+  else if (type.kind === "unknown" && type.partly) return partly(memberOf(type.partly, name));
   if (member === undefined) return UNKNOWN;
   if (type.isTentative) member = tentative(member);
   return type.isRequired ? member : nullable(member);
+}
+
+/** That of values of which only some have `type`. Its wide decimals keep their order. */
+export function partly(type: DataType): DataType {
+  const isKept = (it: DataType): boolean =>
+    isWideDecimal(it) ||
+    (it.kind === "unknown" && it.partly !== undefined) ||
+    (it.kind === "struct" && it.fields.some((field) => isKept(field.type)));
+  if (!isKept(type)) return UNKNOWN;
+  return type.kind === "unknown" ? type : { kind: "unknown", partly: type };
 }
 
 /** The type of a value that may have been replaced by any other. */

@@ -5,6 +5,7 @@ import {
   type Field,
   isWideDecimal,
   nullable,
+  partly,
   structOf,
   tentative,
   UNKNOWN,
@@ -66,7 +67,7 @@ function widened(a: DataType, b: DataType): DataType {
     // A finer unit has a shorter range.
     return a.unit === b.unit ? a : { ...finer, isTentative: true };
   }
-  return typeName(a) === typeName(b) ? a : widenedNumber(a, b);
+  return a.kind !== "unknown" && typeName(a) === typeName(b) ? a : widenedNumber(a, b);
 }
 
 function widenedNumber(a: DataType, b: DataType): DataType {
@@ -79,7 +80,7 @@ function widenedNumber(a: DataType, b: DataType): DataType {
   if (a.kind === "decimal" && b.kind === "decimal") {
     const scale = Math.max(a.scale, b.scale);
     const precision = Math.max(a.precision - a.scale, b.precision - b.scale) + scale;
-    return precision > DECIMAL_DIGITS_MAX ? UNKNOWN : { ...a, precision, scale };
+    return precision > DECIMAL_DIGITS_MAX ? mixed(a, b) : { ...a, precision, scale };
   }
   // Such decimals may be strings, which only their type orders among integers.
   const [int, wide] = a.kind === "int" ? [a, b] : [b, a];
@@ -89,5 +90,11 @@ function widenedNumber(a: DataType, b: DataType): DataType {
       wide,
     );
   const isMixed = [a.kind, b.kind].sort().join() === "float,int";
-  return isMixed ? { kind: "float", bits: 64, isTentative: true } : UNKNOWN;
+  return isMixed ? { kind: "float", bits: 64, isTentative: true } : mixed(a, b);
+}
+
+/** The strings of a column of strings must not be taken for decimals. */
+function mixed(a: DataType, b: DataType): DataType {
+  if (a.kind === "string" || b.kind === "string") return UNKNOWN;
+  return [a, b].map(partly).find((it) => it !== UNKNOWN) ?? UNKNOWN;
 }

@@ -36,6 +36,7 @@ import { lower } from "../../query/physical/lower.ts";
 import { functionsAt, type Graph, type Source } from "../../query/physical/operators.ts";
 import { castsOf } from "../../query/physical/schema/casts.ts";
 import { lineagesOf } from "../../query/physical/schema/function-lineage.ts";
+import { keepsCasts } from "../../query/physical/schema/kept-casts.ts";
 import { inputsOf } from "../../query/physical/schema/lineage.ts";
 import { type Rewrites, rewrite } from "../../query/physical/schema/rewrite.ts";
 import { Schemas } from "../../query/physical/schema/schemas.ts";
@@ -141,6 +142,9 @@ async function bindOptimized(
     if (candidate !== plan) {
       const graph = { ...(await lower(candidate, remembered, bundle)), isOptimized };
       const own = await bind(written, tables, graph, stated.outputs);
+      const before = { operators: written.graph.operators, casts: stated.rewrites.casts };
+      if (!keepsCasts(before, { operators: graph.operators, casts: own.rewrites.casts }))
+        return undefined;
       bound = {
         ...own,
         plan: candidate,

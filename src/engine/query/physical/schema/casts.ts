@@ -87,6 +87,7 @@ function tupleCast(items: readonly (Cast | null)[]): Cast | null {
 
 function orderCast(given: DataType): Cast | null {
   if (given.kind === "tuple") return tupleCast(given.items.map(orderCast));
+  if (given.kind === "unknown") return given.partly ? orderCast(given.partly) : null;
   const stored = given.kind === "string" && !given.isTentative ? given.storedAs : undefined;
   if (stored?.kind === "int" || stored?.kind === "float")
     return orderCast({ kind: "decimal", precision: 20, scale: 0 });

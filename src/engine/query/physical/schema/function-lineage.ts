@@ -28,7 +28,7 @@ function functionLineage(root: Expression): FunctionLineage {
     if (isOfItems && e.kind === "opaque" && e.isAlias) return guess(originOf(e.args[0]!));
     const path = pathOf(e);
     if (path) return input(...path);
-    if (isMissing(e)) return MISSING;
+    if (isOfMissing(e)) return MISSING;
     if (e.kind === "variable" && e.name === "item") return originOfItems(e.args[0]!);
     const owner = isOfItems && e.kind === "field" && originOf(e.of);
     if (owner && owner.kind === "input") return input(...owner.path, e.name);
@@ -71,6 +71,11 @@ function functionLineage(root: Expression): FunctionLineage {
     return yields.length > 0 ? guess(oneOf(yields)) : originOfItems(root);
   };
   return { result: originOf(root), escaped, exposed, item };
+}
+
+/** A rule may have put `undefined` for the owner in `owner?.field`. */
+function isOfMissing(e: Expression): boolean {
+  return isMissing(e) || (e.kind === "field" && isOfMissing(e.of));
 }
 
 function guess(of: Origin): Origin {

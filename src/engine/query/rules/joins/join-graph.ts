@@ -111,7 +111,9 @@ export class JoinGraph {
   }
 
   #equate(pair: readonly Expression[]): void {
-    const isScalar = pair.every((it) => SCALAR_KEYS.has(keyKindOf(typeOf(it, this.#type))));
+    // Keys of two kinds match only through a cast, which other keys of the class would lack.
+    const [kind, other] = pair.map((it) => keyKindOf(typeOf(it, this.#type)));
+    const isScalar = kind === other && SCALAR_KEYS.has(kind!);
     const isOwn = ({ expression }: KeyClass["keys"][number]) =>
       pair.some((it) => isSame(it, expression));
     const own = pair.map((expression) => ({ set: setOf(expression), expression }));

@@ -132,9 +132,9 @@ function candidatesOf(join: Join, context: RuleContext): Candidate[] {
   return [whole, ...parts];
 }
 
-/** Other keys may get casts, which depend on both sides of their join. */
-function isScalar(key: Expression, input: PlanNode, { properties }: RuleContext): boolean {
-  return SCALAR_KEYS.has(keyKindOf(typeOf(key, properties.typeOf(input))));
+/** Unless two keys are scalars of one kind, they may get casts, which depend on both. */
+function kindOf(key: Expression, input: PlanNode, { properties }: RuleContext) {
+  return keyKindOf(typeOf(key, properties.typeOf(input)));
 }
 
 /** How many rows of an input a node stores or shuffles. A probe side only streams through. */
@@ -183,11 +183,12 @@ function routesDown(node: PlanNode, key: Expression, context: RuleContext): Rout
   // key in a group may differ in what is computed from them.
   if (context.isShared(node) || isScan(node) || pathOf(key) === undefined) return [];
   // The casts of a key follow its type in all branches together.
-  if (node.kind === "concat" && !isScalar(key, node, context)) return [];
+  if (node.kind === "concat" && !SCALAR_KEYS.has(kindOf(key, node, context))) return [];
   let routes = routesOf(node, key, properties);
   if (node.kind === "join" && node.how === "join" && routes.length > 0) {
     const both = [...routes, ...oppositeOf(node, routes[0]!, properties)];
-    if (both.every((it) => isScalar(it.expression, it.input, context))) routes = both;
+    const [kind, ...others] = both.map((it) => kindOf(it.expression, it.input, context));
+    if (SCALAR_KEYS.has(kind!) && others.every((it) => it === kind)) routes = both;
   }
   return routes.filter(
     ({ port, input, expression }) =>

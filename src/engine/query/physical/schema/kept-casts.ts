@@ -1,0 +1,38 @@
+/**
+ * Checks that an optimized plan compares and adds values as the written one does. Casts follow the
+ * types at an operator's place, and a rule may rewrite a function so that its type is lost.
+ */
+
+import type { Site } from "../../../../api/dataset/nodes.ts";
+import type { Cast, Operator } from "../operators.ts";
+import type { Casts } from "./casts.ts";
+
+interface CastPlan {
+  readonly operators: readonly Operator[];
+  /** By the id of an operator. */
+  readonly casts: Readonly<Record<number, Casts | undefined>>;
+}
+
+/** False if a call that both plans have makes fewer casts in the optimized one. */
+export function keepsCasts(written: CastPlan, optimized: CastPlan): boolean {
+  const [wanted, found] = [countsOf(written), countsOf(optimized)];
+  return [...wanted].every(([site, kinds]) =>
+    [...kinds].every(([kind, count]) => (found.get(site)?.get(kind) ?? count) >= count),
+  );
+}
+
+/** For each call and kind of operator, the casts of the operator that has the most. */
+function countsOf({ operators, casts }: CastPlan): Map<Site, Map<string, number>> {
+  const counts = new Map<Site, Map<string, number>>();
+  for (const { id, kind, site } of operators) {
+    const { values = [], measures = [] } = casts[id] ?? {};
+    const count = countIn([...values, ...measures.map(({ order }) => order)]);
+    const kinds = counts.get(site) ?? new Map<string, number>();
+    counts.set(site, kinds.set(kind, Math.max(count, kinds.get(kind) ?? 0)));
+  }
+  return counts;
+}
+
+function countIn(casts: readonly (Cast | null | undefined)[]): number {
+  return casts.reduce((sum, it) => sum + (it?.to === "tuple" ? countIn(it.items) : it ? 1 : 0), 0);
+}

@@ -1,0 +1,60 @@
+/** Rules that fire on large tables keep the meaning that logical types give to keys and sums. */
+
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { sheaf } from "./support/command.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+const table = (header: string, length: number, line: (id: number) => unknown[]) =>
+  `${header}\n${Array.from({ length }, (_, id) => `${line(id)}\n`).join("")}`;
+
+const folder = new RunFolder({
+  "sales.csv": table("id,user,shop,price,amount", 400_000, (id) => [
+    ...[id % 1000, id % 1000, id % 50, ((id * 7919) % 100_000) / 100],
+    `${(id * 7919) % 100_003}.123456789012345678`,
+  ]),
+  "users.csv": table("user,spelt", 1100, (id) => [id, `${id}.0`]),
+  "shops.csv": table("shop", 50, (id) => [id]),
+  "write.ts": `import { csv, from } from "sheaf";
+    const decimals = { id: "decimal(38,0)", price: "decimal(10,2)", amount: "decimal(38,18)" };
+    export default from(csv({ columns: { user: "int32", shop: "int32", ...decimals } }));`,
+});
+beforeAll(() => sheaf(folder.path, "run", "write.ts", "sales.csv", "-o", "sales.parquet"));
+afterAll(() => folder[Symbol.dispose]());
+
+const HEAD = `import { csv, from, parquet } from "sheaf";
+const sales = from(parquet(), { path: "sales.parquet" });
+const read = (name, columns, others) => from(csv({ columns, others }), { path: name + ".csv" });`;
+
+test.each([
+  [
+    "strings are not joined with each other in place of a wide decimal",
+    `from(parquet({ columns: { id: "int" } }), { path: "sales.parquet" })
+      .join(read("users", { spelt: "string" }), "id", "spelt")
+      .join(read("shops", { shop: "string" }), ([it]) => it.id, "shop").count()`,
+    "count\n20000\n",
+  ],
+  [
+    "a wide decimal sorts as a number after a spread between two joins",
+    `sales.join(read("users", { user: "int" }, true), "user", "user")
+      .map(([sale, user]) => ({ ...sale, ...user, shop: sale.shop })).select("shop", "amount")
+      .join(read("shops", { shop: "int" }).filter((it) => it.shop < 3), "shop", "shop")
+      .map(([it]) => it).sortBy({ descending: "amount" }).take(1)`,
+    "shop,amount\n2,100000.123456789012345678\n",
+  ],
+  [
+    "the greatest decimals of a padded side add up exactly",
+    `read("users", { user: "int" }).leftJoin(sales, "user", "user")
+      .groupBy(([it]) => ({ user: it.user })).aggregate((of) => ({ top: of.max(([, it]) => it?.price) }))
+      .filter((it) => it.user % 100 === 1).aggregate((of) => ({ total: of.sum("top") }))`,
+    "total\n9946.9\n",
+  ],
+  [
+    "a wide decimal keeps its order among other numbers",
+    `sales.select("amount").concat(from([{ amount: 0.5 }]))
+      .aggregate((of) => ({ top: of.max((it) => it.amount ?? 0) }))`,
+    "top\n100002.123456789012345678\n",
+  ],
+])("%s", async (_, query, expected) => {
+  folder.write("job.ts", `${HEAD}\nexport default ${query};`);
+  expect((await sheaf(folder.path, "run", "job.ts", "-o", "-")).stdout).toBe(expected);
+});

@@ -58,3 +58,10 @@ test.each([
   folder.write("job.ts", `${HEAD}\nexport default ${query};`);
   expect((await sheaf(folder.path, "run", "job.ts", "-o", "-")).stdout).toBe(expected);
 });
+
+test("quantiles that share their values leave a plan optimized", async () => {
+  const query = `sales.join(read("shops", { shop: "int" }), "shop", "shop").filter(([it]) => it.user < 9)
+    .aggregate((of) => ({ low: of.quantile(([it]) => it.amount, 0.1), high: of.quantile(([it]) => it.amount, 0.9) }))`;
+  folder.write("job.ts", `${HEAD}\nexport default ${query};`);
+  expect((await sheaf(folder.path, "explain", "job.ts")).stdout).toContain("quantile sharing");
+});

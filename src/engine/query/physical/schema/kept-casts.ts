@@ -24,9 +24,15 @@ export function keepsCasts(written: CastPlan, optimized: CastPlan): boolean {
 /** For each call and kind of operator, the casts of the operator that has the most. */
 function countsOf({ operators, casts }: CastPlan): Map<Site, Map<string, number>> {
   const counts = new Map<Site, Map<string, number>>();
-  for (const { id, kind, site } of operators) {
+  for (const operator of operators) {
+    const { id, kind, site } = operator;
     const { values = [], measures = [] } = casts[id] ?? {};
-    const count = countIn([...values, ...measures.map(({ order }) => order)]);
+    const own = "measures" in operator ? operator.measures : [];
+    // The last values are those of the measures, of which one may stand for several quantiles.
+    const shared = values
+      .slice(values.length - own.length)
+      .flatMap((it, at) => own[at]!.shares?.slice(1).map(() => it) ?? []);
+    const count = countIn([...values, ...shared, ...measures.map(({ order }) => order)]);
     const kinds = counts.get(site) ?? new Map<string, number>();
     counts.set(site, kinds.set(kind, Math.max(count, kinds.get(kind) ?? 0)));
   }

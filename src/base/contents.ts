@@ -39,6 +39,9 @@ export function hasNamedProperties(bytes: object): boolean {
     maxArrayLength: 0,
     depth: 0,
     customInspect: false,
+    colors: false,
+    getters: false,
+    sorted: false,
     showHidden: true,
   });
   // Own properties follow `[buffer]`. A text of any other form counts as having some.

@@ -99,6 +99,8 @@ test.each([
   "class A { f() { this.constructor.all.add(1); } } class B extends A { static all = new Set(); } return () => new B().f();",
   "class A { f() { this.all.add(1); } } A.prototype.all = new Set(); return () => new A().f();",
   "class A { static n = 0; } const next = (it) => ++it.n; return () => next(A);",
+  "class A { static n = 0; static f() { this.n++; } } class B extends A {} return () => B.f();",
+  "const Error = { captureStackTrace: (_, it) => it.n++ }; class A { static n = 0; constructor() { Error.captureStackTrace(this, this.constructor); } } return () => new A();",
   "const list = { add: [].push }; return () => list.add(1);",
 ])("%s may change something", async (body) => {
   expect(await sourceOf(made(body), "stateless")).toMatchObject({
@@ -118,6 +120,10 @@ test.each([
 test.each([
   "class A { static MAX = 3; f() { return A.MAX; } } return () => [new A().f(), A.MAX];",
   "class A { name = this.constructor.name; f() { return new this.constructor(); } } return () => new A();",
+  "class E extends Error { constructor() { super(); Object.setPrototypeOf(this, new.target.prototype); Error.captureStackTrace(this, this.constructor); } } return () => new E();",
+  "class A { static K = 2; f(n) { return n * this.constructor.K; } } return () => new A().f(1);",
+  "class A { static K = 2; static f(n) { return n * A.K; } } class B extends A {} return () => [B.f(1), [1].map(A.f)];",
+  "const f = Object.assign((n) => n, { version: 1 }); return () => f.call(null, 1);",
   "const all = { max: Math.max, f: (a) => a }; return () => all.max(all.f(1));",
   "return () => [process.argv[2], process.argv.slice(2), process.argv.includes('-v')];",
 ])("%s gives the same in a thread", async (body) => {

@@ -11,7 +11,7 @@ import threads from "node:worker_threads";
 import type { ClassExpression, Identifier, Node } from "@babel/types";
 import { importedBy, parseProgram } from "../bundle/program/syntax.ts";
 import { sourcesOf } from "../bundle/source-map.ts";
-import { isWritten, memberName } from "../query/expressions/syntax/function-code.ts";
+import { isCall, isWritten, memberName } from "../query/expressions/syntax/function-code.ts";
 import type { Captures, Scope } from "./captures.ts";
 import type { CopyContext } from "./copy-context.ts";
 import { FunctionSource, pathOf } from "./function-source.ts";
@@ -134,8 +134,23 @@ export class FunctionCopier {
 
   /** `node` gives this class or one that extends it, which may have any static fields. */
   #ownClass(node: Node): void {
-    const isName = memberName(this.source.parentOf(node), node) === "name";
-    if (!isName) this.#prove(node, UNREADABLE);
+    const { source } = this;
+    const parent = source.parentOf(node);
+    const member = memberName(parent, node);
+    const use = source.parentOf(member === undefined ? node : parent);
+    const onlyLooks = use.type === "BinaryExpression" || member === "name";
+    if (!onlyLooks && !this.#setsUpError(use)) this.#prove(node, UNREADABLE);
+  }
+
+  /** The two calls with which a subclass of `Error` passes on its class. They change only `this`. */
+  #setsUpError(call: Node): boolean {
+    if (!isCall(call) || !("object" in call.callee)) return false;
+    const { object } = call.callee;
+    if (call.arguments[0]?.type !== "ThisExpression" || !this.source.isFree(object)) return false;
+    const { scopes } = this.#context.internals.of(this.#f);
+    const isGlobal = !scopes.some((scope) => Object.hasOwn(scope, object.name));
+    const name = `${object.name}.${memberName(call.callee, object)}`;
+    return isGlobal && /^(Error\.captureStackTrace|Object\.setPrototypeOf)$/.test(name);
   }
 
   #importMeta(node: Node): void {

@@ -125,8 +125,9 @@ export class ReadOnly {
   #fields(values: Values, name: string | undefined): Values | undefined {
     const fields = values.filter(isObject).map((each): Values | undefined => {
       if (this.#isInert(each)) return [each];
-      const field = typeof each === "function" && Object.getOwnPropertyDescriptor(each, name ?? "");
-      if (field && "value" in field && !isObject(field.value)) return [];
+      const field = typeof each === "function" && fieldOf(each, name ?? "");
+      if (field && "value" in field && name !== "prototype" && typeof field.value !== "object")
+        return [field.value];
       const contents = contentsOf(each);
       return contents && name !== undefined ? [Reflect.get(each, name)] : contents;
     });
@@ -145,6 +146,16 @@ export class ReadOnly {
 
 /** The methods of arrays work on any object, and so may change one that has borrowed them. */
 function hasOwnMethod(owner: object, name: string): boolean {
-  const field = Object.getOwnPropertyDescriptor(owner, name);
-  return field !== undefined && field.value !== (Reflect.get([], field.value?.name) ?? owner);
+  const field = fieldOf(owner, name);
+  if (field === undefined) return typeof owner === "function" && /^(call|apply)$/.test(name);
+  return field.value !== (Reflect.get([], field.value?.name) ?? owner);
+}
+
+/** An own field, or a static one that a class inherits from another. */
+function fieldOf(owner: object, name: string): PropertyDescriptor | undefined {
+  const parent: unknown = Object.getPrototypeOf(owner);
+  const isClass = typeof parent === "function" && parent !== Function.prototype;
+  return (
+    Object.getOwnPropertyDescriptor(owner, name) ?? (isClass ? fieldOf(parent, name) : undefined)
+  );
 }

@@ -92,13 +92,6 @@ test.each([
     "n=1 q=4",
   ],
   [
-    "a cell of its first row is a name",
-    '{ n: "int?", via: "string?" }',
-    "n,via\n1,x\n",
-    "2,via\n3,y\n",
-    "n=2 via=via",
-  ],
-  [
     "its only column has blanks",
     '{ streetName: "string?" }',
     "Street name\nElm\n",
@@ -111,15 +104,27 @@ test.each([
   expect((await folder.run({ partitions: 1 })).text).toContain(`${row}\t1\n`);
 });
 
+test.each([
+  ["n,via\n1,x\n", "2,via\n3,y\n", "1.csv: line 1 (2 | via) is read as a header"],
+  ["n,via\n7,x\n", "n,via\n1,a,\n2,b,\n", "1.csv: its rows end with a separator"],
+])("after %j, a run warns of what %j may also mean", async (first, later, warning) => {
+  const program = job('{ columns: { via: "string?" } }');
+  using folder = new RunFolder({ "in/0.csv": first, "in/1.csv": later, "job.ts": program });
+  expect((await sheaf(folder.path, "run", "job.ts", "in", "-o", "out")).stderr).toContain(warning);
+});
+
 test("the numbers of a later file are compared with those of the first", async () => {
   using folder = new RunFolder({
     "job.ts": job('{ columns: { id: "int", n: "number" } }'),
     "in/0.csv": 'id,n\n1,"12,50"\n',
     "in/1.csv": "id,n\n2,1.500\n",
+    "mixed/0.csv": "id;n\n1;12,50\n",
+    "mixed/1.csv": "id,n\n2,3.125\n",
     "money/0.csv": "id,n\n1,$10\n",
     "money/1.csv": "id,n\n2,¥1000\n",
   });
   expect((await folder.fail()).error.message).toMatch(/1\.csv.*1\.500.*decimal/s);
+  expect((await sheaf(folder.path, "run", "job.ts", "mixed", "-o", "-")).stdout).toContain("3.125");
   const { stderr } = await sheaf(folder.path, "run", "job.ts", "money", "-o", "sums");
   expect(stderr).toContain('1.csv: the column "n" is in ¥, but in $ in the first file');
 });

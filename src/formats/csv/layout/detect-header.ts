@@ -34,6 +34,8 @@ export interface HeaderPlace {
   readonly isDoubtful?: boolean;
   /** Whether neither the job's names nor numbers below it show that it is the header. */
   readonly isWeak?: boolean;
+  /** Whether it has values beside one name, which a cell of data may equal. */
+  readonly mayBeChance?: boolean;
 }
 
 /** Finds the header; "unclear" if the first row may be a header or data. */
@@ -41,8 +43,7 @@ export function findHeader(rows: readonly HeadRow[], wanted: WantedNames): Heade
   const { index, count } = wanted.find(rows.slice(0, HEADER_ROWS_MAX));
   let first = firstFullRow(rows);
   if (count > 0 && !hasValues(rows[index]!)) return below(index);
-  // A cell of data may equal a name.
-  if (count > 0 && index <= first) return { ...below(index), isWeak: count === 1 };
+  if (count > 0 && index <= first) return { ...below(index), mayBeChance: count === 1 };
   const above = rows[first - 1];
   if (above !== undefined) {
     const others = rows.slice(first);
@@ -133,13 +134,24 @@ export function hasRowNames(header: HeadRow, rows: readonly HeadRow[]): boolean 
   const isQuoted = !header.quoted.includes(false) && rows.every(({ quoted }) => quoted[0]);
   // Otherwise each row may just end with a separator.
   const hasLast = rows.some(({ cells }) => isFull(cells.at(-1)!));
-  if (rows.every(({ cells }, index) => cells[0]!.trim() === String(index + 1)))
-    return hasLast || isQuoted;
+  if (areNumbered(rows)) return hasLast || isQuoted;
   return (
     (isQuoted || header.text.startsWith("  ")) &&
     hasLast &&
     new Set(rows.map(({ cells }) => cells[0])).size === rows.length
   );
+}
+
+/** Whether rows that `hasRowNames` rejects may have names all the same, and an empty last column. */
+export function mayHaveRowNames(header: HeadRow, rows: readonly HeadRow[]): boolean {
+  const isLonger = ({ cells }: HeadRow) => cells.length === header.cells.length + 1;
+  return (
+    rows.length > 0 && !/^id$/i.test(header.cells[0]!) && rows.every(isLonger) && areNumbered(rows)
+  );
+}
+
+function areNumbered(rows: readonly HeadRow[]): boolean {
+  return rows.every(({ cells }, index) => cells[0]!.trim() === String(index + 1));
 }
 
 /** Whether the first column has row numbers and an empty header cell, as pandas writes it. */

@@ -21,6 +21,7 @@ const TITLE_ROWS_MAX = 5;
 export interface TablePlace extends HeaderPlace {
   /** The layout of the first file, if this file has its columns and no header of its own. */
   readonly continues?: FirstTable;
+  readonly warning?: string;
 }
 
 /** `rows` are not empty, and hold a `header` that the job names by its line. */
@@ -53,10 +54,24 @@ export async function placeTable(
   const first = isSure ? undefined : await firstLayout();
   const compared = first && byFirstFile(file, rows, place, first);
   if (compared !== undefined) return compared;
-  if (place !== "unclear") return checked(file, rows, place);
+  if (place !== "unclear") {
+    const other = place.mayBeChance ? await firstLayout() : undefined;
+    return {
+      ...checked(file, rows, place),
+      ...(other && doubtOf(file, rows[place.header!]!, other)),
+    };
+  }
   const why = `${shown(file, rows[firstFullRow(rows)]!)} may name the columns, or be the first row`;
   const advice = `Say which: ${format}({ header: true }) or ${format}({ header: false }).`;
   throw unreadableCsv(file, why, advice);
+}
+
+/** A warning if the header of a later file would also be a row of the first one. */
+function doubtOf(file: TableFile, header: HeadRow, first: FirstTable): { warning?: string } {
+  const isRow = hasValuesIn(header.cells, first.valueColumns());
+  if (!isRow || first.named.some(isNumberOrDate)) return {};
+  const advice = `if it is a row, use ${termsOf(file).format}({ header: "first" })`;
+  return { warning: `${file.name}: ${shown(file, header)} is read as a header; ${advice}` };
 }
 
 /** Places a table that shows no clear header; undefined if the first file does not help. */
@@ -70,14 +85,11 @@ function byFirstFile(
   const index = place === "unclear" ? firstFullRow(rows) : (place.header ?? place.first);
   const row = rows[index]!;
   const names = new Set(first.named.filter(isFull).map(looseName));
-  const named = row.cells.filter((cell) => names.has(looseName(cell))).length;
-  const hasValues = hasValuesIn(row.cells, first.valueColumns());
-  const isChance = named === 1 && hasValues && !first.named.some(isNumberOrDate);
-  if (!hasNone && named > 0 && !isChance) return undefined;
+  if (!hasNone && row.cells.some((cell) => names.has(looseName(cell)))) return undefined;
   const width = usualWidth(rows.slice(index));
   if (width < first.fieldsMin || width > first.named.length) return undefined;
   if (first.headerLine === undefined) return { header: undefined, first: index };
-  const isData = hasNone || hasValues;
+  const isData = hasNone || hasValuesIn(row.cells, first.valueColumns());
   if (isData && !first.isHeaderDoubtful) {
     return { header: undefined, first: index, continues: first };
   }

@@ -69,19 +69,19 @@ test("peek --stats has large numbers in its means, and says which fields of JSON
   );
 });
 
-test("eval keeps _id and id apart, and takes from a folder what a record of JSON lacks", async () => {
+test("eval keeps _id and id apart, and a field of JSON beside its folder", async () => {
   using folder = new RunFolder({
     "csv/a.csv": "id,name\n1,x\n",
     "csv/b.csv": "id,_id,name\n2,77,y\n",
     "json/k=1/id=5/a.json": '{"_id":1,"k":1}\n',
-    "json/k=2/id=6/a.json": '{"_id":2}\n',
+    "json/k=2/id=6/a.json": '{"_id":2,"k":"two"}\n',
   });
   const rows = async (path: string) => (await sheaf(folder.path, "eval", "rows", path)).stdout;
   for (const name of ["a", "b"])
     await sheaf(folder.path, "eval", "rows", `csv/${name}.csv`, "-o", `parquet/${name}.parquet`);
   for (const path of ["csv", "parquet"])
     expect(await rows(path)).toBe("id,name,_id\n1,x,\n2,y,77\n");
-  expect(await rows("json")).toBe("_id,k,id\n1,1,5\n2,2,6\n");
+  expect(await rows("json")).toBe("_id,k,id\n1,1,5\n2,two,6\n");
 });
 
 test("eval knows named joins, windows, sample and count", async () => {

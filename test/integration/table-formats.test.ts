@@ -50,9 +50,11 @@ test("peek and eval take the sheet and the header that a workbook leaves open", 
 
 test("eval reads a column of a workbook whose first values lie beyond its sample", async () => {
   const job = `import { from } from "sheaf";
-    export default from([...Array(300), 9, 100].map((late, n) => ({ n, late })));`;
+    export default from([...Array(300), 9, 100].map((late, n) => ({ n, late, day: late && new Date(0) })));`;
   using folder = new RunFolder({ "job.ts": job });
   await sheaf(folder.path, "run", "job.ts", "-o", "in.xlsx");
-  const query = 'rows.aggregate((of) => ({ most: of.max("late") }))';
-  expect((await sheaf(folder.path, "eval", query, "in.xlsx")).stdout).toBe("most\n100\n");
+  const query = 'rows.aggregate((of) => ({ most: of.max("late"), day: of.max("day") }))';
+  expect((await sheaf(folder.path, "eval", query, "in.xlsx")).stdout).toBe(
+    "most,day\n100,1970-01-01\n",
+  );
 });

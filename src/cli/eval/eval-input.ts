@@ -1,5 +1,6 @@
 /** An input of `sheaf eval`: the call that reads it, and the fields of its records. */
 
+import type { InputFile } from "../../api/input.ts";
 import { usage } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import { isCode, isEmptyWord, isNumberOrDate } from "../../formats/csv/cells/cell-values.ts";
@@ -11,7 +12,7 @@ import { scalarOf } from "../../types/scalars.ts";
 import { columnsCall, isAmbiguous, ROWS_TRIED } from "../peek/column-kinds.ts";
 import { withLaterColumns } from "../peek/later-columns.ts";
 import { partitionColumns } from "../peek/partition-columns.ts";
-import { filesToPeek, peekFile } from "../peek/peek-file.ts";
+import { filesToPeek, type NamedFindings, peekFile, SAMPLE_ROWS_MAX } from "../peek/peek-file.ts";
 import {
   givenOptions,
   type PeekedColumn,
@@ -63,10 +64,7 @@ export async function evalInput(
   if (files[0] === undefined) {
     throw usage(`Cannot tell the format of ${paths.join(", ")}: there are only empty files.`);
   }
-  const { name, format, call, columns, records, question } = await peekFile(files[0], {
-    table: files,
-    given,
-  });
+  const { name, format, call, columns, records, question } = await firstFindings(files, given);
   const options = givenOptions(format, given).text;
   const isWhole = files.length === 1 && name === files[0].name && records.length < ROWS_TRIED;
   if (format === "ndjson") {
@@ -88,15 +86,11 @@ export async function evalInput(
     return { format, question, ...declaring(columns!, (all) => declareTyped(format, all)) };
   if (format === "xlsx" && columns !== undefined) {
     const rows = records as Record<string, unknown>[];
-    const all = isWhole ? columns : columns.map((it) => guessedInSheet(it, rows, isFinal));
+    const all = isWhole ? columns : columns.map((it) => guessedInSheet(it, isFinal));
     // Later codes must contradict a column of numbers, and later columns must not be lost.
     const checks = isWhole ? "" : "leadingZeros: false, others: true";
     const declare: Declare = (each) => ({
-      call: columnsCall(
-        format,
-        each.filter(({ isUnsure }) => !isUnsure),
-        [options, checks].filter(Boolean).join(", "),
-      ),
+      call: columnsCall(format, each, [options, checks].filter(Boolean).join(", ")),
       record: recordOf(each),
     });
     return {
@@ -145,30 +139,30 @@ export async function evalInput(
   };
 }
 
-/**
- * Any record of JSON may have a folder's column itself, or lack it. If the sample has it, its values
- * decide the kind, and it stays undeclared unless they are all strings or all numbers.
- */
+/** A folder's column, unless the records of JSON have it themselves. */
 function besideFields(column: PeekedColumn, { fields }: RecordShape): PeekedColumn[] {
   const names = [...fields.keys()].filter((name) => !areDistinct(name, column.name));
-  if (columnIndexes(column.name, names).length === 0)
-    return [{ ...column, kind: column.kind.replace(/\??$/, "?") }];
-  const shape = fields.get(column.name);
-  return shape && "kind" in shape ? [{ name: column.name, kind: `${shape.kind}?` }] : [];
+  return columnIndexes(column.name, names).length === 0 ? [column] : [];
 }
 
-/**
- * As text, a column without values would take any later cell. So its cells keep their own types,
- * or, without a header, where each column must be declared, it begins as the narrowest kind.
- */
-function guessedInSheet(
-  { name, kind }: PeekedColumn,
-  rows: readonly Record<string, unknown>[],
-  isFinal: boolean,
-): PeekedColumn {
-  const isSeen = rows.some((row) => row[name] !== undefined);
-  if (!isSeen && !/^column\d+$/.test(name)) return { name, kind: "unknown?", isUnsure: true };
-  const seen = isSeen ? kind.replace("?", "") : "int";
+/** A workbook's sample grows if a column has no value, since it would be taken for text. */
+async function firstFindings(
+  files: readonly InputFile[],
+  given: ReadFlags,
+): Promise<NamedFindings> {
+  const first = await peekFile(files[0]!, { table: files, given });
+  const rows = first.records as Record<string, unknown>[];
+  const isEmpty = ({ name }: PeekedColumn) => rows.every((row) => row[name] === undefined);
+  if (first.format !== "xlsx" || rows.length < ROWS_TRIED || !first.columns?.some(isEmpty))
+    return first;
+  // A later record may be one that the run refuses.
+  return await peekFile(files[0]!, { table: files, given, rowsTried: SAMPLE_ROWS_MAX }).catch(
+    () => first,
+  );
+}
+
+function guessedInSheet({ name, kind }: PeekedColumn, isFinal: boolean): PeekedColumn {
+  const seen = kind.replace("?", "");
   return { name, kind: `${isFinal && seen === "int" ? "number" : seen}?` };
 }
 

@@ -14,7 +14,7 @@ import type { Findings, PeekedFile, ReadFlags } from "./peeked-file.ts";
 
 /** The records from which `sheaf peek` infers types take about this much as JSON. */
 const SAMPLE_CHARS_MAX: Readonly<Record<string, number>> = { csv: 8e6, ndjson: 8e6, xlsx: 2e6 };
-const SAMPLE_ROWS_MAX = 100_000;
+export const SAMPLE_ROWS_MAX = 100_000;
 
 export interface NamedFindings extends Findings {
   /** The name of the file or, for an archive, of its first file. */

@@ -65,6 +65,11 @@ export interface InputFile {
   readonly snapshot?: { readonly descriptor: number; readonly identity: string };
   /** See `InputFormat.cutPoints`. @internal */
   readonly cutPoints?: readonly number[];
+  /**
+   * For a file of a Delta table: the partition that its log states, as in `day=2026-01-31/shop=7`.
+   * It stands in for the folders of `path`. @internal
+   */
+  readonly partition?: string;
   /** For an archive: the pattern of its files that are input, as in `export.zip/*.csv`. */
   readonly members?: string;
   /**

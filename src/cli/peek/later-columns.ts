@@ -30,9 +30,8 @@ export async function withLaterColumns(
     if (found?.format !== "csv" || found.columns === undefined) continue;
     const names = all.map(({ name }) => name);
     const own = found.columns.map(({ name }) => ({ column: name }));
-    const added = found.columns.filter(
-      ({ name }) => columnIndexes(name, unclaimedNames(name, names, own)).length === 0,
-    );
+    const free = (column: string) => unclaimedNames({ column, isOptional: true }, names, own);
+    const added = found.columns.filter(({ name }) => columnIndexes(name, free(name)).length === 0);
     if (added.length === found.columns.length || found.facts.includes("no header")) continue;
     all.push(...added.map((it) => ({ ...it, kind: it.kind.replace(/\??$/, "?") })));
   }

@@ -10,6 +10,7 @@ import { basename, dirname, join, resolve, sep } from "node:path";
 import type { PathUse } from "../../base/used-paths.ts";
 import { findInputFiles } from "../../files/find/find-input-files.ts";
 import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
+import { deltaLogOf } from "../../formats/tables/current-files.ts";
 import { pathsAt, stampOf, statsOf } from "./stamps.ts";
 
 const CODE_FILE = /\.([cm]?[jt]sx?|json)$/;
@@ -99,7 +100,8 @@ export class WatchedFiles {
   /** How many input files there were when the run began. */
   get inputFiles(): number {
     const some = [...this.#watched.values()].filter(({ use }) => use === "input");
-    return new Set(some.flatMap(({ before }) => [...before.keys()])).size;
+    const paths = some.flatMap(({ before }) => [...before.keys()]);
+    return new Set(paths.filter((path) => basename(dirname(path)) !== "_delta_log")).size;
   }
 
   /** The changes since `begin`. */
@@ -140,7 +142,9 @@ export class WatchedFiles {
     }
     // The run reports an input that is missing or cannot be read.
     const files = await findInputFiles([name], this.#cwd).catch(() => []);
-    return files.map(({ path }) => path);
+    // A commit may remove or restore files by the log alone.
+    const log = await deltaLogOf(files).catch(() => undefined);
+    return [...files.map(({ path }) => path), ...(log === undefined ? [] : pathsAt(log, false))];
   }
 
   #isWritten(path: string): boolean {

@@ -9,8 +9,8 @@ import { nearest } from "../../base/wording/suggest.ts";
 import { excerptOf } from "../../files/encodings/decode-text.ts";
 import { UnreadableContent } from "../../files/input-error.ts";
 import type { TypeName } from "../../types/type-names.ts";
-import { columnIndexes, unclaimedNames } from "../rows/columns.ts";
-import { ownIndexes, partitionTexts, partitionValue } from "../rows/partition-values.ts";
+import { columnIndexes } from "../rows/columns.ts";
+import { namesFor, partitionTexts, partitionValue } from "../rows/partition-values.ts";
 import { twinOf } from "../rows/twins.ts";
 import type { ParquetField, ParquetFile } from "./parquet-file.ts";
 import { projectedNode, type StoredColumn } from "./parquet-schema.ts";
@@ -98,7 +98,7 @@ async function withOthers(
   for (const column of parquet.columns) {
     const own = named.filter((field) => field.column === column);
     for (const field of own) fields.set(field.name, field);
-    if (own.length > 0) continue;
+    if (own.length > 0 || isOfDelta(file, parquet, column)) continue;
     // Columns may have the same name. They are numbered, as in DuckDB.
     let { name } = column;
     for (let count = 1; fields.has(name); count++) name = `${column.name}_${count}`;
@@ -114,6 +114,13 @@ async function withOthers(
   return [...fields.values()];
 }
 
+/** Row tracking and the change feed leave columns in a table's files that it does not have. */
+function isOfDelta(file: InputFile, parquet: FileColumns, column: StoredColumn): boolean {
+  if (file.partition === undefined) return false;
+  if (column.name === "_change_type") return parquet.hasNoValues(column);
+  return /^_row-(id|commit-version)-col-/.test(column.name);
+}
+
 function fieldOf(
   file: InputFile,
   parquet: FileColumns,
@@ -127,7 +134,7 @@ function fieldOf(
     const message = `${file.path} ${problem} It has ${excerptOf(names.join(", "), 300)}.`;
     return new UnreadableContent(file, message, "JOB_INVALID");
   };
-  const indexes = ownIndexes(file, field.column, unclaimedNames(field.column, names, wanted));
+  const indexes = columnIndexes(field.column, namesFor(file, field, names, wanted));
   const [column, ...others] = indexes.map((at) => columns[at]!);
   if (others.length > 0) {
     const count = others.length + 1;

@@ -55,15 +55,31 @@ export function areDistinct(one: string, other: string): boolean {
   return one.startsWith("_") !== other.startsWith("_") && looseName(one) === looseName(other);
 }
 
-/** `names` without those that the job reads as columns of their own beside `column`. */
+/** A column that a job reads, by its name or its number. */
+export interface ClaimingColumn {
+  readonly column: string | number;
+  readonly kind?: string;
+  readonly isOptional?: boolean;
+}
+
+/**
+ * `names` without those that `field` matches only loosely, and that the job reads as columns of
+ * their own. A job may read one column twice in two spellings, but it would not do so with one
+ * type, or where `field` has a source of its own (`isElsewhere`).
+ */
 export function unclaimedNames(
-  column: string,
+  field: ClaimingColumn,
   names: readonly string[],
-  wanted: readonly { readonly column: string | number }[],
+  wanted: readonly ClaimingColumn[],
+  isElsewhere: () => boolean = () => false,
 ): readonly string[] {
-  const isClaimed = (name: string) =>
-    areDistinct(name, column) && wanted.some((it) => it.column === name);
-  const claimed = columnIndexes(column, names).filter((at) => isClaimed(names[at]!));
+  const column = String(field.column);
+  const claims = (name: string, other: ClaimingColumn) =>
+    other.column === name &&
+    (areDistinct(name, column) || (field.isOptional && other.kind === field.kind) || isElsewhere());
+  const claimed = columnIndexes(column, names).filter(
+    (at) => names[at] !== column && wanted.some((it) => claims(names[at]!, it)),
+  );
   return claimed.length === 0 ? names : names.map((it, at) => (claimed.includes(at) ? "" : it));
 }
 

@@ -11,7 +11,7 @@ import { withSlashes } from "../../base/paths/slashes.ts";
 import { show } from "../../base/wording/show.ts";
 import { UnreadableContent } from "../../files/input-error.ts";
 import { type TypeName, typeNamed } from "../../types/type-names.ts";
-import { columnIndexes, exactName } from "./columns.ts";
+import { type ClaimingColumn, columnIndexes, unclaimedNames } from "./columns.ts";
 
 /** The name of the folder that holds the rows without a value. */
 export const HIVE_NULL = "__HIVE_DEFAULT_PARTITION__";
@@ -22,9 +22,10 @@ export type PartitionTexts = ReadonlyMap<string, string | undefined>;
 /**
  * The columns that the rows of a file get if the job names no columns: those of the folders below
  * the input (the folders in `Position.path`), as in Spark. So a file in `runs/seed=1/` gets no
- * column `seed` if that folder, or the file, is the input.
+ * column `seed` if that folder, or the file, is the input. A Delta table's log has the last word.
  */
 export function partitionTexts(file: InputFile): PartitionTexts {
+  if (file.partition !== undefined) return partitionTextsOf(foldersOf(file));
   // The name may have escapes for bytes that are not UTF-8, so only its depth is used.
   const depth = file.name.split("/").length - 1;
   return partitionTextsOf(depth === 0 ? [] : foldersOf(file).slice(-depth));
@@ -37,15 +38,15 @@ export interface NamedColumn {
   readonly isOptional: boolean;
 }
 
-/** As `columnIndexes`, but a folder with exactly this name wins over a column that is spelt alike. */
-export function ownIndexes(
+/** As `unclaimedNames`: beside a column `Kind` that the job reads too, `kind` is that of a folder. */
+export function namesFor(
   file: InputFile,
-  column: string,
+  field: ClaimingColumn,
   names: readonly string[],
-): readonly number[] {
-  const indexes = columnIndexes(column, names);
-  const isLoose = indexes.length > 0 && exactName(names[indexes[0]!]!) !== exactName(column);
-  return isLoose && partitionTextsOf(foldersOf(file)).has(column) ? [] : indexes;
+  wanted: readonly ClaimingColumn[],
+): readonly string[] {
+  const isInFolder = () => partitionTextsOf(foldersOf(file)).has(String(field.column));
+  return unclaimedNames(field, names, wanted, isInFolder);
 }
 
 /**
@@ -87,8 +88,16 @@ export async function certainValue(
   return await find().catch(() => undefined);
 }
 
-function foldersOf({ path }: InputFile): string[] {
-  return withSlashes(pathText(path)).split("/").slice(0, -1);
+function foldersOf({ path, partition }: InputFile): string[] {
+  return partition?.split("/") ?? withSlashes(pathText(path)).split("/").slice(0, -1);
+}
+
+/** The inverse of `partitionTextsOf`, for `InputFile.partition`. */
+export function partitionPathOf(texts: PartitionTexts): string {
+  const escaped = (text: string) => text.replace(/[%/=]/g, encodeURIComponent);
+  return [...texts]
+    .map(([name, text = HIVE_NULL]) => `${escaped(name)}=${escaped(text)}`)
+    .join("/");
 }
 
 /** The columns in these names of folders. */

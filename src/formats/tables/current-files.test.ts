@@ -140,7 +140,7 @@ describe("planInput of a Delta table", () => {
     [{ metaData: { configuration: { "delta.columnMapping.mode": "name" } } }, "column mapping"],
     [{ protocol: { minReaderVersion: 3, readerFeatures: ["v2Checkpoint"] } }, "v2Checkpoint"],
     [add("s3://other/k=c/a.parquet"), "files of another table"],
-    [add("Xy/a.parquet"), 'values of the column "k"'],
+    [add("Xy/a.parquet"), 'lacks the values of the column "k"'],
     [add("k=c/lost.parquet"), "k=c/lost.parquet is missing"],
   ])("refuses it after %j", async (action, why) => {
     using folder = new InputFolder({ ...DELTA, [logFile(2)]: commit(action) });
@@ -196,6 +196,8 @@ test("a Delta table that was converted in place has files of any names", async (
     [logFile(1)]: commit(...old.map(remove)),
     ...Object.fromEntries([...old, ...kept].map((name) => [`t/${name}`, "PAR1"])),
     "t/notes.txt": "text",
+    "t/export/000002_0": "text",
   });
-  expect(await namesOf(folder.path, "t")).toEqual(["000001_0", "notes", "part-1-c000"]);
+  expect(await namesOf(folder.path, "t/export")).toEqual(["000002_0"]);
+  expect(await namesOf(folder.path, "t")).toEqual(["000001_0", "000002_0", "notes", "part-1-c000"]);
 });

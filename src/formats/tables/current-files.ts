@@ -12,12 +12,20 @@ import { inParallel } from "../../base/in-parallel.ts";
 import { withSlashes } from "../../base/paths/slashes.ts";
 import { findInputFiles } from "../../files/find/find-input-files.ts";
 import type { LeftOutNames } from "../../files/find/left-out-names.ts";
+import {
+  hasEntry,
+  ICEBERG_FILE,
+  isIcebergTable,
+  parentOf,
+  realFolder,
+  splitPath,
+  UUID,
+} from "../../files/find/table-folders.ts";
 import { readUpTo } from "../../files/read/memory-source.ts";
 import { openStored } from "../../files/read/open-source.ts";
 import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import type { TypeName } from "../../types/type-names.ts";
 import { type TableKind, tableRefused } from "./table-error.ts";
-import { hasEntry, parentOf, realFolder, splitPath } from "./table-folders.ts";
 
 /** The names of files that tables have, so that other inputs cost no look. */
 const TABLE_FILE = /\.(?:parq(?:uet)?|pq|orc|avro)$|^deletion_vector_/;
@@ -25,9 +33,6 @@ const TABLE_FILE = /\.(?:parq(?:uet)?|pq|orc|avro)$|^deletion_vector_/;
 const BARE_FILE = /^(?:\d{8}_\d{6}_\d{5}_\w{5}[-_][\w-]+|\d{6}_\d+(?:_copy_\d+)?)$/;
 /** Hudi's files end with the attempt that wrote them, and the time of their commit. */
 const HUDI_FILE = /_\d+-\d+-\d+_\d+\.\w+$/;
-const UUID = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
-/** Iceberg's own libraries name a file by its partition, its task and the id of the write. */
-const ICEBERG_FILE = new RegExp(`^\\d{5,}-\\d+-${UUID}[-.]`);
 /** Other writers of Iceberg tables use an id too. Spark's plain files begin with `part-`. */
 const FILE_WITH_ID = new RegExp(`^(?!part-).*${UUID}`);
 /** The path of a file that a Delta table keeps beside its rows. */
@@ -58,7 +63,7 @@ export async function findCurrentFiles(
 ): Promise<InputFile[]> {
   const tables = new Tables();
   const found = await findInputFiles(patterns, cwd, leftOut);
-  const current = new Map<string, ReadonlySet<string>>();
+  const current = new Map<string, ReadonlyMap<string, string>>();
   for (const { kind, root, path } of (await tables.of(found)).values()) {
     // One file adds up no versions, and a job may want the table's own files, such as its log.
     if (kind === "Delta" ? OWN_FILE.test(path) : isOneFile(patterns, found)) continue;
@@ -78,7 +83,7 @@ export async function findCurrentFiles(
     const isData = current.has(place.root) && !OWN_FILE.test(place.path);
     if (isData && (await isParquet(file))) tableFiles.set(file, place);
   });
-  const unread = new Map([...current].map(([root, paths]) => [root, new Set(paths)]));
+  const unread = new Map([...current].map(([root, paths]) => [root, new Set(paths.keys())]));
   const kept = files.filter((file) => {
     const { root = "", path = "" } = tableFiles.get(file) ?? {};
     unread.get(root)?.delete(path);
@@ -96,7 +101,11 @@ export async function findCurrentFiles(
       throw tableRefused(root, "Delta", "the input names no file of its current version");
     }
   }
-  return kept.map((file, index) => ({ ...file, index }));
+  return kept.map((file, index) => {
+    const { root = "", path = "" } = tableFiles.get(file) ?? {};
+    const partition = current.get(root)?.get(path);
+    return { ...file, index, ...(partition !== undefined && { partition }) };
+  });
 }
 
 /** The types that the log states, for each file that holds rows of a Delta table. */
@@ -105,15 +114,20 @@ export async function deltaTypesByFile(
 ): Promise<Map<InputFile, ColumnTypes>> {
   const logs = new Map<string, Promise<ColumnTypes>>();
   const types = new Map<InputFile, ColumnTypes>();
-  const tables = new Tables();
   // Other inputs should not pay for a look into each of their folders.
-  if ((await tables.of(files.slice(0, 1))).size === 0) return types;
-  for (const [file, { kind, root, path }] of await tables.of(files)) {
+  if (files[0]?.partition === undefined && (await deltaLogOf(files)) === undefined) return types;
+  for (const [file, { kind, root, path }] of await new Tables().ofAll(files)) {
     if (kind !== "Delta" || path.startsWith("_delta_log/")) continue;
     const { currentDeltaTypes } = await import("./delta-log.ts");
     types.set(file, await once(logs, root, () => currentDeltaTypes(root)));
   }
   return types;
+}
+
+/** The folder with the log of the Delta table that the first file is in, if any. */
+export async function deltaLogOf(files: readonly InputFile[]): Promise<string | undefined> {
+  const [table] = (await new Tables().of(files.slice(0, 1))).values();
+  return table?.kind === "Delta" ? `${table.root}/_delta_log` : undefined;
 }
 
 async function isParquet(file: InputFile): Promise<boolean> {
@@ -145,9 +159,14 @@ class Tables {
   readonly #realFolders = new Map<string, Promise<string>>();
   readonly #tables = new Map<string, Promise<Table | undefined>>();
 
-  of(files: readonly InputFile[]): Promise<Map<InputFile, TableFile>> {
-    const isOfTable = (name: string) => TABLE_FILE.test(name) || BARE_FILE.test(name);
-    return this.ofAll(files.filter(({ name }) => isOfTable(name.slice(name.lastIndexOf("/") + 1))));
+  async of(files: readonly InputFile[]): Promise<Map<InputFile, TableFile>> {
+    const nameOf = ({ name }: InputFile) => name.slice(name.lastIndexOf("/") + 1);
+    const isBare = (file: InputFile) => BARE_FILE.test(nameOf(file));
+    const found = await this.ofAll(files.filter((it) => TABLE_FILE.test(nameOf(it)) || isBare(it)));
+    await inParallel([...found.keys()].filter(isBare), FOLDERS_AT_ONCE, async (file) => {
+      if (!(await isParquet(file))) found.delete(file);
+    });
+    return found;
   }
 
   /** Whatever their names are. */
@@ -178,8 +197,7 @@ class Tables {
       const root = parentOf(folder);
       if (root === undefined) return undefined;
       const isIceberg =
-        (likely === "Iceberg" || folder.endsWith("/data")) &&
-        (await hasEntry(`${root}/metadata`, /\.metadata\.json(?:\.gz)?$/));
+        (likely === "Iceberg" || folder.endsWith("/data")) && (await isIcebergTable(root));
       return isIceberg ? { kind: "Iceberg", root } : await this.#above(root, likely);
     });
   }

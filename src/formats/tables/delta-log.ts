@@ -6,16 +6,22 @@
  * What always holds: a table is refused unless its rows are exactly those of these files.
  */
 
+import { entriesOf, type FolderEntry } from "../../files/find/table-folders.ts";
 import { parseColumnType, type TypeName } from "../../types/type-names.ts";
 import { ndjson } from "../json/ndjson.ts";
 import { parquet } from "../parquet/parquet.ts";
-import { partitionTextsOf } from "../rows/partition-values.ts";
+import { partitionPathOf, partitionTextsOf } from "../rows/partition-values.ts";
 import { tableRefused } from "./table-error.ts";
-import { entriesOf, type FolderEntry } from "./table-folders.ts";
+
+interface AddedFile {
+  readonly path: string;
+  readonly partitionValues?: Readonly<Record<string, string | null>> | null;
+  readonly deletionVector?: unknown;
+}
 
 /** A line of a commit, or a row of a checkpoint. */
 interface Action {
-  readonly add?: { readonly path: string; readonly deletionVector?: unknown } | null;
+  readonly add?: AddedFile | null;
   readonly remove?: { readonly path: string } | null;
   readonly protocol?: {
     readonly minReaderVersion: number;
@@ -60,11 +66,10 @@ export async function currentDeltaTypes(root: string): Promise<Map<string, TypeN
   return new Map();
 }
 
-/** The paths of the current files, relative to the table's folder. */
-export async function currentDeltaFiles(root: string): Promise<ReadonlySet<string>> {
+/** The `InputFile.partition` of each current file, by its path below the table's folder. */
+export async function currentDeltaFiles(root: string): Promise<ReadonlyMap<string, string>> {
   const refused = (why: string) => tableRefused(root, "Delta", why);
-  /** For each file, whether some of its rows are marked as deleted. */
-  const files = new Map<string, boolean>();
+  const files = new Map<string, AddedFile>();
   let protocol: Action["protocol"];
   let metaData: Action["metaData"];
   for (const entry of await logOf(root)) {
@@ -72,7 +77,8 @@ export async function currentDeltaFiles(root: string): Promise<ReadonlySet<strin
     const added = new Set<string>();
     for await (const { add, remove, ...action } of actionsOf(entry)) {
       if (add) {
-        files.set(add.path, Boolean(add.deletionVector));
+        const { path, partitionValues = null, deletionVector } = add;
+        files.set(path, { path, partitionValues, deletionVector });
         added.add(add.path);
       }
       if (remove && !added.has(remove.path)) files.delete(remove.path);
@@ -88,17 +94,24 @@ export async function currentDeltaFiles(root: string): Promise<ReadonlySet<strin
   if ((metaData?.configuration?.["delta.columnMapping.mode"] ?? "none") !== "none") {
     throw refused("its columns have other names in its files (column mapping)");
   }
-  const paths = new Set<string>();
-  for (const [url, hasDeletedRows] of files) {
-    if (hasDeletedRows) throw refused("its files hold rows that are deleted (deletion vectors)");
+  const partitions = new Map<string, string>();
+  for (const [url, { partitionValues, deletionVector }] of files) {
+    if (deletionVector) throw refused("its files hold rows that are deleted (deletion vectors)");
     if (/^(?:\/|\w+:\/)/.test(url)) throw refused("it has files of another table");
     const path = decodeURIComponent(url);
     const inFolders = partitionTextsOf(path.split("/").slice(0, -1));
-    const lost = metaData?.partitionColumns?.find((column) => !inFolders.has(column));
-    if (lost !== undefined) throw refused(`only its log has the values of the column "${lost}"`);
-    paths.add(path);
+    // A folder may have a random name, or a time in the writer's zone. An empty text is a null.
+    const texts = (metaData?.partitionColumns ?? [...inFolders.keys()]).map((column) => {
+      if (!partitionValues && !inFolders.has(column))
+        throw refused(`its log lacks the values of the column "${column}"`);
+      return [
+        column,
+        (partitionValues ? partitionValues[column] : inFolders.get(column)) || undefined,
+      ] as const;
+    });
+    partitions.set(path, partitionPathOf(new Map(texts)));
   }
-  return paths;
+  return partitions;
 }
 
 /** The parts of the last complete checkpoint, and the commits after it in their order. */

@@ -13,6 +13,8 @@ test("a split says whether a file is compressed, or leaves that to its reader", 
     { isPlain: false },
     { members: "a/*.csv" },
     { isUnsized: true },
+    { partition: "" },
+    { partition: "day=2026-01-31/shop=7" },
     {},
   ]) {
     const sent = splitOf(inputFile(10, about));

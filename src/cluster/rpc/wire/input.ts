@@ -89,7 +89,7 @@ function fileToWire(file: InputFile): WireFile {
 
 function fileFromWire(field: string, wire: WireFile): InputFile {
   if (!Number.isFinite(wire.modifiedMs)) throw invalid(`${field}.modified_ms`, "is not a time");
-  const { members } = wire;
+  const { members, partition } = wire;
   const filePath = members === undefined ? wire.path : wire.path.slice(0, -members.length - 1);
   return {
     path: path(`${field}.path`, filePath, PATH_CHARS_MAX),
@@ -105,6 +105,9 @@ function fileFromWire(field: string, wire: WireFile): InputFile {
     ...(members === undefined
       ? {}
       : { members: text(`${field}.members`, members, PATH_CHARS_MAX) }),
+    ...(partition === undefined
+      ? {}
+      : { partition: text(`${field}.partition`, partition, PATH_CHARS_MAX) }),
     ...(wire.isUnsized === undefined ? {} : { isUnsized: wire.isUnsized }),
   };
 }

@@ -214,7 +214,7 @@ function filesOf(splits: readonly Split[]): InputFile[] {
 
 /** A run has another path in each run of the job. */
 function factsOf({ file, start, end, run, version }: Piece, seesIndex: boolean): unknown {
-  const { path, name, index, compression, isPlain, members } = file;
-  const place = run === undefined ? [path, compression, isPlain, members] : [];
+  const { path, name, index, compression, isPlain, members, partition } = file;
+  const place = run === undefined ? [path, compression, isPlain, members, partition] : [];
   return [...place, name, seesIndex && index, version, start, end];
 }

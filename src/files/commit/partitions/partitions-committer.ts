@@ -42,6 +42,7 @@ import {
   likenessOf,
   manifestOfTable,
   partitionOf,
+  refuseLoggedTable,
 } from "./stored-table.ts";
 
 type Committer = OutputCommitter;
@@ -93,7 +94,10 @@ export class PartitionsCommitter implements OutputCommitter {
 
   async check(inputs: readonly string[], code?: () => Iterable<string>): Promise<void> {
     await this.#whole.check(inputs, code);
-    await filesOfTable(this.#store, this.output, this.#layout);
+    await refuseLoggedTable(
+      this.output,
+      await filesOfTable(this.#store, this.output, this.#layout),
+    );
     await this.#beside.check(inputs, code);
   }
 

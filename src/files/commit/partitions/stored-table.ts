@@ -6,6 +6,14 @@ import { type Manifest, parseManifest, SUCCESS_FILE } from "../../../api/results
 import { SheafError, systemCodeOf } from "../../../base/error.ts";
 import { inParallel } from "../../../base/in-parallel.ts";
 import { MANIFEST_BYTES_MAX } from "../../../base/limits.ts";
+import { withSlashes } from "../../../base/paths/slashes.ts";
+import {
+  hasEntry,
+  ICEBERG_FILE,
+  isIcebergTable,
+  parentOf,
+  realFolder,
+} from "../../find/table-folders.ts";
 import type { ByteSource } from "../../read/byte-source.ts";
 import type { Store } from "../../stores/store.ts";
 import { folderBeside } from "../one-file/folder-beside.ts";
@@ -19,7 +27,28 @@ export function folderOf(name: string): string {
 }
 
 /** A table with one of these is read by its log, which would not know of a new file. */
-const LOGS = /^(?:_delta_log|_spark_metadata|\.hoodie)$/;
+const LOGS = ["_delta_log", "_spark_metadata", ".hoodie"];
+
+/**
+ * The output may be a partition of a table with a log, or hold the data of an Iceberg table.
+ *
+ * @throws SheafError `OUTPUT_EXISTS` if so.
+ */
+export async function refuseLoggedTable(output: string, files: readonly string[]): Promise<void> {
+  if (files.length === 0) return;
+  const top = (await realFolder(withSlashes(output))).replace(/(?:\/[^/=]+=[^/]*)+$/, "");
+  const logs = await Promise.all(LOGS.map((name) => hasEntry(`${top}/${name}`, /./)));
+  const isIceberg =
+    files.some((path) => ICEBERG_FILE.test(path.slice(path.lastIndexOf("/") + 1))) ||
+    (top.endsWith("/data") && (await isIcebergTable(parentOf(top)!)));
+  if (!isIceberg && !logs.includes(true)) return;
+  const table = isIceberg ? "an Iceberg table" : `a table with ${LOGS[logs.indexOf(true)]}`;
+  throw outputExists(
+    `Cannot replace partitions of ${output}: its files belong to ${table}, which would be damaged. ` +
+      "Choose another output.",
+    output,
+  );
+}
 
 /** Tools escape different characters in the name of a folder: `New York` or `New%20York`. */
 export function partitionOf(folder: string): string {
@@ -57,7 +86,7 @@ export async function filesOfTable(
     folders = [];
     for (const path of listed.flat()) {
       const names = path.split("/");
-      if (names.some((name) => /^(?:[_.]|$)/.test(name) && !LOGS.test(name))) continue;
+      if (names.some((name) => /^(?:[_.]|$)/.test(name) && !LOGS.includes(name))) continue;
       const isPartition = names
         .slice(0, fields.length)
         .every(

@@ -6,8 +6,8 @@
 import type { SheafError } from "../../../base/error.ts";
 import { counted } from "../../../base/wording/numbers.ts";
 import { nearest } from "../../../base/wording/suggest.ts";
-import { columnIndexes, unclaimedNames } from "../../rows/columns.ts";
-import { ownIndexes, partitionTexts, partitionValue } from "../../rows/partition-values.ts";
+import { columnIndexes, exactName } from "../../rows/columns.ts";
+import { namesFor, partitionTexts, partitionValue } from "../../rows/partition-values.ts";
 import { type TableFile, termsOf, unreadableCsv } from "../unreadable-csv.ts";
 import type { WantedColumn } from "./csv-columns.ts";
 
@@ -58,8 +58,9 @@ export function findColumns(
   hasHeader: boolean,
   distinct: readonly string[],
 ): FoundColumn[] {
-  const folders = wanted.map(({ column, ...type }) => {
-    if (typeof column === "number" || (hasHeader && ownIndexes(file, column, names).length > 0))
+  const free = wanted.map((it) => namesFor(file, it, names, wanted));
+  const folders = wanted.map(({ column, ...type }, index) => {
+    if (typeof column === "number" || (hasHeader && columnIndexes(column, free[index]!).length > 0))
       return undefined;
     // Without a header, a job that names as many columns as the file has means those of the file.
     const isOwn = !hasHeader && wanted.length === names.length;
@@ -75,8 +76,9 @@ export function findColumns(
       const asText = { column: String(column.column), kind: "string", isOptional: true } as const;
       return { ...column, field: -1, folder, folderText: partitionValue(file, asText)?.value };
     }
-    const free = unclaimedNames(String(column.column), names, wanted);
-    const field = isByOrder ? nextField++ : fieldOf(file, column, free, hasHeader, distinct);
+    const field = isByOrder
+      ? nextField++
+      : fieldOf(file, column, free[index]!, hasHeader, distinct);
     return { ...column, field };
   });
 }
@@ -87,13 +89,14 @@ export function folderColumns(
   names: readonly string[],
   fields: readonly string[],
 ): TextColumn[] {
+  const own = new Set(names.map(exactName));
   const texts = new Map<string, unknown>(partitionTexts(file));
-  for (const column of fields) {
+  for (const column of fields.filter((it) => columnIndexes(it, names).length === 0)) {
     const found = partitionValue(file, { column, kind: "string", isOptional: true });
     if (found !== undefined) texts.set(column, found.value);
   }
   return [...texts]
-    .filter(([name]) => ownIndexes(file, name, names).length === 0)
+    .filter(([name]) => !own.has(exactName(name)))
     .map(([name, value]) => ({ name, field: -1, kind: "text", folder: { value: value ?? "" } }));
 }
 

@@ -94,7 +94,11 @@ export interface InputFile {
     | boolean
     | undefined;
   /** Where a URL redirected to during planning: that URL if it is no secret, otherwise its hash. */
-  mirror?: string | undefined;
+  mirror?:
+    | string
+    | undefined;
+  /** For a file of a Delta table: the partition that its log states, as in "day=2026-01-31/shop=7". */
+  partition?: string | undefined;
 }
 
 /** The bytes [start, end) of one file; the records that begin in them belong to the split. */
@@ -153,6 +157,7 @@ function createBaseInputFile(): InputFile {
     members: undefined,
     isUnsized: undefined,
     mirror: undefined,
+    partition: undefined,
   };
 }
 
@@ -193,6 +198,9 @@ export const InputFile: MessageFns<InputFile> = {
     }
     if (message.mirror !== undefined) {
       writer.uint32(98).string(message.mirror);
+    }
+    if (message.partition !== undefined) {
+      writer.uint32(106).string(message.partition);
     }
     return writer;
   },
@@ -304,6 +312,14 @@ export const InputFile: MessageFns<InputFile> = {
             }
 
             message.mirror = reader.string();
+            continue;
+          }
+          case 13: {
+            if (tag !== 106) {
+              break;
+            }
+
+            message.partition = reader.string();
             continue;
           }
         }

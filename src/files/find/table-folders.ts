@@ -8,8 +8,12 @@ import type { InputFile } from "../../api/input.ts";
 import { SheafError, systemCodeOf } from "../../base/error.ts";
 import { pathText, portablePath } from "../../base/paths/path-bytes.ts";
 import { withSlashes } from "../../base/paths/slashes.ts";
-import { unreadable } from "../../files/input-error.ts";
-import { storeOf } from "../../files/stores/store-of.ts";
+import { unreadable } from "../input-error.ts";
+import { storeOf } from "../stores/store-of.ts";
+
+export const UUID = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
+/** Iceberg's own libraries name a file by its partition, its task and the id of the write. */
+export const ICEBERG_FILE: RegExp = new RegExp(`^\\d{5,}-\\d+-${UUID}[-.]`);
 
 export interface FolderEntry {
   readonly name: string;
@@ -36,6 +40,10 @@ export async function* entriesOf(folder: string): AsyncGenerator<FolderEntry> {
 export async function hasEntry(folder: string, name: RegExp): Promise<boolean> {
   for await (const entry of entriesOf(folder)) if (name.test(entry.name)) return true;
   return false;
+}
+
+export function isIcebergTable(folder: string): Promise<boolean> {
+  return hasEntry(`${folder}/metadata`, /\.metadata\.json(?:\.gz)?$/);
 }
 
 /** The folder and the name of an input file. */

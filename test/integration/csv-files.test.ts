@@ -107,10 +107,21 @@ test.each([
 test.each([
   ["n,via\n1,x\n", "2,via\n3,y\n", "1.csv: line 1 (2 | via) is read as a header"],
   ["n,via\n7,x\n", "n,via\n1,a,\n2,b,\n", "1.csv: its rows end with a separator"],
+  ["via\nx\n", "via\n1,25\n2,5\n", "1.csv: 1,25 is read as a row's name and value"],
 ])("after %j, a run warns of what %j may also mean", async (first, later, warning) => {
   const program = job('{ columns: { via: "string?" } }');
   using folder = new RunFolder({ "in/0.csv": first, "in/1.csv": later, "job.ts": program });
   expect((await sheaf(folder.path, "run", "job.ts", "in", "-o", "out")).stderr).toContain(warning);
+});
+
+test.each([
+  ["", "v\n7,5\n1,25\n"],
+  ["", "v\n1,25\n7\n1.003,5\n"],
+  [', decimal: ","', "v\n1,25\n2,5\n"],
+])("a single column has decimal commas, given %j and %j", async (options, text) => {
+  const program = job(`{ columns: { v: "number" }${options} }`);
+  using folder = new RunFolder({ "in/0.csv": text, "job.ts": program });
+  expect((await folder.run({ partitions: 1 })).text).toContain("v=1.25\t1\n");
 });
 
 test("the numbers of a later file are compared with those of the first", async () => {

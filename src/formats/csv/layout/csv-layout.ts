@@ -20,7 +20,7 @@ import { columnsNamed, type WantedColumn, WantedNames } from "./csv-columns.ts";
 import { type CsvEncoding, csvEncoding } from "./csv-encoding.ts";
 import type { CsvHead } from "./csv-head.ts";
 import { detectGrammar } from "./detect-grammar.ts";
-import { hasRowNames, linesOfHeader, mayHaveRowNames } from "./detect-header.ts";
+import { hasRowNames, linesOfHeader, rowNamesDoubt } from "./detect-header.ts";
 import { swallowedRowsTest } from "./detect-quotes.ts";
 import { detectSpelling } from "./detect-spelling.ts";
 import {
@@ -49,8 +49,6 @@ import { areUsualRows, firstLines } from "./usual-rows.ts";
  */
 const JSON_START = /^(?!.*\}[\t;|])\s*(?:\[\s*)?\{\s*(?:"(?:[^"\\]|\\.)*"\s*:|\})/;
 const START_BYTES = 1000;
-const ROW_NAMES =
-  "its rows end with a separator; say whether 1, 2, 3 are their names with csv({ rowNames })";
 
 /** The options of `csv()`. Those that are undefined are detected from the head of each file. */
 export interface CsvSettings extends LineOptions {
@@ -239,8 +237,7 @@ async function layoutBy(part: CsvHead, about: About): Promise<CsvLayout> {
   const spell = (options: Spelling) =>
     detectSpelling(file, below, columns, options, grammar, header);
   const spelt = await spellingInTable(file, settings.spelling, grammar, spell, firstLayout);
-  const mayBeShifted =
-    header && !isShifted && settings.rowNames === undefined && mayHaveRowNames(header, below);
+  const doubt = header && settings.rowNames === undefined && rowNamesDoubt(header, below);
   return {
     grammar,
     encoding,
@@ -266,7 +263,7 @@ async function layoutBy(part: CsvHead, about: About): Promise<CsvLayout> {
     swallowsRows: given.quote === undefined ? swallowedRowsTest(grammar, below) : undefined,
     isPadded: grammar.isAligned === true || isPadded(header ? [header].concat(below) : below),
     spelling: spelt.spelling,
-    warning: mayBeShifted ? `${file.name}: ${ROW_NAMES}` : (place.warning ?? spelt.warning),
+    warning: doubt ? `${file.name}: ${doubt}` : (place.warning ?? spelt.warning),
     firstRow: below[0],
   };
 }

@@ -4,7 +4,7 @@
  */
 
 import type { DecodeCell } from "../cells/cell-text.ts";
-import { isNumberOrDate } from "../cells/cell-values.ts";
+import { isNumberOrDate, type Spelling } from "../cells/cell-values.ts";
 import {
   BACKSLASH,
   BLANK,
@@ -57,7 +57,11 @@ const ROWS_MAX = 500;
  */
 export function detectGrammar(
   head: Head,
-  settings: LineOptions & { readonly grammar: GrammarOptions },
+  settings: LineOptions & {
+    readonly grammar: GrammarOptions;
+    readonly spelling: Spelling;
+    readonly rowNames: boolean | undefined;
+  },
   decode: DecodeCell,
   wanted: WantedNames,
 ): ParsedHead {
@@ -99,6 +103,8 @@ export function detectGrammar(
       );
     const first = named.length === 1 ? fitOfAll(named) : undefined;
     const fit = first !== undefined && first.names > 1 ? first : fitOfAll(present);
+    if (fit?.isWithin && !settings.rowNames && areFractions(fit, settings.spelling.decimal))
+      return readWith(NO_SEPARATOR);
     if (fit !== undefined && (fit.share > DOUBTFUL_SHARE || fit.names > 0)) return fit.parsed;
     if (wanted.find([{ cells: [firstLine] }]).count > 0) return readWith(NO_SEPARATOR);
     const spaced = readWith(BLANK);
@@ -211,6 +217,17 @@ function fitOf(parsed: ParsedHead, wanted: WantedNames): Fit {
     width === 2 && rows.every(({ cells }) => cells[1] === "") && !/\d/.test(rows[0]!.text);
   const isWithin = endsRows || (parsed.grammar.separator === COMMA && rows.every(isJoinedByCommas));
   return { parsed, names, width, first, share, isWithin, endsRows };
+}
+
+/**
+ * Whether the rows are one column of numbers with decimal commas, below its name. Two columns of
+ * integers below a title, or beside the names of rows, look the same, so something else must tell.
+ */
+function areFractions({ parsed, names }: Fit, decimal: Spelling["decimal"]): boolean {
+  const [header, ...rows] = parsed.rows;
+  if (header?.cells.length !== 1 || isNumberOrDate(header.text) || decimal === ".") return false;
+  if (!rows.every(({ text }) => /^\s*-?\d[\d.]*(,\d+)?\s*$/.test(text))) return false;
+  return !isEven(rows) || (names > 0 && (decimal === "," || !hasRowNames(header, rows)));
 }
 
 function isEven(rows: readonly HeadRow[]): boolean {

@@ -142,12 +142,15 @@ export function hasRowNames(header: HeadRow, rows: readonly HeadRow[]): boolean 
   );
 }
 
-/** Whether rows that `hasRowNames` rejects may have names all the same, and an empty last column. */
-export function mayHaveRowNames(header: HeadRow, rows: readonly HeadRow[]): boolean {
+/** A warning if rows that begin with 1, 2, 3 may mean something else than `hasRowNames` says. */
+export function rowNamesDoubt(header: HeadRow, rows: readonly HeadRow[]): string | undefined {
   const isLonger = ({ cells }: HeadRow) => cells.length === header.cells.length + 1;
-  return (
-    rows.length > 0 && !/^id$/i.test(header.cells[0]!) && rows.every(isLonger) && areNumbered(rows)
-  );
+  const isPlain = rows.length > 0 && !header.quoted[0] && !/^id$/i.test(header.cells[0]!);
+  if (!isPlain || !rows.every(isLonger) || !areNumbered(rows)) return undefined;
+  if (!hasRowNames(header, rows))
+    return "its rows end with a separator; say whether 1, 2, 3 are their names with csv({ rowNames })";
+  if (!rows.every(({ text }) => /^\d+,\d+\s*$/.test(text))) return undefined;
+  return `${rows[0]!.text.trim()} is read as a row's name and value; use csv({ decimal: "," }) or csv({ rowNames: true })`;
 }
 
 function areNumbered(rows: readonly HeadRow[]): boolean {

@@ -65,3 +65,16 @@ test("quantiles that share their values leave a plan optimized", async () => {
   folder.write("job.ts", `${HEAD}\nexport default ${query};`);
   expect((await sheaf(folder.path, "explain", "job.ts")).stdout).toContain("quantile sharing");
 });
+
+test("a wide decimal that is large and round keeps its order, and gets a decimal comma", async () => {
+  const values = [`${10n ** 24n}.00`, `${10n ** 24n - 1n}.00`, "-1234567890123456.25"];
+  folder.write("large.csv", `d\n${values.join("\n")}\n`);
+  folder.write("job.ts", `${HEAD}\nexport default read("large", { d: "decimal(38,2)" });`);
+  await sheaf(folder.path, "run", "job.ts", "-o", "large.parquet");
+  const query =
+    'from(parquet()).sortBy({ descending: "d" }).write({ format: "csv", decimalComma: true })';
+  folder.write("job.ts", `${HEAD}\nexport default ${query};`);
+  expect((await sheaf(folder.path, "run", "job.ts", "large.parquet", "-o", "-")).stdout).toBe(
+    `d\n${values.join("\n").replaceAll(".", ",")}\n`,
+  );
+});

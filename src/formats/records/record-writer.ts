@@ -7,7 +7,7 @@ import type { Batch } from "../../api/batch.ts";
 import { assert } from "../../base/assert.ts";
 import { frameBytes } from "../../files/commit/part/file-frame.ts";
 import { PartWriter } from "../../files/commit/part/part-writer.ts";
-import { fieldNames } from "../../types/data-type.ts";
+import { fieldNames, isWideDecimal, memberOf } from "../../types/data-type.ts";
 import { wholeShapes } from "../rows/record-shapes.ts";
 import { isTwin } from "../rows/twins.ts";
 import { AllShapes, nothingLeft } from "./all-shapes.ts";
@@ -67,7 +67,7 @@ export async function openRecordWriter(options: RecordWriterOptions): Promise<Re
 }
 
 async function encoderOf(
-  { format, isOneFile, style = {} }: Destination,
+  { format, isOneFile, schema, style = {} }: Destination,
   shapes: AllShapes,
   without: readonly string[],
 ): Promise<RecordEncoder<unknown>> {
@@ -81,7 +81,8 @@ async function encoderOf(
   if (format === "xlsx")
     return (await import("../xlsx/xlsx-records.ts")).xlsxEncoder(names, isOneFile);
   if (!isTyped(format)) {
-    return csvEncoder(names, format === "tsv" ? { separator: "\t", ...style } : style);
+    const decimals = names.filter((name) => isWideDecimal(memberOf(schema, name)));
+    return csvEncoder(names, format === "tsv" ? { separator: "\t", ...style } : style, decimals);
   }
   // Readers refuse a file without columns.
   const columns = shapes.columns(names.length === 0 ? ["value"] : names);

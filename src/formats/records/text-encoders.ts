@@ -5,6 +5,7 @@ import { type CsvStyle, csvDialect } from "../../api/csv-style.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { writePlainNumber } from "../../base/bytes/number-text.ts";
 import { noteFastPath } from "../../base/fast-paths.ts";
+import { decimalOf } from "../../types/decimal.ts";
 import { cellSpeller } from "../csv/write/csv-cell.ts";
 import { writeJsonCell, writePlainText } from "../csv/write/plain-cells.ts";
 import { JSON_FRAME } from "../json/json-output.ts";
@@ -120,7 +121,12 @@ export function plainText(value: unknown, field: string): string {
   return isNested(kind) ? recordJson(value, field) : String(value);
 }
 
-export function csvEncoder(names: readonly string[], style: CsvStyle): RecordEncoder<ByteWriter> {
+/** The strings in the columns `decimals` are numbers that have too many digits. */
+export function csvEncoder(
+  names: readonly string[],
+  style: CsvStyle,
+  decimals: readonly string[] = [],
+): RecordEncoder<ByteWriter> {
   const dialect = csvDialect("write()", style);
   const { separator, lineEnd, decimalComma, spreadsheet } = dialect;
   const spell = cellSpeller(dialect);
@@ -130,10 +136,16 @@ export function csvEncoder(names: readonly string[], style: CsvStyle): RecordEnc
   const separatorUnit = separator.charCodeAt(0);
   const valuesOf = rowValues(names);
   const [line, json] = [new ByteWriter(), new ByteWriter()];
+  const respelt = new Set(decimalComma || spreadsheet !== false ? decimals : []);
   const takesBatches =
-    areDatesPlain && separatorUnit < 0x80 && !(decimalComma && separator === ",");
+    respelt.size === 0 &&
+    areDatesPlain &&
+    separatorUnit < 0x80 &&
+    !(decimalComma && separator === ",");
   const write = (to: ByteWriter, value: unknown, name: string): void => {
-    if (typeof value === "string") {
+    if (typeof value === "string" && respelt.size > 0 && respelt.has(name))
+      to.writeText(spell(decimalOf(value) ?? value, isAlone));
+    else if (typeof value === "string") {
       if (spreadsheet !== false || !writePlainText(to, value, separatorUnit))
         to.writeText(spell(value, isAlone));
     } else if (typeof value === "number" && areNumbersPlain) writePlainNumber(to, value);

@@ -73,7 +73,8 @@ export function decimalNumber(text: string): number | UnfitValue {
 export function usualDecimal(text: string): number | bigint | string {
   const hasFraction = text.includes(".");
   const number = hasFraction ? decimalNumber(text) : decimalInt(text);
-  if (!(number instanceof UnfitValue)) return number;
+  // 1e24 prints as its decimal, but as a key it is another integer.
+  if (!(number instanceof UnfitValue) && Math.abs(number) <= Number.MAX_SAFE_INTEGER) return number;
   return hasFraction ? text : BigInt(text);
 }
 

@@ -156,3 +156,21 @@ test.each([1, 2, 3])("kill -9 after change %i of another tool's table loses noth
   await write(folder, "some", ...words);
   expect(contentOf(folder)).toBe("156");
 });
+
+test("a column is compared with the last file that has it, and a value with any spelling", async () => {
+  using folder = new RunFolder({
+    "job.js": `import { from, ndjson } from "sheaf";
+      export default from(ndjson()).write({ format: "parquet", partitionBy: ["k"], replace: "partitions" });`,
+    "t/_metadata": "PAR1",
+  });
+  const add = async (row) => {
+    folder.write("in.ndjson", JSON.stringify(row));
+    return (await sheaf(folder.path, "run", "job.js", "in.ndjson", "-o", "t", "-q")).stderr;
+  };
+  expect([await add({ k: 1, x: 1, y: 1 }), await add({ k: 2, y: 1 })]).toEqual(["", ""]);
+  expect(folder.has("t/_metadata")).toBe(false);
+  expect(await add({ k: 3, x: 2.75, y: 1 })).toContain('"x" would be float64, but is int64');
+  renameSync(folder.at("t/k=2/part-00000.parquet"), folder.at("t/k=2/data_0.parquet"));
+  renameSync(folder.at("t/k=2"), folder.at("t/k=1e-05"));
+  expect(await add({ k: 0.00001, y: 1 })).toContain("the table has k=1e-05");
+});

@@ -39,8 +39,11 @@ export interface OutputCommitterOptions {
 export interface TableLayout {
   readonly fields: readonly string[];
   readonly ending: string;
-  /** Says why readers could not read a new part together with a file that stays. */
-  readonly conflict?: (kept: InputFile, added: InputFile) => Promise<string | undefined>;
+  /** Says why readers could not read a new part together with the files that stay, last first. */
+  readonly conflict?: (
+    kept: AsyncIterable<InputFile>,
+    added: InputFile,
+  ) => Promise<string | undefined>;
 }
 
 /** A complete part that a task has written to a location of `stepRuns`. */

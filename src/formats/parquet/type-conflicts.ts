@@ -1,4 +1,4 @@
-/** Compares a new file with one of the table that it joins. */
+/** Compares a new file with those of the table that it joins. */
 
 import type { InputFile } from "../../api/input.ts";
 import { type DataType, type Field, isScalar } from "../../types/data-type.ts";
@@ -8,14 +8,28 @@ import { parquet } from "./parquet.ts";
 
 /**
  * Says which columns have different types, and how to write them. polars cannot read a table
- * with both, and DuckDB casts to one of them. A column that only one file has is no conflict.
+ * with both, and DuckDB casts to one of them. A column is compared with the first file that has it.
  */
 export async function typeConflicts(
-  kept: InputFile,
+  kept: AsyncIterable<InputFile>,
   added: InputFile,
 ): Promise<string | undefined> {
-  const own = new Map((await storedFields(added)).map(({ name, type }) => [name, type]));
-  const differing = (await storedFields(kept)).filter(
+  const unseen = new Map((await storedFields(added)).map(({ name, type }) => [name, type]));
+  for await (const file of kept) {
+    const fields = await storedFields(file);
+    const why = differencesOf(file, fields, unseen);
+    for (const { name } of fields) unseen.delete(name);
+    if (why !== undefined || unseen.size === 0) return why;
+  }
+  return undefined;
+}
+
+function differencesOf(
+  kept: InputFile,
+  fields: readonly Field[],
+  own: ReadonlyMap<string, DataType>,
+): string | undefined {
+  const differing = fields.filter(
     ({ name, type }) => own.has(name) && storedName(own.get(name)!) !== storedName(type),
   );
   if (differing.length === 0) return undefined;

@@ -50,6 +50,8 @@ type Committer = OutputCommitter;
 const LOCK_POLL_MS = 100;
 const LOCK_HELD_MS_MAX = 15_000;
 const LOCK_TRIES_MAX = 3000;
+/** A new column is looked for in so many files. */
+const COMPARED_FILES_MAX = 1000;
 const SEVERAL_FILES =
   "it has several files, which cannot be replaced atomically. With --overwrite they are replaced " +
   "one by one, and after a crash the partition may have old and new records until you run again";
@@ -102,16 +104,16 @@ export class PartitionsCommitter implements OutputCommitter {
   }
 
   async storedFile(): Promise<InputFile | undefined> {
-    return await this.#lastOf(await filesOfTable(this.#store, this.output, this.#layout));
+    const names = await filesOfTable(this.#store, this.output, this.#layout);
+    return (await this.#lastOf(names).next()).value;
   }
 
-  /** The last of these files that is not empty. */
-  async #lastOf(names: readonly string[]): Promise<InputFile | undefined> {
-    for (const name of names.toReversed()) {
+  /** The last of these files that are not empty, from the end. */
+  async *#lastOf(names: readonly string[]): AsyncGenerator<InputFile, undefined> {
+    for (const name of names.slice(-COMPARED_FILES_MAX).reverse()) {
       const file = await fileAt(this.#store, `${this.output}/${name}`, name);
-      if (file?.sizeBytes) return file;
+      if (file?.sizeBytes) yield file;
     }
-    return undefined;
   }
 
   async adoptParts(adopted: readonly AdoptedPart[]): Promise<void> {
@@ -136,9 +138,8 @@ export class PartitionsCommitter implements OutputCommitter {
   async #compare({ path, folder }: AdoptedPart, kept: readonly string[]): Promise<void> {
     const { conflict } = this.#layout;
     if (conflict === undefined) return;
-    const old = await this.#lastOf(kept);
     const own = await fileAt(this.#store, path, folder);
-    const why = old && own && (await conflict(old, own));
+    const why = own && (await conflict(this.#lastOf(kept), own));
     if (why) throw this.#refusal(folder, why);
   }
 
@@ -181,6 +182,8 @@ export class PartitionsCommitter implements OutputCommitter {
 
   async commitJob(manifest: Manifest): Promise<void> {
     try {
+      // Readers that find this list of the table's files would not see the new ones.
+      await this.#writer.removeFile(`${this.output}/_metadata`);
       await inParallel(this.parts, REQUESTS_AT_ONCE, (part) => this.#replace(part));
       await this.#inTurn(() => this.#beside.commitJob({ ...manifest, parts: [] }));
       await this.#markComplete();

@@ -7,6 +7,7 @@ import { SheafError, systemCodeOf } from "../../../base/error.ts";
 import { inParallel } from "../../../base/in-parallel.ts";
 import { MANIFEST_BYTES_MAX } from "../../../base/limits.ts";
 import { withSlashes } from "../../../base/paths/slashes.ts";
+import { decimalOf } from "../../../types/decimal.ts";
 import {
   hasEntry,
   ICEBERG_FILE,
@@ -60,7 +61,8 @@ export function likenessOf(folder: string): string {
   const plain = (value: string): string => {
     if (/^(?:null|__HIVE_DEFAULT_PARTITION__)$/i.test(value)) return "";
     if (/^(?:true|false)$/i.test(value)) return value.toLowerCase();
-    if (/^-?\d{1,15}(?:\.\d+)?$/.test(value)) return String(Number(value));
+    const decimal = /^-?\d/.test(value) ? decimalOf(value)?.toString() : undefined;
+    if (decimal !== undefined) return decimal.replace(/(\.\d*?)0+$/, "$1").replace(/\.$/, "");
     const [, day, time = "00:00:00", fraction = ""] = TIMESTAMP.exec(value) ?? [];
     return day === undefined ? value : `${day} ${time} ${Number(`0${fraction}`)}`;
   };

@@ -108,6 +108,8 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
       files: found.flat(),
       bundle,
       partName: part,
+      partPaths: program.partPaths,
+      warn,
       cwd,
       signal,
     });

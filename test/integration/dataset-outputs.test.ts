@@ -111,3 +111,20 @@ test("equal decimals of two scales share a partition", async () => {
   await run(folder, "-o", "out");
   expect(readdirSync(folder.at("out"), { recursive: true })).toHaveLength(3);
 });
+
+test.each([
+  ["data/**/*.csv", "[]", true],
+  ["data/*/*/*.csv", '["k"]', true],
+  ["data/*/*/*.csv", "[]", false],
+])(
+  "with the input %s and partitionBy %s, a warning of the next run is %s",
+  async (glob, by, warns) => {
+    using folder = new RunFolder({
+      "data/a/b/in.csv": "k,n\n1,2\n",
+      "job.ts": `import { csv, from } from "sheaf";
+      export default from(csv()).write({ format: "csv", partitionBy: ${by} });`,
+    });
+    const { code, stderr } = await sheaf(folder.path, "run", "job.ts", glob, "-o", "data/monday");
+    expect([code, stderr.includes("the next run would read the output")]).toEqual([0, warns]);
+  },
+);

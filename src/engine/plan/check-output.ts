@@ -6,7 +6,7 @@
 import type { InputFile } from "../../api/input.ts";
 import { STANDARD_STREAM } from "../../files/commit/one-file/standard-output.ts";
 import type { OutputCommitter } from "../../files/commit/output-committer.ts";
-import { refuseOutputInInput } from "../../files/commit/output-in-input.ts";
+import { refuseOutputInInput, whyOutputIsInput } from "../../files/commit/output-in-input.ts";
 import { packageOf } from "../bundle/bundle-plugin.ts";
 import type { JobBundle } from "../bundle/job-bundle.ts";
 import { sourcesOf } from "../bundle/source-map.ts";
@@ -25,6 +25,9 @@ export interface OutputToCheck {
   readonly bundle: JobBundle;
   /** The name of a part in the output; undefined if the output is one file. */
   readonly partName: string | undefined;
+  /** See `BoundProgram`. */
+  readonly partPaths: readonly string[] | undefined;
+  readonly warn: (message: string) => void;
   readonly cwd: string;
   readonly signal: AbortSignal | undefined;
 }
@@ -42,6 +45,11 @@ export async function checkOutput(checked: OutputToCheck): Promise<void> {
   await unlessCancelled(checking, signal);
   if (output === STANDARD_STREAM) return;
   await refuseOutputInInput({ output, partName, patterns: inputs, cwd });
+  // A pattern that matches only by the parts' ending or folders is mostly used for one run.
+  for (const path of checked.partPaths ?? []) {
+    const why = await whyOutputIsInput({ output, partName: path, patterns: inputs, cwd });
+    if (why !== undefined) return checked.warn(`${output}: ${why}`);
+  }
 }
 
 /** One file stands for its package, which may have thousands. */

@@ -32,6 +32,8 @@ export interface BoundProgram extends Steps {
   readonly compression: "none" | "gzip";
   /** The ending of all parts, if the committer names them. */
   readonly ending?: string | undefined;
+  /** For each folder of a dataset's output, a path that one of its parts may have. */
+  readonly partPaths?: readonly string[];
   /** Set if the run replaces only the partitions that it writes. */
   readonly table?: TableLayout | undefined;
 }

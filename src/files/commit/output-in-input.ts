@@ -22,7 +22,7 @@ import { isRemoteUrl, remoteStoreOf } from "../stores/remote-stores.ts";
 export interface OutputInInputOptions {
   /** The output, as the user wrote it. */
   readonly output: string;
-  /** The name of a part in it; undefined if the output is one file. */
+  /** The path of a part in it; undefined if the output is one file. */
   readonly partName: string | undefined;
   /** The inputs as the user named them. */
   readonly patterns: readonly string[];
@@ -31,18 +31,24 @@ export interface OutputInInputOptions {
 
 /** @throws SheafError `USAGE` when a pattern would include the output. */
 export async function refuseOutputInInput(options: OutputInInputOptions): Promise<void> {
+  const why = await whyOutputIsInput(options);
+  if (why !== undefined) throw usage(`Cannot write to ${options.output}: ${why}`);
+}
+
+/** Undefined if no pattern would include the output. */
+export async function whyOutputIsInput(options: OutputInInputOptions): Promise<string | undefined> {
   const { output, partName, patterns, cwd } = options;
   const includes = isRemoteUrl(output)
     ? inputInStore(output, partName)
     : inputOnDisk(output, partName, cwd);
   for (const pattern of patterns) {
     if (!(await includes(pattern))) continue;
-    throw usage(
-      `Cannot write to ${output}: the input "${pattern}" includes it, so the next run would ` +
-        "read the output of this one. Choose an output folder elsewhere, or one whose name begins " +
-        'with "_", because inputs skip such names.',
+    return (
+      `the input "${pattern}" includes it, so the next run would read the output of this one. ` +
+      'Choose an output folder elsewhere, or one whose name begins with "_", because inputs skip such names.'
     );
   }
+  return undefined;
 }
 
 /** Tells whether a pattern would match a part of the output. */

@@ -95,8 +95,9 @@ async function drive(driving: DriveOptions): Promise<JobResult> {
     const published = isResumed ? await committer.published() : undefined;
     if (published !== undefined) return resultOf(published, committer, startMs);
     const { path } = workFolder;
-    const part = data.spec.oneFile === true ? undefined : partName(0, program.compression);
-    const output = { committer, path, partName: part };
+    const { compression, ending, partPaths } = program;
+    const part = data.spec.oneFile === true ? undefined : partName(0, compression, ending);
+    const output = { committer, path, partName: part, partPaths };
     const input = await prepare({ driving, stated, listing, leftOut, ...output });
     executor.sinks = program.sinks;
     return await runSteps({
@@ -168,6 +169,7 @@ interface PrepareOptions {
   /** A folder on this machine, for `committer.prepare`. */
   readonly path: string;
   readonly partName: string | undefined;
+  readonly partPaths: readonly string[] | undefined;
 }
 
 /**
@@ -197,6 +199,8 @@ async function prepare(preparing: PrepareOptions): Promise<PlannedInput> {
     files: found.flat(),
     bundle: stated.bundle,
     partName,
+    partPaths: preparing.partPaths,
+    warn: (message: string) => driving.send({ type: "event", event: { type: "warning", message } }),
     cwd: "/",
     signal,
   };

@@ -13,6 +13,7 @@ import type {
   OutputCommitter,
   TableLayout,
 } from "../../../files/commit/output-committer.ts";
+import { partStem } from "../../../files/commit/part/part-name.ts";
 import type { TaskFile } from "../../../files/commit/part/written.ts";
 import { NDJSON_ENDING } from "../../../formats/json/ndjson-output.ts";
 import { noSuchField, nothingLeft } from "../../../formats/records/all-shapes.ts";
@@ -282,6 +283,16 @@ export async function commitOutputs(
   });
   if (parts.length > OUTPUT_FILES_MAX) throw tooManyFiles();
   await committer.adoptParts(parts);
+}
+
+/** See `BoundProgram.partPaths`. */
+export function partPathsOf({ destinations }: OutputsPlan): string[] {
+  return destinations
+    .filter((it) => endingOf(it) !== "")
+    .map((it) => {
+      const folders = [it.name, ...it.partitionBy.map((field) => `${field}=0`)].filter(Boolean);
+      return [...folders, partStem(0) + endingOf(it)].join("/");
+    });
 }
 
 function endingOf({ format, isOneFile, style }: Destination): string {

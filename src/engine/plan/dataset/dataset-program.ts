@@ -17,7 +17,7 @@ import { unlessCancelled } from "../cancellation.ts";
 import { jobFailure } from "../job-function.ts";
 import type { BoundProgram, NamedOutput, Program } from "../program.ts";
 import { type BoundGraph, bindTables } from "./bind-tables.ts";
-import { type OutputsPlan, planOutputs, withTableFields } from "./dataset-outputs.ts";
+import { type OutputsPlan, partPathsOf, planOutputs, withTableFields } from "./dataset-outputs.ts";
 import { GraphRun } from "./graph-run.ts";
 
 export interface DatasetProgram extends Program {
@@ -67,6 +67,7 @@ export async function datasetProgram(
         hasOnlySinks: sinks.length === stated.outputs.length,
         join,
         table: outputs.table,
+        partPaths: partPathsOf(outputs),
         compression,
         functions: stated.operators.flatMap((operator) => Object.values(operator).flat()),
         async run(run, runner) {

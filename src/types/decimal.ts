@@ -117,6 +117,11 @@ export class Decimal {
     return unscaled < 0n ? `-${text}` : text;
   }
 
+  /** As a number's method, but exact. Halves round away from zero. */
+  toFixed(digits = 0): string {
+    return this.round(digits).toString();
+  }
+
   toJSON(): string {
     return this.toString();
   }

@@ -49,6 +49,11 @@ test.each([
     "total\n9946.9\n",
   ],
   [
+    "toFixed of a decimal is exact",
+    `read("sales", { amount: "decimal(38,18)" }).map((it) => ({ text: it.amount.toFixed(17), near: Number(it.amount.toFixed(2)) })).take(1)`,
+    "text,near\n0.12345678901234568,0.12\n",
+  ],
+  [
     "a wide decimal keeps its order among other numbers",
     `sales.select("amount").concat(from([{ amount: 0.5 }]))
       .aggregate((of) => ({ top: of.max((it) => it.amount ?? 0) }))`,
@@ -77,4 +82,32 @@ test("a wide decimal that is large and round keeps its order, and gets a decimal
   expect((await sheaf(folder.path, "run", "job.ts", "large.parquet", "-o", "-")).stdout).toBe(
     `d\n${values.join("\n").replaceAll(".", ",")}\n`,
   );
+});
+
+test.each([
+  'few.groupBy("user").flatMap((_, rows) => rows)',
+  "few.mapAsync(async (it) => it)",
+  'few.using({ all: few.asMap("price") }).map((it, { all }) => ({ amount: all.get(it.price).amount }))',
+])("a wide decimal keeps its order although %s loses its type", async (lost) => {
+  const rowsOf = async (rows) => {
+    const orders = `${rows}.map((it) => ({ amount: it.amount })).sortBy("amount").take(3).concat(
+      ${rows}.aggregate((of) => ({ amount: of.max("amount") })))`;
+    const few =
+      "const few = sales.filter((it) => it.shop === 1 && it.user === 1).distinct('price');";
+    folder.write("job.ts", `${HEAD}\n${few}\nexport default ${orders};`);
+    return (await sheaf(folder.path, "run", "job.ts", "-o", "-")).stdout.split("\n");
+  };
+  const typed = await rowsOf("few");
+  expect(typed).toHaveLength(6);
+  expect(await rowsOf(lost)).toEqual(typed);
+});
+
+test("concat warns of integers beside a wide decimal with a fraction", async () => {
+  const integers = 'read("shops", { shop: "int" }).map((it) => ({ amount: it.shop }))';
+  folder.write(
+    "job.ts",
+    `${HEAD}\nexport default sales.select("amount").take(1).concat(${integers}).distinct();`,
+  );
+  const { stderr } = await sheaf(folder.path, "run", "job.ts", "-o", "-");
+  expect(stderr).toContain("so equal values may differ");
 });

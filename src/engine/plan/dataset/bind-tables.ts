@@ -13,7 +13,13 @@ import { type Settings, settingOf } from "../../../base/settings.ts";
 import { type Destination, isTyped } from "../../../formats/records/destination.ts";
 import { declaredSchema } from "../../../formats/rows/columns.ts";
 import { deltaTypesByFile } from "../../../formats/tables/current-files.ts";
-import { type DataType, memberOf, structOf, UNKNOWN } from "../../../types/data-type.ts";
+import {
+  type DataType,
+  type Field,
+  memberOf,
+  structOf,
+  UNKNOWN,
+} from "../../../types/data-type.ts";
 import { typeName } from "../../../types/type-names.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { liftAll } from "../../query/expressions/lift.ts";
@@ -34,12 +40,12 @@ import { type EncodedPlan, encodePlan } from "../../query/logical/serialize.ts";
 import { addWriters, type WholeGraph } from "../../query/physical/add-writers.ts";
 import { lower } from "../../query/physical/lower.ts";
 import { functionsAt, type Graph, type Source } from "../../query/physical/operators.ts";
-import { castsOf } from "../../query/physical/schema/casts.ts";
+import { castsOf, strayCast } from "../../query/physical/schema/casts.ts";
 import { lineagesOf } from "../../query/physical/schema/function-lineage.ts";
 import { keepsCasts } from "../../query/physical/schema/kept-casts.ts";
 import { inputsOf } from "../../query/physical/schema/lineage.ts";
 import { type Rewrites, rewrite } from "../../query/physical/schema/rewrite.ts";
-import { Schemas } from "../../query/physical/schema/schemas.ts";
+import { Schemas, spreadFields } from "../../query/physical/schema/schemas.ts";
 import { planTwins } from "../../query/physical/schema/verbatim.ts";
 import type { Optimized, OptimizerOptions } from "../../query/rules/optimize.ts";
 import { type OutputsPlan, withSchema } from "./dataset-outputs.ts";
@@ -229,7 +235,10 @@ async function bind(
     ({ kind }) => kind === "aggregate" || kind === "window",
   );
   const seen = new Set(aggregates.map(({ site }) => site));
-  const casts = operators.map((it) => [it.id, castsOf(it, schemas, !seen.has(it.site))] as const);
+  const stray = strayCast(own.flatMap(undeclaredTypes));
+  const casts = operators.map(
+    (it) => [it.id, castsOf(it, schemas, !seen.has(it.site), stray)] as const,
+  );
   const scales = own.map(({ source, schema }) => {
     const records = source.withKeys ? memberOf(schema, "1") : schema;
     return (records.kind === "struct" && records.scales) || null;
@@ -238,6 +247,14 @@ async function bind(
   const graph = addWriters(rewrite(lowered, rewrites), destinations);
   const files = own.map((table) => table.files);
   return { graph, files, outputs: { ...planned, destinations }, rewrites, schemas, plan, tables };
+}
+
+/** The types of the columns for which the reader chooses the value, or gives a string. */
+function undeclaredTypes({ source, schema }: Table): DataType[] {
+  const fields = spreadFields(source.withKeys ? memberOf(schema, "1") : schema);
+  const isOpen = ({ name }: Field) =>
+    /^(json|string)/.test(source.format.columns?.[name] ?? "json");
+  return fields.filter(isOpen).map(({ type }) => type);
 }
 
 async function tableOf(

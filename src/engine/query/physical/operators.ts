@@ -53,6 +53,8 @@ export interface Picked {
 export type Cast =
   /** With `keepsCodes`, a string such as "007", which no decimal prints as, stays a string. */
   | { readonly to: "order"; readonly type: ScalarType; readonly keepsCodes?: boolean }
+  /** For values without a type: the strings that a reader gives for decimals of these scales. */
+  | { readonly to: "stray"; readonly scales: readonly number[] }
   | { readonly to: "unscaled"; readonly scale: number }
   | { readonly to: "tuple"; readonly items: readonly (Cast | null)[] };
 

@@ -13,6 +13,8 @@ import { EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import type { Cast } from "../../physical/operators.ts";
 import { converterOf } from "../../physical/schema/casts.ts";
 
+const POINT = 0x2e;
+
 /** The result of each cast, which is valid until its next batch. */
 const results = new WeakMap<Cast, Float64Array>();
 
@@ -23,6 +25,7 @@ export function castColumn(given: Column, rows: Int32Array, cast: Cast | null | 
   // Only sums are unscaled, and they skip null as they do `undefined`.
   const column = cast?.to === "unscaled" ? withoutNull(given) : given;
   if (!cast || isUnchanged(column, cast)) return column;
+  if (cast.to === "stray" && !mayHaveStrays(withoutNull(column), rows, cast.scales)) return column;
   const convert = converterOf(cast);
   const byRow: ValueColumn = { kind: "values", at: (row) => convert(valueAt(column, row)) };
   if (cast.to !== "unscaled" || column.kind !== "number" || cast.scale >= EXACT_POWERS.length)
@@ -42,6 +45,18 @@ export function castColumn(given: Column, rows: Int32Array, cast: Cast | null | 
   return { ...byRow, padded: { unscaled, zeros } };
 }
 
+function mayHaveStrays(column: Column, rows: Int32Array, scales: readonly number[]): boolean {
+  if (column.kind !== "text") return true;
+  const { bytes, places, codes } = column;
+  for (let i = 0; i < rows.length; i++) {
+    const at = 2 * (codes === undefined ? rows[i]! : codes[rows[i]!]!);
+    if (places[at + 1]! <= EXACT_DIGITS) continue;
+    const last = places[at]! + places[at + 1]! - 1;
+    for (const scale of scales) if (bytes[last - scale] === POINT) return true;
+  }
+  return false;
+}
+
 /** So many zeros must go from the unscaled form of the greatest value. */
 function zerosFor(values: Float64Array, rows: Int32Array, scale: number): number {
   const most = rows.reduce((size, row) => Math.max(size, Math.abs(values[row]!) || 0), 1);
@@ -49,10 +64,11 @@ function zerosFor(values: Float64Array, rows: Int32Array, scale: number): number
 }
 
 export function isUnchanged(given: Column, cast: Cast | null | undefined): boolean {
-  const column = cast?.to === "order" ? withoutNull(given) : given;
+  const isOrder = cast?.to === "order" || cast?.to === "stray";
+  const column = isOrder ? withoutNull(given) : given;
   if (!cast || (column.kind === "values" && column.decimals !== undefined)) return true;
   if (cast.to === "unscaled") return false;
-  if (cast.to === "order")
+  if (cast.to !== "tuple")
     return column.kind === "values" ? column.longs !== undefined : column.kind !== "text";
   const items = column.kind === "values" ? column.inner?.columns : undefined;
   return items?.every((item, index) => isUnchanged(item, cast.items[index])) === true;

@@ -14,9 +14,10 @@ import {
   isScalar,
   isWideDecimal,
   memberOf,
+  someType,
   UNKNOWN,
 } from "../../../../types/data-type.ts";
-import { Decimal, unscaler } from "../../../../types/decimal.ts";
+import { Decimal, decimalOf, EXACT_DIGITS, unscaler } from "../../../../types/decimal.ts";
 import { scalarOf } from "../../../../types/scalars.ts";
 import { typeName } from "../../../../types/type-names.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
@@ -33,11 +34,17 @@ export interface Casts {
 }
 
 /**
- * Undefined if the operator needs none. `isFinal` says that no function gets its results.
+ * Undefined if the operator needs none. `isFinal` says that no function gets its results. `stray` is
+ * for the orders that have no type (`strayCast`).
  *
  * @throws SheafError `JOB_INVALID` for a join whose keys can never be equal.
  */
-export function castsOf(operator: Operator, schemas: Schemas, isFinal: boolean): Casts | undefined {
+export function castsOf(
+  operator: Operator,
+  schemas: Schemas,
+  isFinal: boolean,
+  stray: Cast | null,
+): Casts | undefined {
   if (!("picked" in operator)) return undefined;
   if (operator.kind === "distinct") {
     const { values, record } = operator.picked;
@@ -50,14 +57,14 @@ export function castsOf(operator: Operator, schemas: Schemas, isFinal: boolean):
   });
   if (operator.kind === "aggregate") {
     const names = operator.grouping && !operator.grouping.names && expectedNames(types[0]!);
-    return { ...measureCasts(operator, types, isFinal), ...(names && { names }) };
+    return { ...measureCasts(operator, types, isFinal, stray), ...(names && { names }) };
   }
-  if (operator.kind === "window") return measureCasts(operator, types, false);
+  if (operator.kind === "window") return measureCasts(operator, types, false, stray);
   const values =
     operator.kind === "join"
       ? joinCasts(operator, types[0]!, others)
       : types.map((type, at) =>
-          at < types.length - operator.descending.length ? null : orderCast(type),
+          at < types.length - operator.descending.length ? null : orderCast(type, stray),
         );
   return values.some(Boolean) ? { values } : undefined;
 }
@@ -85,9 +92,23 @@ function tupleCast(items: readonly (Cast | null)[]): Cast | null {
   return items.some(Boolean) ? { to: "tuple", items } : null;
 }
 
-function orderCast(given: DataType): Cast | null {
-  if (given.kind === "tuple") return tupleCast(given.items.map(orderCast));
-  if (given.kind === "unknown") return given.partly ? orderCast(given.partly) : null;
+/**
+ * A function may pass on a wide decimal in a way that loses its type. `types` are those of the
+ * columns that the program has not declared as numbers. Null if none has such a decimal.
+ */
+export function strayCast(types: readonly DataType[]): Cast | null {
+  const scales = new Set<number>();
+  const note = (it: DataType): boolean => {
+    if (isWideDecimal(it) && it.scale > 0) scales.add(it.scale);
+    return false;
+  };
+  for (const type of types) someType(type, note);
+  return scales.size === 0 ? null : { to: "stray", scales: [...scales] };
+}
+
+function orderCast(given: DataType, stray: Cast | null = null): Cast | null {
+  if (given.kind === "tuple") return tupleCast(given.items.map((it) => orderCast(it, stray)));
+  if (given.kind === "unknown") return given.partly ? orderCast(given.partly, stray) : stray;
   const stored = given.kind === "string" && !given.isTentative ? given.storedAs : undefined;
   if (stored?.kind === "int" || stored?.kind === "float")
     return orderCast({ kind: "decimal", precision: 20, scale: 0 });
@@ -132,16 +153,17 @@ function measureCasts(
   operator: OperatorOf<"aggregate" | "window">,
   types: readonly DataType[],
   isFinal: boolean,
+  stray: Cast | null,
 ): Casts {
   const first = types.length - operator.measures.length;
   let nextKey = first - operator.measures.filter(({ key }) => key !== undefined).length;
   const isOrder = (at: number) => at < nextKey && at >= nextKey - operator.descending.length;
-  const values = types.map((type, at) => (isOrder(at) ? orderCast(type) : null));
+  const values = types.map((type, at) => (isOrder(at) ? orderCast(type, stray) : null));
   const measures = operator.measures.map(({ kind, key }, index): Typing => {
     const type = types[first + index]!;
     const { takes } = AGGREGATES[kind];
-    if (key !== undefined) return { order: orderCast(types[nextKey++]!) };
-    if (takes === "keys") return { order: orderCast(type) };
+    if (key !== undefined) return { order: orderCast(types[nextKey++]!, stray) };
+    if (takes === "keys") return { order: orderCast(type, stray) };
     if (kind === "sum" && type.kind === "decimal" && type.scale > 0) {
       values[first + index] = { to: "unscaled", scale: type.scale };
       return { scale: type.scale, mayWiden: isFinal };
@@ -178,6 +200,13 @@ export function converterOf(cast: Cast): Getter {
       const isCode = (text: string) => cast.keepsCodes && /^0\d+$/.test(text);
       return (value) =>
         typeof value === "string" && !isCode(value) ? (order(value) ?? value) : value;
+    }
+    case "stray": {
+      const form = new RegExp(`^-?\\d+\\.(${cast.scales.map((it) => `\\d{${it}}`).join("|")})$`);
+      return (value) =>
+        typeof value === "string" && value.length > EXACT_DIGITS && form.test(value)
+          ? decimalOf(value)
+          : value;
     }
     case "tuple": {
       const items = cast.items.map((item) => item && converterOf(item));

@@ -39,6 +39,8 @@ function countsOf({ operators, casts }: CastPlan): Map<Site, Map<string, number>
   return counts;
 }
 
+/** A rule may reveal the type of a value, which then needs no cast for strays. */
 function countIn(casts: readonly (Cast | null | undefined)[]): number {
-  return casts.reduce((sum, it) => sum + (it?.to === "tuple" ? countIn(it.items) : it ? 1 : 0), 0);
+  const countOf = (it: Cast) => (it.to === "tuple" ? countIn(it.items) : Number(it.to !== "stray"));
+  return casts.reduce((sum, it) => sum + (it ? countOf(it) : 0), 0);
 }

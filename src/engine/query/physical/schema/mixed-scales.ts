@@ -32,9 +32,16 @@ function differences(one: DataType, other: DataType): string[] {
   if (one.kind === "struct")
     return one.fields.flatMap(({ name, type }) => differences(type, memberOf(other, name)));
   if ("item" in one && "item" in other) return differences(one.item, other.item);
+  const scales = [one, other].flatMap(longScaleOf);
   const differs =
     one.kind === "time" && other.kind === "time"
       ? one.unit !== other.unit
-      : isWideDecimal(one) && isWideDecimal(other) && one.scale !== other.scale;
+      : scales.length === 2 && scales[0] !== scales[1];
   return differs ? [`${typeName(one)} and ${typeName(other)}`] : [];
+}
+
+/** The scale of a type with more digits than a number. */
+function longScaleOf(type: DataType): number[] {
+  if (type.kind === "int") return type.bits === 64 ? [0] : [];
+  return isWideDecimal(type) ? [type.scale] : [];
 }

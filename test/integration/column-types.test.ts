@@ -321,6 +321,30 @@ test.each([
 });
 
 test.each([
+  ["(_, all) => all", "id int32; d day"],
+  ["(_, all) => [...all].slice(0, 1)", "id int32; d day"],
+  [
+    "function* (_, all) { let n = 0; for (const r of all) yield { n: ++n, ...r }; }",
+    "n int64; id int32; d day",
+  ],
+  ["(_, all) => Array.from(all, (r) => ({ ...r, id: r.id + 1 }))", "id int64; d day"],
+  ["(_, all) => [...all].map((r) => ({ ...r, d: r.d.toISOString() }))", "id int32; d string"],
+  ["(_, all) => [...all, { id: 0.5, more: true }]", "id float64; d day; more boolean"],
+  [
+    "(_, all) => [...all].map((r) => ({ ...r, ...{ d: r.d.toISOString() } }))",
+    "id int32; d string",
+  ],
+  ["() => [{ id: 1 }]", "id int64"],
+])("groupBy().flatMap(%s) gives %s", async (f, expected) => {
+  const columns = [
+    { name: "id", type: { kind: "int", bits: 32, isSigned: true } },
+    { name: "d", type: { kind: "day" } },
+  ] as const;
+  const files = { in: await tableOf(columns, [{ id: 1, d: new Date(0) }]) };
+  expect(await typesIn(`rows.groupBy("id").flatMap(${f})`, files)).toBe(expected);
+});
+
+test.each([
   ["(r) => { const o = { id: r.id }; o.b = 2; return [o]; }", "id,b 1,2"],
   ["(r) => { const o = { id: r.id, b: 2 }; Reflect.deleteProperty(o, 'b'); return [o]; }", "id 1"],
   ["(r) => { const all = [{ id: r.id }]; all.unshift({ b: 2 }); return all; }", "b,id 2, ,1"],

@@ -215,7 +215,7 @@ async function bind(
   const isUseful =
     own.some(({ schema }) => schema.kind !== "unknown") ||
     planned.destinations.some(({ format }) => /^[ct]sv$/.test(format));
-  const lineages = isUseful ? lineagesOf(lowered.expressions) : undefined;
+  const lineages = isUseful ? lineagesOf(lowered) : undefined;
   const schemas = new Schemas(operators, (source) => own[source]!.schema, lineages);
   const first = planned.destinations[0]!;
   const hasTwin = (source: number, type: DataType) =>

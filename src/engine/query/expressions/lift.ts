@@ -260,7 +260,7 @@ export async function tracedUseOf(
   if (!known.parsed.has(text)) await parse([text], known, context);
   const parsed = known.parsed.get(text);
   if (!parsed) return () => "kept";
-  const { touched, kept, globals, results } = parsed.tracedUses[given];
+  const { touched, kept, globals, results, named } = parsed.tracedUses[given];
   const closures = new Closures(known.read);
   try {
     const frame = { f, parsed, locals: new Map(), outer: undefined, isExact: true };
@@ -270,11 +270,14 @@ export async function tracedUseOf(
   }
   const uses = [...touched.map((it) => useAt(it, NO_USES)), ...kept.map((it) => useAt(it, "kept"))];
   const own = uses.reduce<FieldUse | undefined>(bothUses, NO_USES)!;
-  return (wanted) =>
+  const useOf = (wanted: FieldUse): FieldUse =>
     results.reduce((all, { path, isList }) => {
       const use = (isList ? itemUse(wanted) : wanted) ?? NO_USES;
       return bothUses(all, useAt(path, typeof use === "object" ? use : "kept"))!;
     }, own);
+  const passesOn =
+    own !== "kept" && results.some(({ path, isList }) => isList && path.length === 0);
+  return passesOn ? Object.assign(useOf, { passesOnExcept: named }) : useOf;
 }
 
 /** For a constant, or for the whole expression of a function. */

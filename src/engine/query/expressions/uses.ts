@@ -14,7 +14,11 @@ export type FieldUse = "number" | "asked" | "looked at" | FieldUses | "kept";
 export type FieldUses = ReadonlyMap<string, FieldUse>;
 
 /** What an opaque function uses of each record, if what it returns has the use `wanted`. */
-export type TracedUse = (wanted: FieldUse) => FieldUse;
+export interface TracedUse {
+  (wanted: FieldUse): FieldUse;
+  /** Set if some items of its result are its records, or copies that may have these fields anew. */
+  readonly passesOnExcept?: readonly string[];
+}
 
 /** Is among the uses of a value that is read as a list. The NUL tells it from a field. */
 export const AS_LIST = "\0[]";

@@ -37,6 +37,8 @@ export interface TracedUses {
   readonly results: readonly { readonly path: Path; readonly isList: boolean }[];
   /** All this holds only if these names mean the globals. */
   readonly globals: readonly string[];
+  /** The fields that it names beside the spread of such a value. */
+  readonly named: readonly string[];
 }
 
 /** An identifier in `root`. */

@@ -6,6 +6,7 @@ import { inputUse } from "../../expressions/field-uses.ts";
 import { addedBy, partsOf } from "../../expressions/loops.ts";
 import { type FieldUse, NO_USES, type Path } from "../../expressions/uses.ts";
 import { field, has, isMissing, makesList, nodesOf, pathOf } from "../../expressions/walk.ts";
+import type { Graph } from "../operators.ts";
 import {
   COMPUTED,
   type FunctionLineage,
@@ -15,8 +16,21 @@ import {
   type Origin,
 } from "./lineage.ts";
 
-export function lineagesOf(expressions: ReadonlyMap<object, Expression>): Lineages {
-  return new Map(Array.from(expressions, ([f, e]) => [f, functionLineage(e)]));
+export function lineagesOf({ expressions, operators, tracedUses }: Graph): Lineages {
+  const lineages = new Map(Array.from(expressions, ([f, e]) => [f, functionLineage(e)]));
+  for (const it of operators) {
+    if (it.kind !== "groups" || typeof it.each !== "function") continue;
+    const except = tracedUses.get(it.each)?.passesOnExcept;
+    if (except !== undefined) lineages.set(it, groupLineage(except));
+  }
+  return lineages;
+}
+
+/** Paths begin at a record of the group. The function may also give other items than these. */
+function groupLineage(except: readonly string[]): FunctionLineage {
+  const copy: Origin = { kind: "object", parts: [{ origin: input(), except }] };
+  const item = () => guess(except.length === 0 ? input() : copy);
+  return { result: COMPUTED, escaped: [], exposed: [], item };
 }
 
 function functionLineage(root: Expression): FunctionLineage {

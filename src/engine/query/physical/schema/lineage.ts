@@ -41,7 +41,10 @@ export interface FunctionLineage extends Lineage {
   item(): Origin;
 }
 
-/** By function. Paths begin at its first argument. One that is not listed is taken to only read. */
+/**
+ * By function, and for a function of groups by its operator. Paths begin at the function's first
+ * argument. One that is not listed is taken to only read.
+ */
 export type Lineages = ReadonlyMap<object, FunctionLineage>;
 
 export const COMPUTED: Origin = { kind: "computed" };
@@ -70,6 +73,11 @@ export function lineageOf(operator: Operator, lineages: Lineages): Lineage {
     const item = lineages.get(operator.f)?.item() ?? COMPUTED;
     return { result: below(["0"], item), escaped: [["0"]] };
   }
+  if (operator.kind === "groups" && typeof operator.each === "function") {
+    const { recordIndex } = operator.picked;
+    const at = recordIndex === undefined ? ["0"] : ["0", String(recordIndex)];
+    return { result: below(at, lineages.get(operator)?.item() ?? COMPUTED), escaped: [] };
+  }
   const escaped: Path[] = [];
   const call = (by: Picker | undefined): Origin => {
     const at = ["0"];
@@ -97,9 +105,8 @@ function resultOf(operator: Operator, call: (by: Picker | undefined) => Origin):
       return input("0");
     case "sort":
     case "distinct":
-      return recordOf(operator.picked, "0");
     case "groups":
-      return typeof operator.each === "number" ? recordOf(operator.picked, "0") : COMPUTED;
+      return recordOf(operator.picked, "0");
     case "concat":
       return either(...operator.parents.map((_, port) => input(String(port))));
     case "join": {

@@ -18,6 +18,12 @@ export function isPlainLiteral(node: Node): boolean {
   return node.type === "ObjectExpression" && node.properties.every(isData);
 }
 
+/** The fields that an object literal names. */
+export function namesIn(node: Node): string[] {
+  const all = node.type === "ObjectExpression" ? node.properties : [];
+  return all.flatMap((it) => ("key" in it ? (nameOf(it.key, false) ?? []) : []));
+}
+
 /** Whether only its truth or its identity matters. */
 export function isOnlyTested(node: Node, parent: Node): boolean {
   if (parent.type === "BinaryExpression")

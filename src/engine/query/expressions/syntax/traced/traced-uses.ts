@@ -38,7 +38,7 @@ import {
   partOf,
   within,
 } from "./flow.ts";
-import { isCalled, isOnlyTested, isPlainLiteral, isResult } from "./node-roles.ts";
+import { isCalled, isOnlyTested, isPlainLiteral, isResult, namesIn } from "./node-roles.ts";
 
 const RECORD: Flow = { path: [], layers: [] };
 const ARGUMENTS = { all: [undefined, listOf(RECORD)], each: [undefined, RECORD], first: [RECORD] };
@@ -62,7 +62,7 @@ export function tracedUsesOf(
   given: RecordArgument,
   helperAt: HelperAt,
 ): TracedUses {
-  const uses: Found = { touched: [], kept: [], spread: [], globals: [], isWhole: false };
+  const uses: Found = { touched: [], kept: [], spread: [], globals: [], named: [], isWhole: false };
   let calls = 0;
   const flows = new Flows(f, uses, (...at) =>
     ++calls > HELPER_CALLS_MAX ? undefined : helperAt(...at),
@@ -78,6 +78,7 @@ export function tracedUsesOf(
     kept: distinct([...uses.kept, ...iterated, ...nested]),
     results: distinct(results),
     globals: distinct(uses.globals),
+    named: distinct(uses.named),
   };
 }
 
@@ -91,6 +92,7 @@ interface Found {
   readonly kept: Path[];
   readonly spread: Path[];
   readonly globals: string[];
+  readonly named: string[];
   /** Once the record itself is kept, there is nothing more to find. */
   isWhole: boolean;
 }
@@ -210,6 +212,7 @@ class Flows {
     if (container) return this.#followList(node, parent, flow);
     if (parent.type === "SpreadElement" && isPlainLiteral(around)) {
       this.uses.spread.push(flow.path);
+      this.uses.named.push(...namesIn(around));
       return this.#follow(around, flow, origin);
     }
     const name = memberName(parent, node);

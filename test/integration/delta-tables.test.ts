@@ -67,6 +67,14 @@ test("the columns of row tracking and of the change feed are left out", async ()
   expect(await rowsOf(folder, "t")).toBe("id\n1\n");
 });
 
+test("peek shows the files of a table that a run refuses, and says so", async () => {
+  using folder = byK();
+  folder.write(`t/${logFile(1)}`, JSON.stringify({ protocol: { minReaderVersion: 9 } }));
+  const { stdout } = await sheaf(folder.path, "peek", "t");
+  expect(stdout).toMatch(/k=9\/a\.parquet.*A run would fail: .*it is too new/s);
+  expect(stdout).not.toContain("as one table");
+});
+
 test("a watch sees a commit that changes only the log", async () => {
   using folder = byK();
   const files = new WatchedFiles(folder.path, []);

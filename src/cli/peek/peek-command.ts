@@ -70,7 +70,10 @@ async function showFiles(
   { cwd, stdout, env }: Dependencies,
   copy?: InputCopy,
 ): Promise<number> {
-  const files = await filesToPeek(patterns, cwd);
+  let refusal: string | undefined;
+  const files = await filesToPeek(patterns, cwd, (message) => {
+    refusal = message;
+  });
   const found: (Findings | undefined)[] = [];
   for (const file of files.slice(0, FILES_MAX)) {
     // What was typed may also choose among the files of an archive.
@@ -85,7 +88,8 @@ async function showFiles(
   const more = files.length - FILES_MAX;
   if (files.length === 0) stdout.write("All files are empty.\n");
   if (more > 0) stdout.write(`and ${counted(more, "more file")}\n`);
-  if (patterns.length === 1 && files.length > 1 && copy === undefined && areOneTable(found)) {
+  if (refusal !== undefined) stdout.write(`\nA run would fail: ${spellOneLine(refusal)}\n`);
+  else if (patterns.length === 1 && files.length > 1 && copy === undefined && areOneTable(found)) {
     writeLines(stdout, env, [
       [],
       [span(`all ${counted(files.length, "file")} as one table`, "strong")],

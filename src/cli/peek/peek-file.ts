@@ -24,10 +24,15 @@ export interface NamedFindings extends Findings {
 }
 
 /** The files that the patterns name, without the empty ones. */
-export async function filesToPeek(patterns: readonly string[], cwd: string): Promise<InputFile[]> {
+export async function filesToPeek(
+  patterns: readonly string[],
+  cwd: string,
+  onRefused?: (message: string) => void,
+): Promise<InputFile[]> {
   // The files of a table that a run refuses can still be looked at.
   const found = await findCurrentFiles(patterns, cwd).catch((error: unknown) => {
     if (!(error instanceof SheafError) || error.code !== "INPUT_UNREADABLE") throw error;
+    onRefused?.(error.message);
     return findInputFiles(patterns, cwd);
   });
   const files = await withFingerprints(found);

@@ -16,6 +16,7 @@ import {
   parseManifest,
   runOfPart,
 } from "../../../../api/results/manifest.ts";
+import type { Part } from "../../../../api/results/report.ts";
 import { assert } from "../../../../base/assert.ts";
 import { SheafError, usage } from "../../../../base/error.ts";
 import { inParallel } from "../../../../base/in-parallel.ts";
@@ -38,6 +39,7 @@ import { openObject } from "../s3-ranges.ts";
 import { planningPolicy } from "../s3-settings.ts";
 import { S3Store } from "../s3-store.ts";
 import { parseS3Url, type S3Location, s3Url } from "../s3-url.ts";
+import { inheritedParts } from "./s3-inherited-parts.ts";
 import {
   clearLeftovers,
   collectPages,
@@ -183,6 +185,7 @@ export class S3Committer extends RemoteCommitter implements OutputCommitter {
     );
     if (!(await this.#marker.exists())) throw this.#declaredDeadError();
     const fullManifest = file === undefined ? manifest : await this.#publishFile(file, manifest);
+    const inherited = overwrite && !file && !amend ? await this.#inherited() : undefined;
     // From here on the parts must stay, unless it is certain that no manifest lists them.
     this.#isOver = true;
     const publication = await publishManifest(
@@ -197,7 +200,7 @@ export class S3Committer extends RemoteCommitter implements OutputCommitter {
       this.#isOver = false;
       throw outcome;
     }
-    await this.#removeOld(replaced).catch(() => undefined);
+    await this.#removeOld(replaced?.parts ?? inherited).catch(() => undefined);
     if (file !== undefined) await this.#removeJoined(fullManifest).catch(() => undefined);
     await this.#abortUploads().catch(() => undefined);
     // On one machine, only a dataset has intermediate objects: the parts that were adopted.
@@ -251,12 +254,20 @@ export class S3Committer extends RemoteCommitter implements OutputCommitter {
     });
   }
 
-  /** Removes the parts and side files of the old output, after it was replaced. */
-  async #removeOld(old: Manifest | undefined): Promise<void> {
-    if (old === undefined) return;
-    const runs = new Set(old.parts.map(({ name }) => runOfPart(name)));
+  /** The parts that the commit replaces if the prefix has no manifest. */
+  async #inherited(): Promise<Part[]> {
     const objects = await collectPages(this.#store.list(this.#layout.at("")));
-    const names = new Set(old.parts.map(({ name }) => name));
+    const hasManifest = objects.some(({ key }) => key === this.#layout.manifest.key);
+    const parts = hasManifest ? [] : await inheritedParts(this.#store, this.#layout, objects);
+    return parts.filter(({ name }) => runOfPart(name) !== this.#options.jobId);
+  }
+
+  /** Removes the parts and side files of the old output, after it was replaced. */
+  async #removeOld(old: readonly Part[] = []): Promise<void> {
+    if (old.length === 0) return;
+    const runs = new Set(old.map(({ name }) => runOfPart(name)));
+    const objects = await collectPages(this.#store.list(this.#layout.at("")));
+    const names = new Set(old.map(({ name }) => name));
     const stale = objects.filter(({ key }) => {
       const entry = this.#layout.entryOf(key);
       if (entry.kind === "side file") return runs.has(entry.run);

@@ -6,7 +6,8 @@
  * What always holds: it removes nothing of a live run, and nothing that the manifest lists. For
  * that, it first lists the objects, then reads the run markers, and the manifest last. A run
  * removes its marker after it has written its manifest. So the parts of a run without a marker are
- * either in the manifest that is read here, or will never be in one.
+ * either in the manifest that is read here, or will never be in one. A prefix without a manifest
+ * keeps the parts that belong to an output around it.
  */
 
 import { runOfPart } from "../../../../api/results/manifest.ts";
@@ -17,6 +18,7 @@ import { planningPolicy } from "../s3-settings.ts";
 import { S3Store, type StoredObject } from "../s3-store.ts";
 import type { S3Location } from "../s3-url.ts";
 import { parseS3Url } from "../s3-url.ts";
+import { inheritedParts } from "./s3-inherited-parts.ts";
 import { readStoredManifest } from "./s3-manifest.ts";
 import type { S3OutputLayout } from "./s3-output-layout.ts";
 
@@ -48,7 +50,8 @@ export async function clearLeftovers(
   const uploads = await collectPages(store.uploads.list(layout.at("")));
   const { alive, dead, nowMs } = await runsOf(store, layout, options);
   const manifest = (await readStoredManifest(store, layout))?.manifest;
-  const parts = new Set(manifest?.parts.map(({ name }) => name));
+  const published = manifest?.parts ?? (await inheritedParts(store, layout, objects));
+  const parts = new Set(published.map(({ name }) => name));
   const publishedRuns = new Set(manifest?.parts.map(({ name }) => runOfPart(name)));
   publishedRuns.add(manifest?.run);
   // An object of a run without a marker may be the last write of a dead run. It is removed when it

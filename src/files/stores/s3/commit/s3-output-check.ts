@@ -5,9 +5,11 @@
  */
 
 import { usage } from "../../../../base/error.ts";
+import { counted } from "../../../../base/wording/numbers.ts";
 import { outputExists } from "../../../commit/output-error.ts";
-import type { S3Store } from "../s3-store.ts";
+import type { S3Store, StoredObject } from "../s3-store.ts";
 import { isS3Url, parseS3Url } from "../s3-url.ts";
+import { inheritedParts } from "./s3-inherited-parts.ts";
 import { readStoredManifest } from "./s3-manifest.ts";
 import type { S3OutputLayout } from "./s3-output-layout.ts";
 
@@ -35,7 +37,9 @@ export async function checkS3Output(
     );
   }
   if (isTable) return;
+  const objects: StoredObject[] = [];
   for await (const page of store.list(layout.at(""))) {
+    objects.push(...page);
     const foreign = page.find(({ key }) => layout.entryOf(key).kind === "foreign");
     if (foreign === undefined) continue;
     throw outputExists(
@@ -46,8 +50,7 @@ export async function checkS3Output(
     );
   }
   const found = await readStoredManifest(store, layout);
-  if (found === undefined) return;
-  if (found.manifest === undefined) {
+  if (found !== undefined && found.manifest === undefined) {
     throw outputExists(
       `The output ${shown} holds a _SUCCESS that another tool has written. Choose another prefix, ` +
         "or remove what is there; --overwrite replaces only outputs.",
@@ -55,9 +58,12 @@ export async function checkS3Output(
     );
   }
   if (overwrite) return;
+  const parts = found?.manifest?.parts ?? (await inheritedParts(store, layout, objects));
+  if (found === undefined && parts.length === 0) return;
+  const owner = found?.manifest ? `a run of ${found.manifest.job}` : "the output that it is in";
   throw outputExists(
-    `The output ${shown} holds data: ${found.manifest.parts.length} parts of a run of ` +
-      `${found.manifest.job}. Choose another, or pass --overwrite to replace it when the job succeeds.`,
+    `The output ${shown} holds data: ${counted(parts.length, "part")} of ${owner}. ` +
+      "Choose another, or pass --overwrite to replace it when the job succeeds.",
     shown,
   );
 }

@@ -60,6 +60,18 @@ export class S3OutputLayout {
       : new S3OutputLayout({ bucket, key: besideInStore(prefix.slice(0, -1)) });
   }
 
+  /**
+   * The prefixes whose manifest may list the parts in this one, the nearest first. This one may be
+   * the folder of a partition, and be in that of a named output.
+   */
+  get above(): S3OutputLayout[] {
+    const { bucket, prefix } = this;
+    if (prefix === "") return [];
+    const key = prefix.slice(0, prefix.slice(0, -1).lastIndexOf("/") + 1);
+    const parent = new S3OutputLayout({ bucket, key });
+    return prefix.includes("=", key.length) ? [parent, ...parent.above] : [parent];
+  }
+
   get markers(): S3Location {
     return this.at(RUNS_FOLDER);
   }

@@ -48,9 +48,15 @@ export async function onlyPublished(
     if (parts === undefined && (runs.size > 1 || untyped.has(folder)))
       throw notOurs(bucket, folder);
   });
-  for (const parts of listed === undefined ? [] : new Set(published.values())) {
-    const missing = [...parts].find((key) => key.startsWith(listed!) && !keys.has(key));
-    if (missing !== undefined) throw missingPart(bucket, missing);
+  const manifests = new Set(listed === undefined ? [] : published.values());
+  for (const parts of manifests) {
+    for (const key of parts) {
+      if (keys.has(key) || !key.startsWith(listed!)) continue;
+      // A later output may have replaced the folder. Then the parts of that one must be there.
+      const nearest = await outputs.partsAround(split(key).folder);
+      if (nearest === undefined || nearest === parts) throw missingPart(bucket, key);
+      manifests.add(nearest);
+    }
   }
   return objects.filter(({ key }) => {
     const isPublished = published.get(split(key).folder)?.has(key) ?? true;
@@ -78,16 +84,14 @@ class Outputs {
    * partition, and be in that of a named output. Undefined for a copy without its manifest.
    */
   async partsAround(folder: string): Promise<ReadonlySet<string> | undefined> {
-    for (let at = folder, mayClimb = true; ; ) {
+    const { above } = new S3OutputLayout({ bucket: this.#bucket, key: folder });
+    for (const at of [folder, ...above.map(({ prefix }) => prefix)]) {
       if (!this.#known.has(at)) this.#known.set(at, this.#read(at));
       const parts = await this.#known.get(at);
       if (parts === "copied") return undefined;
       if (parts !== undefined) return parts;
-      const { folder: parent, name } = split(at.slice(0, -1));
-      if (at === "" || !mayClimb) throw noManifest(this.#bucket, folder);
-      mayClimb = name.includes("=");
-      at = parent;
     }
+    throw noManifest(this.#bucket, folder);
   }
 
   async #read(key: string): Promise<PartKeys | undefined> {

@@ -1,0 +1,77 @@
+/** A table on S3 whose parts are not listed by a manifest in the prefix that a run writes to. */
+
+import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { isOwnServer, TestBucket } from "../support/s3/bucket.ts";
+import { sheaf } from "./support/command.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+let bucket: TestBucket;
+let folder: RunFolder;
+/** The prefix that a test writes to; each has its own. */
+let table = "";
+let tests = 0;
+
+beforeAll(async () => {
+  bucket = await TestBucket.open();
+  bucket.enter();
+  folder = new RunFolder({
+    "job.js": `import { csv, from, outputs } from "sheaf";
+      const rows = from(csv({ columns: { y: "string", m: "string", v: "string" } }));
+      export const whole = rows.write({ format: "csv", partitionBy: ["y", "m"] });
+      export const named = outputs({ whole });
+      export const one = rows.select("v").write({ format: "csv" });
+      export const failing = rows.map(() => { throw new Error("bug"); }).write({ format: "csv" });`,
+    "all.csv": "y,m,v\n1,1,a\n1,2,b\n2,1,c\n",
+    "late.csv": "y,m,v\n1,2,new\n",
+  });
+});
+beforeEach(() => {
+  table = `table-${tests++}`;
+});
+afterAll(async () => {
+  folder[Symbol.dispose]();
+  await bucket.close();
+});
+
+const run = (name: string, input: string, key: string, ...words: string[]) =>
+  sheaf(folder.path, "run", `job.js#${name}`, input, "-o", bucket.url(key), ...words);
+
+async function write(...all: Parameters<typeof run>): Promise<void> {
+  const { code, stderr } = await run(...all);
+  expect(code, stderr).toBe(0);
+}
+
+async function valuesOf(key: string): Promise<string[]> {
+  const { code, stdout, stderr } = await sheaf(
+    folder.path,
+    "eval",
+    'rows.select("v")',
+    bucket.url(key),
+  );
+  expect(code, stderr).toBe(0);
+  return stdout.trim().split("\n").slice(1).sort();
+}
+
+const partsOf = async (key: string) =>
+  (await bucket.keys(`${key}/`)).filter((name) => name.endsWith(".csv"));
+
+/** Makes the table look like a copy, which lacks the manifest beside it. */
+const loseManifest = () => bucket.remove(`.${table}.sheaf/_SUCCESS`);
+
+test.runIf(isOwnServer).each([
+  ["a partition", "whole", "y=1/m=2", ["a", "c", "new"]],
+  ["a partition of a copy", "whole", "y=1/m=2", ["a", "c", "new"]],
+  ["a named output", "named", "whole", ["new"]],
+])("%s is replaced only with --overwrite, and by the commit", async (what, job, inner, values) => {
+  await write(job, "all.csv", table);
+  if (what.endsWith("copy")) await loseManifest();
+  const parts = await partsOf(table);
+  for (const key of parts) bucket.held.get(key).modifiedMs -= 3_600_000;
+  const output = `${table}/${inner}`;
+  expect((await run("one", "late.csv", output)).stderr).toContain("pass --overwrite");
+  expect((await run("failing", "late.csv", output, "--overwrite")).stderr).toContain("bug");
+  expect(await partsOf(table)).toEqual(parts);
+  await write("one", "late.csv", output, "--overwrite");
+  expect(await partsOf(output)).toHaveLength(1);
+  expect(await valuesOf(table)).toEqual(values);
+});

@@ -18,6 +18,9 @@ beforeAll(async () => {
     "job.js": `import { csv, from, outputs } from "sheaf";
       const rows = from(csv({ columns: { y: "string", m: "string", v: "string" } }));
       export const whole = rows.write({ format: "csv", partitionBy: ["y", "m"] });
+      const how = { format: "csv", replace: "partitions" };
+      export const some = rows.write({ ...how, partitionBy: ["y", "m"] });
+      export const months = rows.select("m", "v").write({ ...how, partitionBy: ["m"] });
       export const named = outputs({ whole });
       export const one = rows.select("v").write({ format: "csv" });
       export const failing = rows.map(() => { throw new Error("bug"); }).write({ format: "csv" });`,
@@ -74,4 +77,27 @@ test.runIf(isOwnServer).each([
   await write("one", "late.csv", output, "--overwrite");
   expect(await partsOf(output)).toHaveLength(1);
   expect(await valuesOf(table)).toEqual(values);
+});
+
+test.each([
+  ["a copy", "whole", "some", ""],
+  ["a copy without _SUCCESS", "whole", "some", ""],
+  ["a folder of a table", "whole", "months", "/y=1"],
+  ["a named output", "named", "some", "/whole"],
+])("replacing a partition of %s keeps the others", async (what, first, second, inner) => {
+  await write(first, "all.csv", table);
+  if (what.includes("copy")) await loseManifest();
+  if (what.endsWith("_SUCCESS")) await bucket.remove(`${table}/_SUCCESS`);
+  await write(second, "late.csv", table + inner);
+  expect(await valuesOf(table)).toEqual(["a", "c", "new"]);
+});
+
+test("a copy with the parts of two runs in a partition that stays is refused", async () => {
+  await write("whole", "all.csv", table);
+  await loseManifest();
+  await bucket.put(`${table}/y=2/m=1/part-00000-0123456789abcdef.csv`, "v\nolder\n");
+  expect((await run("some", "late.csv", table)).stderr).toContain(
+    "y=2/m=1 has parts of several runs",
+  );
+  expect(await valuesOf(`${table}/y=1`)).toEqual(["a", "b"]);
 });

@@ -7,6 +7,7 @@
  */
 
 import type { InputFile, InputPiece } from "../../api/input.ts";
+import type { Part } from "../../api/results/report.ts";
 import type { OutputFile, OutputFileOptions } from "../commit/one-file/output-file.ts";
 import type { OutputCommitter, OutputCommitterOptions } from "../commit/output-committer.ts";
 import type { PartUpload } from "../commit/part/written.ts";
@@ -54,6 +55,11 @@ export interface StoreWriter {
   claim?(path: string): boolean | Promise<boolean>;
   /** The name of the part in a new partition, without its ending; `part-00000` by default. */
   readonly partitionStem?: string;
+  /**
+   * The entries that the first manifest of a table needs, so that these files of it stay visible.
+   * Missing if the store's readers do not follow a manifest.
+   */
+  partsToKeep?(table: string, files: readonly string[]): Promise<readonly Part[]>;
   /** Makes a folder that only its owner can enter. Missing if `write` needs no folder. */
   makePrivateFolder?(url: string): Promise<void>;
   /** Removes a file, if it exists. @throws SheafError `OUTPUT_FAILED`. */

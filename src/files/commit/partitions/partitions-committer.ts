@@ -70,6 +70,8 @@ export class PartitionsCommitter implements OutputCommitter {
   readonly #staged = new Map<string, string>();
   /** The other files of the partition that a part replaces, by its name. */
   readonly #obsolete = new Map<string, readonly string[]>();
+  /** What stands in for the last manifest if the table has none of its own. */
+  #inherited: readonly Part[] = [];
   readonly #overwrite: boolean;
 
   constructor(
@@ -122,6 +124,8 @@ export class PartitionsCommitter implements OutputCommitter {
     const stored = this.#filesIn(filled, files);
     const kept = files.filter((name) => !stored.has(partitionOf(folderOf(name))));
     if (filled[0]) await this.#compare(filled[0], kept);
+    if (this.#writer.partsToKeep && !(await manifestOfTable(this.#store, this.output)))
+      this.#inherited = await this.#writer.partsToKeep(this.output, kept);
     const stem = this.#writer.partitionStem ?? partStem(0);
     this.parts = filled.map(({ path, folder, ending, records, bytes, crc32 }) => {
       const own = `${folder}/${stem}${ending}`;
@@ -218,7 +222,7 @@ export class PartitionsCommitter implements OutputCommitter {
 
   /** Lists the new parts, and those of the last manifest that nobody has removed since. */
   async #withAllParts(manifest: Manifest): Promise<Manifest> {
-    const old = (await manifestOfTable(this.#store, this.output))?.parts ?? [];
+    const old = (await manifestOfTable(this.#store, this.output))?.parts ?? this.#inherited;
     const present = new Set(await filesOfTable(this.#store, this.output, this.#layout));
     const kept = old.filter(({ name }) => present.has(name) && !this.#staged.has(name));
     return {

@@ -4,8 +4,10 @@ import { readFile } from "node:fs/promises";
 import { UPLOAD_PIECE_BYTES } from "../../../base/limits.ts";
 import type { Store } from "../store.ts";
 import { S3Committer } from "./commit/s3-committer.ts";
-import { removeFolder } from "./commit/s3-leftovers.ts";
+import { partsToKeep } from "./commit/s3-inherited-parts.ts";
+import { collectPages, removeFolder } from "./commit/s3-leftovers.ts";
 import { S3OutputFile } from "./commit/s3-output-file.ts";
+import { S3OutputLayout } from "./commit/s3-output-layout.ts";
 import { uploadFile, uploadObject } from "./commit/s3-upload.ts";
 import { findObjects } from "./find/find-objects.ts";
 import { openObject } from "./s3-ranges.ts";
@@ -41,6 +43,14 @@ export const store: Store = {
     },
     // Parts have the id of a run here. With a fixed one, two runs cannot both add a file.
     partitionStem: "part-00000-0000000000000000",
+    async partsToKeep(table, files) {
+      const [writing, layout] = [
+        new S3Store({ role: "write" }),
+        new S3OutputLayout(parseS3Url(table)),
+      ];
+      const objects = await collectPages(writing.list(layout.at("")));
+      return await partsToKeep(writing, layout, objects, new Set(files));
+    },
     removeFile: (url) => new S3Store({ role: "write" }).remove(parseS3Url(url)),
     remove: removeFolder,
     committer: (options) => new S3Committer(options),

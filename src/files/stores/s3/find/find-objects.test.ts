@@ -119,6 +119,13 @@ describe("an input on S3", () => {
     expect(await namesOf("odd/[1]*.txt")).toEqual(["[1]*.txt"]);
   });
 
+  test("whose prefix looks like a glob is that prefix", async () => {
+    await put("runs/run[1]/wanted", "runs/run1/other", "runs/run2/second");
+    expect(await namesOf("runs/run[1]/")).toEqual(["wanted"]);
+    expect(await namesOf("runs/run[1]")).toEqual(["wanted"]);
+    expect(await namesOf("runs/run[2]/")).toEqual(["run2/second"]);
+  });
+
   test("is found despite faults of the network", async () => {
     await put(...Array.from({ length: 20 }, (_, i) => `calm/${i}`));
     bucket.proxy.plan = seededFaults(7, 0.15, ["reset before", "500", "503", "answer lost"]);

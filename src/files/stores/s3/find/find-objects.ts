@@ -17,7 +17,7 @@ import { noMatch, tooMany } from "../../../input-error.ts";
 import type { Listing } from "../../store.ts";
 import { planningPolicy } from "../s3-settings.ts";
 import { S3Store, type StoredObject } from "../s3-store.ts";
-import { parseS3Url, type S3Location, s3Url } from "../s3-url.ts";
+import { parseS3Url, type S3Location, s3FolderOf, s3Url } from "../s3-url.ts";
 import { requireNotArchived, requireReadable } from "./archived-objects.ts";
 import { onlyPublished } from "./published-parts.ts";
 
@@ -38,7 +38,7 @@ export async function findObjects(url: string, listing: Listing): Promise<FoundI
   if (single !== undefined) requireReadable(bucket, single);
   const found = await (single !== undefined
     ? { objects: [single], folder: key.slice(0, key.lastIndexOf("/") + 1) }
-    : isGlob(key)
+    : isGlob(key) && !(await isFolder(store, url))
       ? objectsOfGlob(store, url, location, listing)
       : objectsBelow(store, url, location, listing));
   const { objects, folder } = found;
@@ -47,6 +47,12 @@ export async function findObjects(url: string, listing: Listing): Promise<FoundI
     folder: s3Url({ bucket, key: folder }),
     files: objects.map((object, index) => file(object, folder, index)),
   };
+}
+
+/** As on a disk, a name with special characters is a glob only if no folder has that name. */
+async function isFolder(store: S3Store, url: string): Promise<boolean> {
+  for await (const page of store.list(s3FolderOf(url)!)) if (page.length > 0) return true;
+  return false;
 }
 
 /** Objects, and the key of the folder to which their names are relative. */

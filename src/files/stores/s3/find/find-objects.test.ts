@@ -269,6 +269,19 @@ describe("the output of a job as input", () => {
     expect((await errorOf("torn")).code).toBe("INPUT_CORRUPT");
   });
 
+  test.each(["", "day=1/"])("is left to the log once it is a Delta table (%s)", async (inner) => {
+    const table = inner === "" ? "delta/seed=1" : "converted";
+    const [kept, vacuumed] = [0, 1].map((n) => `${inner}part-0000${n}-${RUN}.parquet`);
+    const names = [`${inner}appended.parquet`, kept!];
+    await put(
+      ...names.map((name) => `${table}/${name}`),
+      `${table}/_delta_log/${"0".repeat(20)}.json`,
+    );
+    await publish(table, kept!, vacuumed!);
+    expect(await namesOf(table)).toEqual(names);
+    expect(await namesOf(`${table}/**/*.parquet`)).toEqual(names);
+  });
+
   test("of another tool is read completely", async () => {
     await put("spark/_SUCCESS", "spark/part-00000-3f2c.csv", "spark/part-00001");
     expect(await namesOf("spark/")).toEqual(["part-00000-3f2c.csv", "part-00001"]);

@@ -1,6 +1,7 @@
 /**
  * Removes unpublished parts from an input on S3: in a folder with the output of a job, only the
- * parts that its manifest lists are input.
+ * parts that its manifest lists are input. If the output was converted to a Delta table, its
+ * manifest is out of date, and the table's log decides later.
  */
 
 import { isTablePart, runOfPart, SUCCESS_FILE } from "../../../../api/results/manifest.ts";
@@ -30,10 +31,12 @@ export async function onlyPublished(
 ): Promise<readonly StoredObject[]> {
   const runsByFolder = new Map<string, Set<string>>();
   const untyped = new Set<string>();
+  const withParquet = new Set<string>();
   for (const { key } of objects) {
     const { folder, name } = split(key);
     const run = runOfPart(name);
     if (run !== undefined && !isTablePart(name)) untyped.add(folder);
+    if (run !== undefined && name.endsWith(".parquet")) withParquet.add(folder);
     if (run !== undefined)
       runsByFolder.set(folder, (runsByFolder.get(folder) ?? new Set<string>()).add(run));
   }
@@ -42,6 +45,7 @@ export async function onlyPublished(
   const outputs = new Outputs(store, bucket);
   const published = new Map<string, ReadonlySet<string>>();
   await inParallel([...runsByFolder], MANIFESTS_AT_ONCE, async ([folder, runs]) => {
+    if (withParquet.has(folder) && (await outputs.isInDeltaTable(folder))) return;
     const parts = await outputs.partsAround(folder);
     if (parts !== undefined) published.set(folder, parts);
     // Without its manifest, the parts of two runs cannot be told apart.
@@ -52,8 +56,10 @@ export async function onlyPublished(
   for (const parts of manifests) {
     for (const key of parts) {
       if (keys.has(key) || !key.startsWith(listed!)) continue;
+      const { folder } = split(key);
+      if (await outputs.isInDeltaTable(folder)) continue;
       // A later output may have replaced the folder. Then the parts of that one must be there.
-      const nearest = await outputs.partsAround(split(key).folder);
+      const nearest = await outputs.partsAround(folder);
       if (nearest === undefined || nearest === parts) throw missingPart(bucket, key);
       manifests.add(nearest);
     }
@@ -73,6 +79,7 @@ class Outputs {
   readonly #store: S3Store;
   readonly #bucket: string;
   readonly #known = new Map<string, Promise<PartKeys | undefined>>();
+  readonly #hasLog = new Map<string, Promise<boolean>>();
 
   constructor(store: S3Store, bucket: string) {
     this.#store = store;
@@ -84,14 +91,46 @@ class Outputs {
    * partition, and be in that of a named output. Undefined for a copy without its manifest.
    */
   async partsAround(folder: string): Promise<ReadonlySet<string> | undefined> {
+    const at = await this.#nearest(folder);
+    if (at === undefined) throw noManifest(this.#bucket, folder);
+    const parts = await this.#known.get(at);
+    return parts === "copied" ? undefined : parts;
+  }
+
+  /** Whether a folder is a Delta table, or one of its partitions. */
+  async isInDeltaTable(folder: string): Promise<boolean> {
+    const top = folder.replace(/(?<=^|\/)(?:[^/=]+=[^/]*\/)+$/, "");
+    if (await this.#isDeltaTable(top)) return true;
+    // The name of a table may look like that of a partition.
+    const at = await this.#nearest(folder);
+    return at !== undefined && at.length > top.length && (await this.#isDeltaTable(at));
+  }
+
+  /** The nearest folder with a `_SUCCESS` that may describe this one. */
+  async #nearest(folder: string): Promise<string | undefined> {
     const { above } = new S3OutputLayout({ bucket: this.#bucket, key: folder });
     for (const at of [folder, ...above.map(({ prefix }) => prefix)]) {
       if (!this.#known.has(at)) this.#known.set(at, this.#read(at));
-      const parts = await this.#known.get(at);
-      if (parts === "copied") return undefined;
-      if (parts !== undefined) return parts;
+      if ((await this.#known.get(at)) !== undefined) return at;
     }
-    throw noManifest(this.#bucket, folder);
+    return undefined;
+  }
+
+  #isDeltaTable(at: string): Promise<boolean> {
+    if (!this.#hasLog.has(at)) this.#hasLog.set(at, this.#findLog(`${at}_delta_log/`));
+    return this.#hasLog.get(at)!;
+  }
+
+  async #findLog(key: string): Promise<boolean> {
+    try {
+      for await (const page of this.#store.list({ bucket: this.#bucket, key })) {
+        if (page.some((entry) => /^\d{20}\./.test(entry.key.slice(key.length)))) return true;
+      }
+    } catch (error) {
+      // The user's permissions may end at the input.
+      if (!(error instanceof SheafError && error.code === "STORE_DENIED")) throw error;
+    }
+    return false;
   }
 
   async #read(key: string): Promise<PartKeys | undefined> {

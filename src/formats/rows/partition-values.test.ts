@@ -34,6 +34,32 @@ describe("partitionTexts", () => {
   });
 });
 
+describe("the folders of a web URL", () => {
+  const textsOf = (name: string, facts: { etag?: string } = { etag: "1" }) =>
+    Object.fromEntries(partitionTexts({ ...fileAt("https://host/seed=1", name), ...facts }));
+
+  it("are decoded before Hive's escapes", () => {
+    expect(textsOf("city=New%2520York/a.csv")).toEqual({ city: "New York" });
+    expect(textsOf("city=New%20York/a.csv")).toEqual({ city: "New York" });
+    expect(textsOf("city%3DOslo/a.csv?v=1")).toEqual({ city: "Oslo" });
+  });
+
+  it("are not in its query or fragment", () => {
+    expect(textsOf("get.csv?path=2024/a.csv")).toEqual({});
+    expect(textsOf("k=1/get.csv?path=x/y=2/a.csv")).toEqual({ k: "1" });
+    expect(textsOf("get.csv#k=1/a.csv")).toEqual({});
+  });
+
+  it("include those in an archive, which are no URL", () => {
+    expect(textsOf("k%3D1/t.zip/p=%2541/a.csv", {})).toEqual({ k: "1", p: "%41" });
+    const member = {
+      ...fileAt("", "t.zip/k=1/a.csv"),
+      path: "https://host/s=1/t.zip?v=2/k=1/a.csv",
+    };
+    expect([...partitionTexts(member)]).toEqual([["k", "1"]]);
+  });
+});
+
 describe("partitionValue", () => {
   it("finds a column in any folder of the path, by its loose name", () => {
     const file = fileAt("/order_day=0/t/order_day=7", "a.csv");

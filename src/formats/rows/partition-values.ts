@@ -10,6 +10,7 @@ import { pathText } from "../../base/paths/path-bytes.ts";
 import { withSlashes } from "../../base/paths/slashes.ts";
 import { show } from "../../base/wording/show.ts";
 import { UnreadableContent } from "../../files/input-error.ts";
+import { webFoldersOf } from "../../files/stores/web-folders.ts";
 import { type TypeName, typeNamed } from "../../types/type-names.ts";
 import { type ClaimingColumn, columnIndexes, unclaimedNames } from "./columns.ts";
 
@@ -88,8 +89,9 @@ export async function certainValue(
   return await find().catch(() => undefined);
 }
 
-function foldersOf({ path, partition }: InputFile): string[] {
-  return partition?.split("/") ?? withSlashes(pathText(path)).split("/").slice(0, -1);
+function foldersOf(file: InputFile): string[] {
+  if (file.partition !== undefined) return file.partition.split("/");
+  return webFoldersOf(file) ?? withSlashes(pathText(file.path)).split("/").slice(0, -1);
 }
 
 /** The inverse of `partitionTextsOf`, for `InputFile.partition`. */

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { InputFolder } from "../../../test/support/input-folder.ts";
 import { FolderTree } from "../stores/disk/folder-tree.ts";
+import { KeyTree } from "./key-tree.ts";
 import { LeftOutNames } from "./left-out-names.ts";
 import { matchGlob } from "./match-glob.ts";
 import { memberMatcher } from "./member-pattern.ts";
@@ -38,6 +39,20 @@ test.each([
   const found = await matchGlob(new FolderTree(folder.path), glob, new LeftOutNames());
   expect(found.sort()).toEqual(expected);
   expect(names.filter((name) => memberMatcher(glob)(name) > 0)).toEqual(expected);
+});
+
+test.each([
+  ["*/", ["sub/a.txt", "sub/in/b.txt"]],
+  ["**/in/", ["sub/in/b.txt"]],
+  ["**/", ["in", "sub/a.txt", "sub/in/b.txt"]],
+])("%s matches only folders, and reads all their files", async (glob, expected) => {
+  const tree = new KeyTree(["in", "sub/a.txt", "sub/in/b.txt"]);
+  expect((await matchGlob(tree, glob, new LeftOutNames())).sort()).toEqual(expected);
+});
+
+test.each(["**", "**/*.txt", "*"])("%s matches names with line breaks", async (glob) => {
+  const names = ["\n.txt", "a\nb.txt", "c\r/d\u2028.txt"];
+  expect((await matchGlob(new KeyTree(names), glob, new LeftOutNames())).sort()).toEqual(names);
 });
 
 test.each(["{a,../b}", "{1..10001}"])("matchGlob refuses %s", async (glob) => {

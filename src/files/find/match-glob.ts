@@ -24,6 +24,13 @@ const CHOICES_IN_NAME = /(?<=[^/{,])\{[^/{}]*\}/g;
 /** What is escaped or in brackets, or else parentheses that tinyglobby would take for a group. */
 const PARENTHESES = /\\.|\[[^\]]*\]|(?<![?*+@!])\(([^()|\\]*)\)/g;
 
+const NONCHARACTERS: Readonly<Record<string, string>> = {
+  "\n": "\ufdd0",
+  "\r": "\ufdd1",
+  "\u2028": "\ufdd2",
+  "\u2029": "\ufdd3",
+};
+
 /** Whether a pattern has special characters. It may still be the name of a file. */
 export function isGlob(pattern: string): boolean {
   return MAGIC.test(pattern);
@@ -48,7 +55,8 @@ export function literalStart(pattern: string): string {
  * wildcard does not match a "." at the start of a name. It also does not match a marker file such
  * as `_SUCCESS`, nor job output in a folder whose name begins with "_", because neither is meant as
  * input. Names that the glob spells out always match. A folder that matches is read with all its
- * files, except if the glob has "**", which already matches the files below it.
+ * files, except if the glob has "**", which already matches the files below it. A slash at the end
+ * asks for folders only.
  */
 export async function matchGlob(
   tree: Tree,
@@ -60,12 +68,14 @@ export async function matchGlob(
     throw usage(`The alternatives in ${glob} cannot begin with "..". Give each as an input.`);
   const starts = glob.replace(CHOICES_IN_NAME, "*").split(BEFORE_PART);
   const parts = starts.map((part) => part.replace(AFTER_CHOICES, ""));
-  const goesDown = glob.includes("**");
-  const matched = await match(tree, glob, parts, !goesDown, new NormalizedNames(platform));
+  const onlyFolders = /(?<!\*\*)\/$/.test(glob);
+  const withFolders = onlyFolders || !glob.includes("**");
+  const matched = await match(tree, glob, parts, withFolders, new NormalizedNames(platform));
   const outputs = new HiddenOutputs(tree, parts, leftOut);
   const names = new Set<string>();
   for (const name of matched) {
     const isFolder = name.endsWith("/");
+    if (onlyFolders && !isFolder) continue;
     const path = isFolder ? name.slice(0, -1) : name;
     if (isMarker(baseName(path)) && !isSpelt(parts, baseName(path))) leftOut.hidden(path);
     else if (await outputs.holds(name)) continue;
@@ -184,7 +194,8 @@ async function match(
 
 /**
  * On macOS, names are compared in normalized form (NFC). Its file systems treat a composed and a
- * decomposed "é" as the same, so users may type one form while the file has the other.
+ * decomposed "é" as the same, so users may type one form while the file has the other. On all
+ * systems, line breaks are replaced by noncharacters, because tinyglobby's "**" matches none.
  */
 class NormalizedNames {
   readonly #normalizes: boolean;
@@ -196,7 +207,8 @@ class NormalizedNames {
   }
 
   form(text: string): string {
-    return this.#normalizes ? text.normalize("NFC") : text;
+    const formed = this.#normalizes ? text.normalize("NFC") : text;
+    return formed.replace(/[\n\r\u2028\u2029]/g, (end) => NONCHARACTERS[end]!);
   }
 
   /** Returns the normalized form of a name, and records it. `folder` is normalized already. */

@@ -95,6 +95,13 @@ describe("an input on S3", () => {
     expect(await namesOf("slashes/b*")).toEqual(["b//d", "b/c"]);
   });
 
+  test.runIf(isOwnServer)("reports keys that a glob skips for their extra slash", async () => {
+    await put("extra/a.txt", "extra//b.txt");
+    const leftOut = new LeftOutNames();
+    expect(await findInputFiles([bucket.url("extra/**/*.txt")], "/", leftOut)).toHaveLength(1);
+    expect(leftOut.facts).toMatchObject({ hidden: 1, examples: ["/b.txt"] });
+  });
+
   test("has unique names", async () => {
     await put("web1/x.log", "web2/x.log", "web2/y.log");
     expect(await namesOf("web1/x.log", "web2/x.log")).toEqual(["web1/x.log", "web2/x.log"]);

@@ -97,6 +97,8 @@ async function objectsOfGlob(
   const listed = await list(store, { bucket, key: literalStart(key) }, listing);
   const byName = new Map(listed.map((object) => [object.key.slice(folder.length), object]));
   const names = await matchGlob(new KeyTree(byName.keys()), split.rest, listing.leftOut);
+  // No glob matches a name that begins with a slash.
+  for (const name of byName.keys()) if (name.startsWith("/")) listing.leftOut.hidden(name);
   const matched = names.sort(compareUtf8).map((name) => byName.get(name)!);
   const leaveOut = (left: string) => listing.leftOut.hidden(left.slice(folder.length));
   const objects = await onlyPublished(store, bucket, matched, undefined, leaveOut);

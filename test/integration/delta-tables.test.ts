@@ -6,17 +6,23 @@ import { WatchedFiles } from "../../src/cli/watch/watched-files.ts";
 import { sheaf } from "./support/command.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
-const logFile = (version) => `_delta_log/${String(version).padStart(20, "0")}.json`;
+type Row = Record<string, number | null>;
+type TableFile = [path: string, partitionValues: Record<string, string | null>, row: Row];
 
-function parquetOf(row) {
-  const columnData = Object.entries(row).map(([name, it]) => ({ name, data: [it], type: "INT32" }));
+const logFile = (version: number) => `_delta_log/${String(version).padStart(20, "0")}.json`;
+
+function parquetOf(row: Row) {
+  const columnData = Object.entries(row).map(([name, it]) => ({
+    name,
+    data: [it],
+    type: "INT32" as const,
+  }));
   return new Uint8Array(parquetWriteBuffer({ columnData }));
 }
 
-/** `files` are `[path, partitionValues, row]`. */
-function tableAt(root, types, files) {
+function tableAt(root: string, types: Record<string, string>, files: TableFile[]) {
   const fields = Object.entries(types).map(([name, type]) => ({ name, type }));
-  const partitionColumns = Object.keys(files[0][1]);
+  const partitionColumns = Object.keys(files[0]![1]);
   const log = [
     { metaData: { schemaString: JSON.stringify({ fields }), partitionColumns } },
     ...files.map(([path, partitionValues]) => ({ add: { path, partitionValues } })),
@@ -27,7 +33,7 @@ function tableAt(root, types, files) {
   });
 }
 
-const rowsOf = async (folder, path, query = "rows") =>
+const rowsOf = async (folder: RunFolder, path: string, query = "rows") =>
   (await sheaf(folder.path, "eval", query, path)).stdout;
 
 const byK = () =>

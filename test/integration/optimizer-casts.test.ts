@@ -89,7 +89,7 @@ test.each([
   "few.mapAsync(async (it) => it)",
   'few.using({ all: few.asMap("price") }).map((it, { all }) => ({ amount: all.get(it.price).amount }))',
 ])("a wide decimal keeps its order although %s loses its type", async (lost) => {
-  const rowsOf = async (rows) => {
+  const rowsOf = async (rows: string) => {
     const orders = `${rows}.map((it) => ({ amount: it.amount })).sortBy("amount").take(3).concat(
       ${rows}.aggregate((of) => ({ amount: of.max("amount") })))`;
     const few =

@@ -163,7 +163,7 @@ test("a column is compared with the last file that has it, and a value with any 
       export default from(ndjson()).write({ format: "parquet", partitionBy: ["k"], replace: "partitions" });`,
     "t/_metadata": "PAR1",
   });
-  const add = async (row) => {
+  const add = async (row: object) => {
     folder.write("in.ndjson", JSON.stringify(row));
     return (await sheaf(folder.path, "run", "job.js", "in.ndjson", "-o", "t", "-q")).stderr;
   };

@@ -82,18 +82,19 @@ export class CopyContext {
   }
 
   /** See `ReadOnly`. */
-  isInert(value: object): boolean {
+  isInert(value: object, seen: Set<object> = new Set()): boolean {
     if (this.isOfSheafOrPlatform(value) || value instanceof Decimal) return true;
     if (value instanceof TextDecoder) return false;
     if (value instanceof URL) return value.protocol === "file:";
     if (types.isRegExp(value)) return !value.global && !value.sticky;
     if (typeof value !== "function") return codeFromOptions(value) !== undefined;
     const fields = Object.entries(Object.getOwnPropertyDescriptors(value));
-    const hasState = fields.some(
-      ([name, { value: held, writable }]) =>
-        name !== "prototype" && (isObject(held) ? typeof held === "object" : writable),
-    );
+    if (seen.has(value)) return true;
+    seen.add(value);
+    const isState = ({ value: held, writable }: PropertyDescriptor) =>
+      isObject(held) ? typeof held === "object" || !this.isInert(held, seen) : writable;
+    const hasState = fields.some(([name, field]) => name !== "prototype" && isState(field));
     const parent: unknown = Object.getPrototypeOf(value);
-    return !hasState && (typeof parent !== "function" || this.isInert(parent));
+    return !hasState && (typeof parent !== "function" || this.isInert(parent, seen));
   }
 }

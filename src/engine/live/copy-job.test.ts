@@ -101,6 +101,7 @@ test.each([
   "class A { static n = 0; } const next = (it) => ++it.n; return () => next(A);",
   "class A { static n = 0; static f() { this.n++; } } class B extends A {} return () => B.f();",
   "const Error = { captureStackTrace: (_, it) => it.n++ }; class A { static n = 0; constructor() { Error.captureStackTrace(this, this.constructor); } } return () => new A();",
+  "class A {} A.I = class { static n = 0; }; A.self = A; return () => Object.assign(A.I, { n: 1 });",
   "const list = { add: [].push }; return () => list.add(1);",
 ])("%s may change something", async (body) => {
   expect(await sourceOf(made(body), "stateless")).toMatchObject({

@@ -124,6 +124,12 @@ test.each([
   expect((await folder.run({ partitions: 1 })).text).toContain("v=1.25\t1\n");
 });
 
+test("two columns of integers below a title are no fractions", async () => {
+  const program = job('{ columns: { a: "int", b: "int?" }, ragged: true }');
+  using folder = new RunFolder({ "in/0.csv": "Results\n1,5\n2,7\n3,9\n4\n", "job.ts": program });
+  expect((await folder.run({ partitions: 1 })).text).toContain("a=1 b=5\t1\n");
+});
+
 test("the numbers of a later file are compared with those of the first", async () => {
   using folder = new RunFolder({
     "job.ts": job('{ columns: { id: "int", n: "number" } }'),

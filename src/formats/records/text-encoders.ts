@@ -144,7 +144,7 @@ export function csvEncoder(
     !(decimalComma && separator === ",");
   const write = (to: ByteWriter, value: unknown, name: string): void => {
     if (typeof value === "string" && respelt.size > 0 && respelt.has(name))
-      to.writeText(spell(decimalOf(value) ?? value, isAlone));
+      to.writeText(spell(decimalIn(value), isAlone));
     else if (typeof value === "string") {
       if (spreadsheet !== false || !writePlainText(to, value, separatorUnit))
         to.writeText(spell(value, isAlone));
@@ -186,6 +186,12 @@ export function csvEncoder(
       },
     }),
   };
+}
+
+/** A function may have put another string in the column, such as a code. */
+function decimalIn(text: string): Cell {
+  const decimal = decimalOf(text);
+  return decimal?.toString() === text ? decimal : text;
 }
 
 function cellOf(value: unknown, field: string): Cell {

@@ -103,7 +103,8 @@ export function detectGrammar(
       );
     const first = named.length === 1 ? fitOfAll(named) : undefined;
     const fit = first !== undefined && first.names > 1 ? first : fitOfAll(present);
-    if (fit?.isWithin && !settings.rowNames && areFractions(fit, settings.spelling.decimal))
+    const mayBeOne = !settings.rowNames && (!wanted.areSeveral || fit?.names === 1);
+    if (fit?.isWithin && mayBeOne && areFractions(fit, settings.spelling.decimal))
       return readWith(NO_SEPARATOR);
     if (fit !== undefined && (fit.share > DOUBTFUL_SHARE || fit.names > 0)) return fit.parsed;
     if (wanted.find([{ cells: [firstLine] }]).count > 0) return readWith(NO_SEPARATOR);

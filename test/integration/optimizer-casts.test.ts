@@ -110,4 +110,6 @@ test("concat warns of integers beside a wide decimal with a fraction", async () 
   );
   const { stderr } = await sheaf(folder.path, "run", "job.ts", "-o", "-");
   expect(stderr).toContain("so equal values may differ");
+  folder.write("job.ts", folder.read("job.ts").replace(".distinct()", ""));
+  expect((await sheaf(folder.path, "run", "job.ts", "-o", "-")).stderr).not.toContain("may differ");
 });

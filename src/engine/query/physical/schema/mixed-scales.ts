@@ -9,16 +9,19 @@ import { type DataType, isWideDecimal, memberOf } from "../../../../types/data-t
 import { typeName } from "../../../../types/type-names.ts";
 import { fieldOf } from "../../expressions/field-uses.ts";
 import type { WholeGraph } from "../add-writers.ts";
+import type { Operator } from "../operators.ts";
 import { type Schemas, spreadFields } from "./schemas.ts";
 
 /** A warning for each such column that is used. */
 export function mixedScales({ operators, used }: WholeGraph, schemas: Schemas): [Site, string][] {
   return operators.flatMap(({ kind, id, parents, site }) => {
     if (kind !== "concat") return [];
+    const hasKeys = operators.some((it) => it.id > id && comparesKeys(it));
     const [firsts, messages] = [new Map<string, DataType>(), new Set<string>()];
     for (const { name, type } of parents.flatMap((it) => spreadFields(schemas.of(it)))) {
       if (!firsts.has(name)) firsts.set(name, type);
-      for (const types of fieldOf(used[id], name) ? differences(firsts.get(name)!, type) : [])
+      const found = fieldOf(used[id], name) ? differences(firsts.get(name)!, type, hasKeys) : [];
+      for (const types of found)
         messages.add(
           `concat() appends the field ${show(name)} with the types ${types}, so equal values may differ. ` +
             'Declare one type for all inputs, as with columns: { at: "time(ns)", amount: "decimal(38,4)" }.',
@@ -28,11 +31,19 @@ export function mixedScales({ operators, used }: WholeGraph, schemas: Schemas): 
   });
 }
 
-function differences(one: DataType, other: DataType): string[] {
+function comparesKeys(operator: Operator): boolean {
+  if (operator.kind === "distinct" || ("grouping" in operator && operator.grouping)) return true;
+  return "measures" in operator && operator.measures.some(({ kind }) => kind === "countDistinct");
+}
+
+/** With `hasKeys`, integers count too, which only keys tell from the strings of equal decimals. */
+function differences(one: DataType, other: DataType, hasKeys: boolean): string[] {
   if (one.kind === "struct")
-    return one.fields.flatMap(({ name, type }) => differences(type, memberOf(other, name)));
-  if ("item" in one && "item" in other) return differences(one.item, other.item);
-  const scales = [one, other].flatMap(longScaleOf);
+    return one.fields.flatMap(({ name, type }) =>
+      differences(type, memberOf(other, name), hasKeys),
+    );
+  if ("item" in one && "item" in other) return differences(one.item, other.item, hasKeys);
+  const scales = [one, other].filter((it) => hasKeys || it.kind !== "int").flatMap(longScaleOf);
   const differs =
     one.kind === "time" && other.kind === "time"
       ? one.unit !== other.unit

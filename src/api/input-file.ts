@@ -66,8 +66,8 @@ export interface InputFile {
   /** See `InputFormat.cutPoints`. @internal */
   readonly cutPoints?: readonly number[];
   /**
-   * For a file of a Delta table: the partition that its log states, as in `day=2026-01-31/shop=7`.
-   * It stands in for the folders of `path`. @internal
+   * For a file of a Delta table: what stands in for the folders of `path`, as in `run=1//day=7`.
+   * After `//` are the partition in the log, and other folders below the input. @internal
    */
   readonly partition?: string;
   /** For an archive: the pattern of its files that are input, as in `export.zip/*.csv`. */

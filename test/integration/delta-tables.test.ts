@@ -67,6 +67,21 @@ test("an added column is neither a folder above the table nor a column that is s
   expect(await rowsOf(folder, "region=5/t")).toBe("user_id,userId,region\n1,,\n2,3,4\n");
 });
 
+test("a folder above the table gives a column that the table does not have", async () => {
+  using folder = tableAt("lake/region=eu", { id: "integer", k: "integer" }, [
+    ["k=9/a.parquet", { k: "9" }, { id: 1 }],
+  ]);
+  expect(await rowsOf(folder, "lake")).toBe("id,region,k\n1,eu,9\n");
+  expect(await rowsOf(folder, "lake/region=eu")).toBe("id,k\n1,9\n");
+  folder.write(
+    "job.ts",
+    `import { from, parquet } from "sheaf";
+    export default from(parquet({ columns: { region: "string" } }));`,
+  );
+  const { stdout } = await sheaf(folder.path, "run", "job.ts", "lake/region=eu", "-o", "-");
+  expect(stdout).toBe("region\neu\n");
+});
+
 test("the columns of row tracking and of the change feed are left out", async () => {
   const row = { id: 1, _change_type: null, "_row-id-col-7f": 0 };
   using folder = tableAt("t", { id: "integer" }, [["a.parquet", {}, row]]);

@@ -26,7 +26,8 @@ export type PartitionTexts = ReadonlyMap<string, string | undefined>;
  * column `seed` if that folder, or the file, is the input. A Delta table's log has the last word.
  */
 export function partitionTexts(file: InputFile): PartitionTexts {
-  if (file.partition !== undefined) return partitionTextsOf(foldersOf(file));
+  const { partition } = file;
+  if (partition !== undefined) return partitionTextsOf(partition.split("//").at(-1)!.split("/"));
   // The name may have escapes for bytes that are not UTF-8, so only its depth is used.
   const depth = file.name.split("/").length - 1;
   return partitionTextsOf(depth === 0 ? [] : foldersOf(file).slice(-depth));
@@ -94,12 +95,23 @@ function foldersOf(file: InputFile): string[] {
   return webFoldersOf(file) ?? withSlashes(pathText(file.path)).split("/").slice(0, -1);
 }
 
-/** The inverse of `partitionTextsOf`, for `InputFile.partition`. */
-export function partitionPathOf(texts: PartitionTexts): string {
+/**
+ * The `InputFile.partition` of a file whose table has these columns, and whose log states these
+ * values. Folders still give other columns, as if several tables are in `region=eu` and the like.
+ */
+export function loggedPartition(
+  file: InputFile,
+  logged: PartitionTexts,
+  columns: readonly string[],
+): string {
+  const others = (texts: PartitionTexts) =>
+    [...texts].filter(([name]) => !logged.has(name) && columnIndexes(name, columns).length === 0);
   const escaped = (text: string) => text.replace(/[%/=]/g, encodeURIComponent);
-  return [...texts]
-    .map(([name, text = HIVE_NULL]) => `${escaped(name)}=${escaped(text)}`)
-    .join("/");
+  return [others(partitionTextsOf(foldersOf(file))), [...others(partitionTexts(file)), ...logged]]
+    .map((all) =>
+      all.map(([name, text = HIVE_NULL]) => `${escaped(name)}=${escaped(text)}`).join("/"),
+    )
+    .join("//");
 }
 
 /** The columns in these names of folders. */

@@ -25,6 +25,8 @@ import { readUpTo } from "../../files/read/memory-source.ts";
 import { openStored } from "../../files/read/open-source.ts";
 import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import type { TypeName } from "../../types/type-names.ts";
+import { loggedPartition } from "../rows/partition-values.ts";
+import type { DeltaVersion } from "./delta-log.ts";
 import { type TableKind, tableRefused } from "./table-error.ts";
 
 /** The names of files that tables have, so that other inputs cost no look. */
@@ -63,7 +65,7 @@ export async function findCurrentFiles(
 ): Promise<InputFile[]> {
   const tables = new Tables();
   const found = await findInputFiles(patterns, cwd, leftOut);
-  const current = new Map<string, ReadonlyMap<string, string>>();
+  const current = new Map<string, DeltaVersion>();
   for (const { kind, root, path } of (await tables.of(found)).values()) {
     // One file adds up no versions, and a job may want the table's own files, such as its log.
     if (kind === "Delta" ? OWN_FILE.test(path) : isOneFile(patterns, found)) continue;
@@ -71,8 +73,8 @@ export async function findCurrentFiles(
       const why = "its folder also keeps replaced and deleted rows, which Sheaf cannot tell apart";
       throw tableRefused(root, kind, why);
     }
-    const { currentDeltaFiles } = await import("./delta-log.ts");
-    if (!current.has(root)) current.set(root, await currentDeltaFiles(root));
+    const { currentDeltaVersion } = await import("./delta-log.ts");
+    if (!current.has(root)) current.set(root, await currentDeltaVersion(root));
   }
   if (current.size === 0) return found;
   // A commit after the first listing may have replaced files by others that it does not have.
@@ -83,11 +85,11 @@ export async function findCurrentFiles(
     const isData = current.has(place.root) && !OWN_FILE.test(place.path);
     if (isData && (await isParquet(file))) tableFiles.set(file, place);
   });
-  const unread = new Map([...current].map(([root, paths]) => [root, new Set(paths.keys())]));
+  const unread = new Map([...current].map(([root, it]) => [root, new Set(it.files.keys())]));
   const kept = files.filter((file) => {
     const { root = "", path = "" } = tableFiles.get(file) ?? {};
     unread.get(root)?.delete(path);
-    const isCurrent = !tableFiles.has(file) || (current.get(root)?.has(path) ?? true);
+    const isCurrent = !tableFiles.has(file) || (current.get(root)?.files.has(path) ?? true);
     if (!isCurrent) leftOut?.replaced();
     return isCurrent;
   });
@@ -103,8 +105,13 @@ export async function findCurrentFiles(
   }
   return kept.map((file, index) => {
     const { root = "", path = "" } = tableFiles.get(file) ?? {};
-    const partition = current.get(root)?.get(path);
-    return { ...file, index, ...(partition !== undefined && { partition }) };
+    const version = current.get(root);
+    const logged = version?.files.get(path);
+    return {
+      ...file,
+      index,
+      ...(logged && { partition: loggedPartition(file, logged, version!.columns) }),
+    };
   });
 }
 

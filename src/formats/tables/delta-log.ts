@@ -10,7 +10,7 @@ import { entriesOf, type FolderEntry } from "../../files/find/table-folders.ts";
 import { parseColumnType, type TypeName } from "../../types/type-names.ts";
 import { ndjson } from "../json/ndjson.ts";
 import { parquet } from "../parquet/parquet.ts";
-import { partitionPathOf, partitionTextsOf } from "../rows/partition-values.ts";
+import { type PartitionTexts, partitionTextsOf } from "../rows/partition-values.ts";
 import { tableRefused } from "./table-error.ts";
 
 interface AddedFile {
@@ -55,19 +55,27 @@ const DELTA_TYPES: Readonly<Record<string, TypeName>> = {
 export async function currentDeltaTypes(root: string): Promise<Map<string, TypeName>> {
   for (const entry of (await logOf(root)).reverse()) {
     for await (const { metaData } of actionsOf(entry)) {
-      if (!metaData) continue;
-      const { fields = [] }: { fields?: { name: string; type: unknown }[] } = JSON.parse(
-        metaData.schemaString ?? "{}",
-      );
-      const kindOf = (type: unknown) => DELTA_TYPES[String(type)] ?? parseColumnType(type)?.kind;
-      return new Map(fields.map(({ name, type }) => [name, kindOf(type) ?? "json"]));
+      if (metaData) return typesOf(metaData);
     }
   }
   return new Map();
 }
 
-/** The `InputFile.partition` of each current file, by its path below the table's folder. */
-export async function currentDeltaFiles(root: string): Promise<ReadonlyMap<string, string>> {
+function typesOf(metaData: Action["metaData"]): Map<string, TypeName> {
+  const { fields = [] }: { fields?: { name: string; type: unknown }[] } = JSON.parse(
+    metaData?.schemaString ?? "{}",
+  );
+  const kindOf = (type: unknown) => DELTA_TYPES[String(type)] ?? parseColumnType(type)?.kind;
+  return new Map(fields.map(({ name, type }) => [name, kindOf(type) ?? "json"]));
+}
+
+export interface DeltaVersion {
+  readonly columns: readonly string[];
+  /** The partition of each file, by its path below the table's folder. */
+  readonly files: ReadonlyMap<string, PartitionTexts>;
+}
+
+export async function currentDeltaVersion(root: string): Promise<DeltaVersion> {
   const refused = (why: string) => tableRefused(root, "Delta", why);
   const files = new Map<string, AddedFile>();
   let protocol: Action["protocol"];
@@ -94,7 +102,7 @@ export async function currentDeltaFiles(root: string): Promise<ReadonlyMap<strin
   if ((metaData?.configuration?.["delta.columnMapping.mode"] ?? "none") !== "none") {
     throw refused("its columns have other names in its files (column mapping)");
   }
-  const partitions = new Map<string, string>();
+  const partitions = new Map<string, PartitionTexts>();
   for (const [url, { partitionValues, deletionVector }] of files) {
     if (deletionVector) throw refused("its files hold rows that are deleted (deletion vectors)");
     if (/^(?:\/|\w+:\/)/.test(url)) throw refused("it has files of another table");
@@ -109,9 +117,9 @@ export async function currentDeltaFiles(root: string): Promise<ReadonlyMap<strin
         (partitionValues ? partitionValues[column] : inFolders.get(column)) || undefined,
       ] as const;
     });
-    partitions.set(path, partitionPathOf(new Map(texts)));
+    partitions.set(path, new Map(texts));
   }
-  return partitions;
+  return { columns: [...typesOf(metaData).keys()], files: partitions };
 }
 
 /** The parts of the last complete checkpoint, and the commits after it in their order. */

@@ -97,7 +97,10 @@ export interface InputFile {
   mirror?:
     | string
     | undefined;
-  /** For a file of a Delta table: the partition that its log states, as in "day=2026-01-31/shop=7". */
+  /**
+   * For a file of a Delta table: what stands in for the folders of `path`, as in "run=1//day=7".
+   * After "//" are the partition in the log, and other folders below the input.
+   */
   partition?: string | undefined;
 }
 

@@ -101,3 +101,12 @@ test("a copy with the parts of two runs in a partition that stays is refused", a
   );
   expect(await valuesOf(`${table}/y=1`)).toEqual(["a", "b"]);
 });
+
+test("a new partition that the manifest of an inner folder would hide is refused", async () => {
+  await write("whole", "all.csv", table);
+  await write("months", "late.csv", `${table}/y=1`);
+  folder.write("added.csv", "y,m,v\n1,3,added\n");
+  expect((await run("some", "added.csv", table)).stderr).toContain("y=1 is an output of its own");
+  await write("months", "added.csv", `${table}/y=1`);
+  expect(await valuesOf(table)).toEqual(["a", "added", "c", "new"]);
+});

@@ -126,6 +126,8 @@ export class PartitionsCommitter implements OutputCommitter {
     if (filled[0]) await this.#compare(filled[0], kept);
     if (this.#writer.partsToKeep && !(await manifestOfTable(this.#store, this.output)))
       this.#inherited = await this.#writer.partsToKeep(this.output, kept);
+    const added = filled.filter(({ folder }) => stored.get(partitionOf(folder))!.length === 0);
+    if (this.#writer.partsToKeep) await this.#refuseHidden(added);
     const stem = this.#writer.partitionStem ?? partStem(0);
     this.parts = filled.map(({ path, folder, ending, records, bytes, crc32 }) => {
       const own = `${folder}/${stem}${ending}`;
@@ -135,6 +137,18 @@ export class PartitionsCommitter implements OutputCommitter {
       this.#staged.set(name, path);
       this.#obsolete.set(name, others);
       return { name, records, bytes, crc32 };
+    });
+  }
+
+  /** Readers follow the nearest manifest, and one inside the table would not list a new part. */
+  async #refuseHidden(added: readonly AdoptedPart[]): Promise<void> {
+    const around = new Map<string, string>();
+    for (const { folder } of added)
+      for (let at = folderOf(folder); at !== ""; at = folderOf(at)) around.set(at, folder);
+    await inParallel([...around], REQUESTS_AT_ONCE, async ([at, folder]) => {
+      const inner = `${this.output}/${at}`;
+      if (await manifestOfTable(this.#store, inner))
+        throw this.#refusal(folder, `${at} is an output of its own. Write to ${inner} instead`);
     });
   }
 

@@ -65,7 +65,7 @@ test("peek --stats has large numbers in its means, and says which fields of JSON
   expect(stderr).toContain("the first 200 records");
   await sheaf(folder.path, "run", "job.js", "-o", "t");
   expect((await sheaf(folder.path, "peek", "--stats", "t/a", "t/b")).stdout).toContain(
-    `,2,0,2,0.25,${10n ** 20n},${5e19},`,
+    `,2,0,2,0.25,${10n ** 20n}.00,${5e19},`,
   );
 });
 

@@ -260,7 +260,7 @@ export async function tracedUseOf(
   if (!known.parsed.has(text)) await parse([text], known, context);
   const parsed = known.parsed.get(text);
   if (!parsed) return () => "kept";
-  const { touched, kept, globals, results, named } = parsed.tracedUses[given];
+  const { touched, kept, globals, results, overridden } = parsed.tracedUses[given];
   const closures = new Closures(known.read);
   try {
     const frame = { f, parsed, locals: new Map(), outer: undefined, isExact: true };
@@ -277,7 +277,7 @@ export async function tracedUseOf(
     }, own);
   const passesOn =
     own !== "kept" && results.some(({ path, isList }) => isList && path.length === 0);
-  return passesOn ? Object.assign(useOf, { passesOnExcept: named }) : useOf;
+  return passesOn ? Object.assign(useOf, { passesOnExcept: overridden }) : useOf;
 }
 
 /** For a constant, or for the whole expression of a function. */

@@ -38,7 +38,7 @@ export interface TracedUses {
   /** All this holds only if these names mean the globals. */
   readonly globals: readonly string[];
   /** The fields that it names beside the spread of such a value. */
-  readonly named: readonly string[];
+  readonly overridden: readonly string[];
 }
 
 /** An identifier in `root`. */

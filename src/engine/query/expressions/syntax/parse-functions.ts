@@ -25,7 +25,7 @@ import { mayVary } from "./varying.ts";
 
 const LAYOUT = new Set(["start", "end", "loc", "extra", "errors", "comments"]);
 
-const WHOLE: TracedUses = { touched: [], kept: [[]], globals: [], named: [], results: [] };
+const WHOLE: TracedUses = { touched: [], kept: [[]], globals: [], overridden: [], results: [] };
 
 export class FunctionParser {
   readonly #code: string;

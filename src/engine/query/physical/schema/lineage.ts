@@ -74,9 +74,8 @@ export function lineageOf(operator: Operator, lineages: Lineages): Lineage {
     return { result: below(["0"], item), escaped: [["0"]] };
   }
   if (operator.kind === "groups" && typeof operator.each === "function") {
-    const { recordIndex } = operator.picked;
-    const at = recordIndex === undefined ? ["0"] : ["0", String(recordIndex)];
-    return { result: below(at, lineages.get(operator)?.item() ?? COMPUTED), escaped: [] };
+    const item = lineages.get(operator)?.item() ?? COMPUTED;
+    return { result: below(recordPath(operator.picked, "0"), item), escaped: [] };
   }
   const escaped: Path[] = [];
   const call = (by: Picker | undefined): Origin => {
@@ -130,8 +129,12 @@ function resultOf(operator: Operator, call: (by: Picker | undefined) => Origin):
   }
 }
 
-function recordOf({ recordIndex }: Picked, port: string): Origin {
-  return recordIndex === undefined ? input(port) : input(port, String(recordIndex));
+function recordOf(picked: Picked, port: string): Origin {
+  return input(...recordPath(picked, port));
+}
+
+function recordPath({ recordIndex }: Picked, port: string): Path {
+  return recordIndex === undefined ? [port] : [port, String(recordIndex)];
 }
 
 function aggregated({ grouping, measures, picked }: OperatorOf<"aggregate" | "window">): Origin {

@@ -132,7 +132,6 @@ function candidatesOf(join: Join, context: RuleContext): Candidate[] {
   return [whole, ...parts];
 }
 
-/** Unless two keys are scalars of one kind, they may get casts, which depend on both. */
 function kindOf(key: Expression, input: PlanNode, { properties }: RuleContext) {
   return keyKindOf(typeOf(key, properties.typeOf(input)));
 }
@@ -187,6 +186,7 @@ function routesDown(node: PlanNode, key: Expression, context: RuleContext): Rout
   let routes = routesOf(node, key, properties);
   if (node.kind === "join" && node.how === "join" && routes.length > 0) {
     const both = [...routes, ...oppositeOf(node, routes[0]!, properties)];
+    // Unless all keys are scalars of one kind, they may get casts, which depend on both sides.
     const [kind, ...others] = both.map((it) => kindOf(it.expression, it.input, context));
     if (SCALAR_KEYS.has(kind!) && others.every((it) => it === kind)) routes = both;
   }

@@ -62,7 +62,14 @@ export function tracedUsesOf(
   given: RecordArgument,
   helperAt: HelperAt,
 ): TracedUses {
-  const uses: Found = { touched: [], kept: [], spread: [], globals: [], named: [], isWhole: false };
+  const uses: Found = {
+    touched: [],
+    kept: [],
+    spread: [],
+    globals: [],
+    overridden: [],
+    isWhole: false,
+  };
   let calls = 0;
   const flows = new Flows(f, uses, (...at) =>
     ++calls > HELPER_CALLS_MAX ? undefined : helperAt(...at),
@@ -78,7 +85,7 @@ export function tracedUsesOf(
     kept: distinct([...uses.kept, ...iterated, ...nested]),
     results: distinct(results),
     globals: distinct(uses.globals),
-    named: distinct(uses.named),
+    overridden: distinct(uses.overridden),
   };
 }
 
@@ -92,7 +99,7 @@ interface Found {
   readonly kept: Path[];
   readonly spread: Path[];
   readonly globals: string[];
-  readonly named: string[];
+  readonly overridden: string[];
   /** Once the record itself is kept, there is nothing more to find. */
   isWhole: boolean;
 }
@@ -212,7 +219,7 @@ class Flows {
     if (container) return this.#followList(node, parent, flow);
     if (parent.type === "SpreadElement" && isPlainLiteral(around)) {
       this.uses.spread.push(flow.path);
-      this.uses.named.push(...namesIn(around));
+      this.uses.overridden.push(...namesIn(around));
       return this.#follow(around, flow, origin);
     }
     const name = memberName(parent, node);

@@ -103,21 +103,18 @@ export async function currentDeltaVersion(root: string): Promise<DeltaVersion> {
     throw refused("its columns have other names in its files (column mapping)");
   }
   const partitions = new Map<string, PartitionTexts>();
-  for (const [url, { partitionValues, deletionVector }] of files) {
-    if (deletionVector) throw refused("its files hold rows that are deleted (deletion vectors)");
+  for (const [url, file] of files) {
+    if (file.deletionVector)
+      throw refused("its files hold rows that are deleted (deletion vectors)");
     if (/^(?:\/|\w+:\/)/.test(url)) throw refused("it has files of another table");
     const path = decodeURIComponent(url);
     const inFolders = partitionTextsOf(path.split("/").slice(0, -1));
+    const columns = metaData?.partitionColumns ?? [...inFolders.keys()];
+    const lost = file.partitionValues ? undefined : columns.find((it) => !inFolders.has(it));
+    if (lost !== undefined) throw refused(`its log lacks the values of the column "${lost}"`);
     // A folder may have a random name, or a time in the writer's zone. An empty text is a null.
-    const texts = (metaData?.partitionColumns ?? [...inFolders.keys()]).map((column) => {
-      if (!partitionValues && !inFolders.has(column))
-        throw refused(`its log lacks the values of the column "${column}"`);
-      return [
-        column,
-        (partitionValues ? partitionValues[column] : inFolders.get(column)) || undefined,
-      ] as const;
-    });
-    partitions.set(path, new Map(texts));
+    const values = file.partitionValues ?? Object.fromEntries(inFolders);
+    partitions.set(path, new Map(columns.map((it) => [it, values[it] || undefined])));
   }
   return { columns: [...typesOf(metaData).keys()], files: partitions };
 }

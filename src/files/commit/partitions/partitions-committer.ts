@@ -107,11 +107,11 @@ export class PartitionsCommitter implements OutputCommitter {
 
   async storedFile(): Promise<InputFile | undefined> {
     const names = await filesOfTable(this.#store, this.output, this.#layout);
-    return (await this.#lastOf(names).next()).value;
+    return (await this.#fromLast(names).next()).value;
   }
 
-  /** The last of these files that are not empty, from the end. */
-  async *#lastOf(names: readonly string[]): AsyncGenerator<InputFile, undefined> {
+  /** Those of these files that are not empty, the last first. */
+  async *#fromLast(names: readonly string[]): AsyncGenerator<InputFile, undefined> {
     for (const name of names.slice(-COMPARED_FILES_MAX).reverse()) {
       const file = await fileAt(this.#store, `${this.output}/${name}`, name);
       if (file?.sizeBytes) yield file;
@@ -124,10 +124,13 @@ export class PartitionsCommitter implements OutputCommitter {
     const stored = this.#filesIn(filled, files);
     const kept = files.filter((name) => !stored.has(partitionOf(folderOf(name))));
     if (filled[0]) await this.#compare(filled[0], kept);
-    if (this.#writer.partsToKeep && !(await manifestOfTable(this.#store, this.output)))
-      this.#inherited = await this.#writer.partsToKeep(this.output, kept);
-    const added = filled.filter(({ folder }) => stored.get(partitionOf(folder))!.length === 0);
-    if (this.#writer.partsToKeep) await this.#refuseHidden(added);
+    if (this.#writer.partsToKeep) {
+      if (!(await manifestOfTable(this.#store, this.output)))
+        this.#inherited = await this.#writer.partsToKeep(this.output, kept);
+      await this.#refuseHidden(
+        filled.filter((it) => stored.get(partitionOf(it.folder))!.length === 0),
+      );
+    }
     const stem = this.#writer.partitionStem ?? partStem(0);
     this.parts = filled.map(({ path, folder, ending, records, bytes, crc32 }) => {
       const own = `${folder}/${stem}${ending}`;
@@ -157,7 +160,7 @@ export class PartitionsCommitter implements OutputCommitter {
     const { conflict } = this.#layout;
     if (conflict === undefined) return;
     const own = await fileAt(this.#store, path, folder);
-    const why = own && (await conflict(this.#lastOf(kept), own));
+    const why = own && (await conflict(this.#fromLast(kept), own));
     if (why) throw this.#refusal(folder, why);
   }
 

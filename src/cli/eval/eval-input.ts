@@ -70,7 +70,7 @@ export async function evalInput(
   if (format === "ndjson") {
     const record = shapeOf(records, isWhole ? undefined : name);
     const own = record && "fields" in record ? record : undefined;
-    const inFolders = own ? partitionColumns(files).flatMap((it) => besideFields(it, own)) : [];
+    const inFolders = own ? partitionColumns(files).filter((it) => !hasField(own, it.name)) : [];
     if (inFolders.length === 0) return { format, call, question, record };
     const declare: Declare = (all) => ({
       call: columnsCall(format, all, "others: true"),
@@ -139,10 +139,10 @@ export async function evalInput(
   };
 }
 
-/** A folder's column, unless the records of JSON have it themselves. */
-function besideFields(column: PeekedColumn, { fields }: RecordShape): PeekedColumn[] {
-  const names = [...fields.keys()].filter((name) => !areDistinct(name, column.name));
-  return columnIndexes(column.name, names).length === 0 ? [column] : [];
+/** In any spelling that the reader of JSON would take for this column. */
+function hasField({ fields }: RecordShape, column: string): boolean {
+  const names = [...fields.keys()].filter((name) => !areDistinct(name, column));
+  return columnIndexes(column, names).length > 0;
 }
 
 /** A workbook's sample grows if a column has no value, since it would be taken for text. */

@@ -88,9 +88,9 @@ export class CopyContext {
     if (value instanceof URL) return value.protocol === "file:";
     if (types.isRegExp(value)) return !value.global && !value.sticky;
     if (typeof value !== "function") return codeFromOptions(value) !== undefined;
-    const fields = Object.entries(Object.getOwnPropertyDescriptors(value));
     if (seen.has(value)) return true;
     seen.add(value);
+    const fields = Object.entries(Object.getOwnPropertyDescriptors(value));
     const isState = ({ value: held, writable }: PropertyDescriptor) =>
       isObject(held) ? typeof held === "object" || !this.isInert(held, seen) : writable;
     const hasState = fields.some(([name, field]) => name !== "prototype" && isState(field));

@@ -98,7 +98,7 @@ async function withOthers(
   for (const column of parquet.columns) {
     const own = named.filter((field) => field.column === column);
     for (const field of own) fields.set(field.name, field);
-    if (own.length > 0 || isOfDelta(file, parquet, column)) continue;
+    if (own.length > 0 || isDeltaBookkeeping(file, parquet, column)) continue;
     // Columns may have the same name. They are numbered, as in DuckDB.
     let { name } = column;
     for (let count = 1; fields.has(name); count++) name = `${column.name}_${count}`;
@@ -115,7 +115,7 @@ async function withOthers(
 }
 
 /** Row tracking and the change feed leave columns in a table's files that it does not have. */
-function isOfDelta(file: InputFile, parquet: FileColumns, column: StoredColumn): boolean {
+function isDeltaBookkeeping(file: InputFile, parquet: FileColumns, column: StoredColumn): boolean {
   if (file.partition === undefined) return false;
   if (column.name === "_change_type") return parquet.hasNoValues(column);
   return /^_row-(id|commit-version)-col-/.test(column.name);

@@ -124,7 +124,7 @@ function recordMaker(file: InputFile, table: SheetTable, settings: XlsxSettings)
   const { sheet, columns, left, isUsed } = table;
   const make = rowMaker(columns.map(({ name }) => name));
   const valueIn = cellReader(table.spelling, settings);
-  const isWhole = settings.hasOthers && settings.only === undefined;
+  const readsAllCells = settings.hasOthers && settings.only === undefined;
   return ({ number, cells }: SheetRow, kind: RowKind): Row => {
     const refused = (at: number, why: string, advice: string) => {
       const place = `in the sheet "${sheet.name}" (cell ${columnLetters(at)}${number})`;
@@ -139,7 +139,7 @@ function recordMaker(file: InputFile, table: SheetTable, settings: XlsxSettings)
       const advice = "Give each table its own sheet. If it is data, use xlsx({ skip: false }).";
       throw refused(left, "it is the header of another table", advice);
     }
-    const stray = isWhole ? cells.findIndex((it, at) => it && !isUsed[at - left]) : -1;
+    const stray = readsAllCells ? cells.findIndex((it, at) => it && !isUsed[at - left]) : -1;
     if (stray !== -1) {
       const advice = "Give its column a header, or name the columns to read: xlsx({ columns }).";
       throw refused(stray, "it has a value outside the table", advice);

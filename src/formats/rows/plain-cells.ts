@@ -77,9 +77,10 @@ export function plainTime(
     const first = start + (isDigit(bytes[start + 1]) ? 2 : 1);
     const sign = bytes[first]!;
     const second = first + (isDigit(bytes[first + 2]) ? 3 : 2);
-    const isDayFirst = order === "dmy" || (order === undefined && sign === POINT);
+    const isDayFirst =
+      order === "dmy" || (sign === POINT && (order === undefined || order === "m/d/y"));
     if (sign < MINUS || sign > SLASH || bytes[second] !== sign) return Number.NaN;
-    if (!isDayFirst && order !== "mdy") return Number.NaN;
+    if (!isDayFirst && order !== "mdy" && order !== "m/d/y") return Number.NaN;
     day = isDayFirst ? digitsIn(bytes, start, first) : digitsIn(bytes, first + 1, second);
     month = isDayFirst ? digitsIn(bytes, first + 1, second) : digitsIn(bytes, start, first);
     at = second + 1;

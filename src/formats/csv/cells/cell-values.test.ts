@@ -146,7 +146,7 @@ describe("a date", () => {
           .replace(/(\d+)-(\d+)-(\d+)/, form),
       )
       .chain((it) => fc.constantFrom(it, it.replace(/\b0(?=\d\b)/g, ""), it.replace(/\b0/, "")));
-    const order = fc.constantFrom(undefined, "dmy", "mdy", "ymd");
+    const order = fc.constantFrom(undefined, "dmy", "mdy", "m/d/y", "ymd");
     let reads = 0;
     fc.assert(
       fc.property(misspelt(text), order, (spelled, dates) => {

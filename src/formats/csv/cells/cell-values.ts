@@ -9,7 +9,7 @@ import { EXACT_DIGITS } from "../../../types/decimal.ts";
 import { isInstant, type TypeName, typeNamed } from "../../../types/type-names.ts";
 import { parseExactly } from "../../json/exact-integers.ts";
 import type { TableFormat } from "../unreadable-csv.ts";
-import { type DateOrder, finerNanos, timeOf } from "./date-cells.ts";
+import { type DateOrder, finerNanos, isDottedMonthFirst, timeOf } from "./date-cells.ts";
 import {
   type DecimalSign,
   decimalSignIn,
@@ -246,6 +246,10 @@ function dateValue(text: string, spelling: Spelling, kind: TypeName): Date | Bad
           "Format the column as dates in the spreadsheet, and save the file again.",
         );
       }
+      if (order === "m/d/y" && isDottedMonthFirst(text)) {
+        const why = `is ${show(text)}, but between points the day usually comes first`;
+        return new BadCell(why, `If it does not, say so: ${orders[1]}.`);
+      }
       return new BadCell(
         `is ${show(text)}, which is not a ` +
           `date${order === undefined ? "" : ` as ${DATE_ORDER_NAMES[order]}`}`,
@@ -270,7 +274,12 @@ function dateValue(text: string, spelling: Spelling, kind: TypeName): Date | Bad
 }
 
 /** The value of the `dates` option for each date order. */
-export const DATE_ORDER_NAMES = { dmy: "dd/mm/yyyy", mdy: "mm/dd/yyyy", ymd: "yy/mm/dd" } as const;
+export const DATE_ORDER_NAMES = {
+  dmy: "dd/mm/yyyy",
+  mdy: "mm/dd/yyyy",
+  "m/d/y": "mm/dd/yyyy",
+  ymd: "yy/mm/dd",
+} as const;
 
 function booleanValue(text: string, { yes, no, format = "csv" }: Spelling): boolean | BadCell {
   const word = text.trim().toLowerCase();

@@ -6,8 +6,11 @@
 
 import { zoneNamed } from "../../../types/time-zones.ts";
 
-/** The order of day, month and year in an all-numeric date. */
-export type DateOrder = "dmy" | "mdy" | "ymd";
+/**
+ * The order of day, month and year in an all-numeric date. "m/d/y" is "mdy" except between points,
+ * where the day comes first as usual.
+ */
+export type DateOrder = "dmy" | "mdy" | "m/d/y" | "ymd";
 
 const ZONE = "(?:UTC|GMT)?[-+]\\d{1,2}(?::?\\d{2})?|[A-Z][\\w/]*";
 /** The hours east of UTC. CST, IST, BST and others are missing, because several zones have them. */
@@ -68,6 +71,12 @@ export function dateOrderIn(text: string): DateOrder | "either" | undefined {
   if (first === second) return undefined;
   if (first > 12) return second <= 12 ? "dmy" : undefined;
   return second > 12 ? "mdy" : "either";
+}
+
+/** Whether a date has points, and only its first number can be the month: `12.31.2024`. */
+export function isDottedMonthFirst(text: string): boolean {
+  const match = NUMBERS.exec(text.trim());
+  return match?.[2] === "." && Number(match[1]) <= 12 && Number(match[3]) > 12;
 }
 
 /** Milliseconds since 1970, or why the text is not a valid date. */
@@ -175,7 +184,8 @@ function dayOfNumbers(match: RegExpExecArray, order: DateOrder | undefined): Day
   if (order === undefined && sign === "-" && third.length === 2) return "is ambiguous";
   if (known === "either") return "is ambiguous";
   if (known === "ymd" && third.length === 2) return day(whole, first, second, third);
-  if (known === "mdy") return day(whole, third, first, second);
+  if (known === "mdy" || (known === "m/d/y" && sign !== "."))
+    return day(whole, third, first, second);
   return day(whole, third, second, first);
 }
 

@@ -16,7 +16,7 @@ import {
   type Spelling,
 } from "../cells/cell-values.ts";
 import { currenciesIn, withoutCurrency } from "../cells/currencies.ts";
-import { dateOrderIn } from "../cells/date-cells.ts";
+import { type DateOrder, dateOrderIn, isDottedMonthFirst } from "../cells/date-cells.ts";
 import { type DecimalSign, decimalSignIn } from "../cells/number-cells.ts";
 import { COMMA, type CsvGrammar, HIVE_SEPARATOR, isBackslashed } from "../csv-grammar.ts";
 import { type TableFile, termsOf, unreadableCsv } from "../unreadable-csv.ts";
@@ -70,13 +70,20 @@ export function detectSpelling(
     prefersPoint: prefersPoint && likely.length < 2,
     decimal: options.decimal ?? (likely.length === 1 ? likely[0] : undefined),
     ...(shown.length === 0 && likely.length > 0 && { isSignGuessed: true }),
-    dates: options.dates ?? (orders.shown.length === 1 ? orders.shown[0] : undefined),
+    dates: options.dates ?? commonOrder(orders.shown, dates),
     // Only numbers, dates, booleans and empty cells have no quotes.
     quotesTexts:
       rows.some(({ quoted }) => quoted.includes(true)) &&
       !hasBareText(rows, options) &&
       [header, ...rows].some((it) => it && hasNeedlessQuotes(it, grammar)),
   };
+}
+
+/** A column of 12/31/2024 does not show that 01.02.2024 in another one is in January. */
+function commonOrder(shown: readonly DateOrder[], dates: readonly Cell[]): DateOrder | undefined {
+  if (shown.length !== 1) return undefined;
+  if (shown[0] !== "mdy") return shown[0];
+  return dates.some(({ text }) => isDottedMonthFirst(text)) ? "mdy" : "m/d/y";
 }
 
 /** Quotes that every writer would set do not show that this one quotes all texts. */

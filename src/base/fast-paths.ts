@@ -87,6 +87,7 @@ export type FastPath =
   | "read fields"
   | "matched bytes"
   | "substrings"
+  | "substring states"
   | "templated cells"
   | "document bytes"
   | "unwrapped cells"

@@ -34,6 +34,14 @@ export interface Turns {
   readonly tail?: string;
 }
 
+/** How a loop keeps a state. If that takes several variables, its result has them as a list. */
+export interface StateStore {
+  /** In a turn, `once` gives their names for it. */
+  readonly key: object;
+  /** The code of each variable for a value. */
+  readonly write: (e: Expression) => readonly string[];
+}
+
 /** Generated code throws it where the function itself may not fail. */
 export const UNFIT = "unfit";
 
@@ -258,20 +266,27 @@ export class CodeWriter {
   /** A loop with states, or a "collect", whose lists `add` may take in the place of an array. */
   protected fold(e: Loop, add?: (list: Expression) => void): string {
     const [{ body, states }, turns] = [partsOf(e), this.turns(e)];
-    const names = states.map(({ start }) => this.variable(this.value(start)));
+    const stores = states.map(({ variable }) => this.storeOf(variable));
+    const held = (it: Expression, at: number) => stores[at]!.write(it).map((v) => this.variable(v));
+    const names = states.map(({ start }) => start).map(held);
     const all = e.name === "collect" && !add ? this.variable("[]") : "undefined";
     this.repeat(e, turns, () => {
-      for (const [at, { variable }] of states.entries()) this.once(variable, () => names[at]!);
+      for (const [at, { key }] of stores.entries()) this.once(key, () => `${names[at]}`);
       for (const step of stepsOf(body)) this.step(step);
       if (add) add(resultOf(addedBy(e)));
       else if (e.name === "collect")
         this.line(`for (const each of ${this.value(resultOf(addedBy(e)))}) ${all}.push(each);`);
-      const next = nextStatesOf(e).map((it) => this.variable(this.value(it)));
-      for (const [at, name] of names.entries()) this.line(`${name} = ${next[at]};`);
+      const next = nextStatesOf(e).flatMap(held);
+      for (const [at, name] of names.flat().entries()) this.line(`${name} = ${next[at]};`);
       if (exitOf(e) >= 0) this.line(`if (${names[exitOf(e)]}) break;`);
     });
     if (e.name === "collect") return all;
-    return e.name === "reduce" ? names[0]! : this.variable(`[${names}]`);
+    const last = names.map((it) => (it.length > 1 ? `[${it}]` : it[0]!));
+    return e.name === "reduce" ? last[0]! : this.variable(`[${last}]`);
+  }
+
+  protected storeOf(state: Expression): StateStore {
+    return { key: state, write: (e) => [this.value(e)] };
   }
 
   #assign(head: string, condition: string, result: string, e: Expression): void {

@@ -8,7 +8,8 @@ import { asBatch, asColumn } from "../../batches/columns.ts";
 import { compiledMap } from "../compiled-map.ts";
 import { ResultTexts } from "../runtime/result-texts.ts";
 
-let cuts = 0;
+let [cuts, states] = [0, 0];
+onFastPath("substring states", () => states++);
 onFastPath("substrings", () => cuts++);
 onFastPath("matched bytes", () => cuts++);
 
@@ -85,6 +86,8 @@ test.each([
   "{ const [a, ...r] = s.split(','); return [a, r.join(','), r.length, r[1], r.join('é')]; }",
   "{ const p = s.split('a'); return [p.slice(-2)[0], p.slice(1, -1).join('a'), p.slice(9).length]; }",
   "{ const p = s.split(',').map((it) => it.trim()).filter(Boolean); return [p[1], p.length]; }",
+  "[s.split('a').slice(1).slice(-2).join('a').split(',')[1], +s.split('aa', 2).join('aa')]",
+  "[s.split(',').slice(2, 1).join(','), s.split('é').slice(0, -1).join('é').trim().length]",
   "s.split(',').map((it) => it.split('=')[1]).join(',')",
   "{ const [, ...r] = s.split(','); return { r, has: s.split('=').includes('a') }; }",
   "{ const p = [s[0]]; for (const it of s.split(',')) if (it) p.push(it); return p.join(); }",
@@ -106,6 +109,29 @@ test.each([
   "[s.match(PAIR) === undefined, s.match(/a*/g)?.[1]]",
   "[...s.matchAll(/a/g)].map((m) => m.index).join()",
 ])("strings are made in %s", (body) => expectResults(body, false));
+
+test.each([
+  ["let v;", "if (it.startsWith('a')) v = it.slice(1);", "[v, v?.length, Number(v)]", true],
+  ["let v = '';", "if (it > v) v = it;", "[v, v.split('=')[1], v.trim()]", true],
+  ["let v = s.slice(2);", "if (it[0] === v[0]) { v = it.split('=')[1]; break; }", "v", true],
+  ["let v, w;", "{ w = v?.length; v = it ? it.trim() : undefined; }", "({ v, w })", true],
+  ["let v;", "for (const p of it.split('=')) if (p) v = p;", "[v ?? 'none']", false],
+  ["let v;", "v = it.match(PAIR)?.[2];", "[v.slice(1), v + '!']", true],
+  ["let v;", "{ const m = it.match(/=(\\d)|a(.*)/); v = m?.[1] ?? m?.[2] ?? v; }", "[v]", true],
+  ["let v;", "v = v || it.split('=')[1] || '';", "[v, v.length]", true],
+  ["let v;", "{ const [k, ...r] = it.split('='); if (k) v = r.join('='); }", "[v]", true],
+  ["let v = 'none';", "if (it) v = it;", "[v]", false],
+  ["let v = null;", "if (it) v = it;", "[v]", false],
+  ["let v;", "v = it ? it : it.length;", "[v]", false],
+  ["let v, w;", "[v, w] = [w, it];", "[v, w]", true],
+])("a loop's state after %s %s", async (start, turn, result, isCut) => {
+  const before = states;
+  await expectResults(
+    `{ ${start} for (const it of s.split(',')) ${turn} return ${result}; }`,
+    true,
+  );
+  expect(states > before).toBe(isCut);
+});
 
 test.each([
   ["s.match(PAIR)[1]", "é=1"],

@@ -20,6 +20,7 @@ import {
 import { indexAt, isItem, ownerOf, type Slot, slotOf } from "../layout.ts";
 import type { Bound } from "../writers/cell-writer.ts";
 import { asciiMatcher, singleOf } from "./ascii-matcher.ts";
+import { cutStatesIn } from "./cut-states.ts";
 
 /** `of` is the text or the list that it is taken from. */
 type Taken = { readonly of: Expression } & (
@@ -30,6 +31,8 @@ type Taken = { readonly of: Expression } & (
   | { readonly kind: "slice"; readonly bounds: readonly number[] }
   /** A `filter` or a `map`, each of whose items is `part`. */
   | { readonly kind: "kept"; readonly loop: Loop; readonly part: Expression }
+  /** Neighbours from a split, joined by its separator. */
+  | { readonly kind: "rejoined" }
   /** `match.groups`, which counts as the list of all captures. */
   | { readonly kind: "groups" }
   /** `list ?? []`, `groups ?? {}` or `text ?? ""`. */
@@ -38,6 +41,8 @@ type Taken = { readonly of: Expression } & (
   | { readonly kind: "item"; readonly index?: number }
   | { readonly kind: "character"; readonly index: number }
   | { readonly kind: "range"; readonly call: ExpressionOf<"call"> }
+  /** The state of a loop, within it or after it. `of` is one of its values. */
+  | { readonly kind: "state" }
 );
 
 export type Cut = Taken & { readonly slot: Slot };
@@ -45,7 +50,7 @@ export type Cut = Taken & { readonly slot: Slot };
 const RANGES = /^(slice|substring|trim)$/;
 
 export class Cuts {
-  readonly #all = new Map<Expression, Cut>();
+  #all = new Map<Expression, Cut>();
   readonly #bound: Bound;
 
   /** `hasMemo` tells the values that are cheaper to remember. */
@@ -58,12 +63,21 @@ export class Cuts {
         e.kind === "loop" ? invariantsOf(e, (it) => it.kind === "call" || makesList(it)) : [],
       ),
     );
-    for (let size = -1; size < left.size; ) {
-      size = left.size;
-      this.#all.clear();
-      for (const e of nodes) if (!left.has(e) && !hasMemo(e)) this.#add(e);
-      for (const list of this.#neededWhole()) left.add(this.makerOf(list));
-    }
+    const addAll = (states: readonly (readonly [Expression, Cut])[]) => {
+      for (let size = -1; size < left.size; ) {
+        size = left.size;
+        this.#all = new Map(states);
+        for (const e of nodes) if (!left.has(e) && !hasMemo(e)) this.#add(e);
+        for (const list of this.#neededWhole()) left.add(this.makerOf(list));
+      }
+    };
+    addAll([]);
+    if (this.#all.size === 0) return;
+    const states = Array.from(
+      cutStatesIn(bound.e, (e) => this.get(e)?.slot),
+      ([e, of]) => [e, { kind: "state", of, slot: this.get(of)!.slot }] as const,
+    );
+    if (states.length > 0) addAll(states);
   }
 
   get(e: Expression): Cut | undefined {
@@ -119,6 +133,7 @@ export class Cuts {
   }
 
   #add(e: Expression): void {
+    if (this.#all.has(e)) return;
     const [first] = childrenOf(e);
     const taken = first && (this.#isList(first) ? this.#ofList(e, first) : this.#ofText(e));
     if (taken === undefined) return;
@@ -135,7 +150,7 @@ export class Cuts {
 
   #slotFor(taken: Taken): Slot {
     const of = this.#slotOf(taken.kind === "kept" ? taken.part : taken.of)!;
-    if (of.item) return taken.kind === "item" ? of.item : of;
+    if (of.item) return /^(item|rejoined)$/.test(taken.kind) ? of.item : of;
     const text: Slot = { index: of.index, kind: "text", type: nullable(STRING), fields: new Map() };
     if (taken.kind === "matches" && taken.hasCaptures) return listOf(listOf(text));
     return /^(match|matches|split|kept)$/.test(taken.kind) ? listOf(text) : text;
@@ -171,6 +186,8 @@ export class Cuts {
       const bounds = constantsOf(e.args.slice(1));
       return bounds.every(isSmallInteger) ? { kind: "slice", of, bounds } : undefined;
     }
+    const separator = this.separatorOf(e);
+    if (separator && this.#isSplitBy(of, separator)) return { kind: "rejoined", of };
     if (e.kind !== "field" || e.name in {} || e.name === "length") return undefined;
     if (!areGroups)
       return e.name === "groups" && names.some(Boolean) ? { kind: "groups", of } : undefined;
@@ -178,6 +195,12 @@ export class Cuts {
     return index > 0 && index === names.lastIndexOf(e.name)
       ? { kind: "item", of, index }
       : undefined;
+  }
+
+  #isSplitBy(list: Expression, separator: string): boolean {
+    const cut = this.get(list)!;
+    if (cut.kind === "slice") return this.#isSplitBy(cut.of, separator);
+    return cut.kind === "split" && cut.separator === separator;
   }
 
   /** Those of the captures, if the list is a match. */

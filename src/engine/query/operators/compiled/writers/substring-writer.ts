@@ -5,6 +5,7 @@
 
 import type { TextColumn } from "../../../../../api/batch.ts";
 import { noteFastPath } from "../../../../../base/fast-paths.ts";
+import type { StateStore } from "../../../expressions/code-writer.ts";
 import {
   constant,
   type Expression,
@@ -17,6 +18,7 @@ import { type Loop, partsOf } from "../../../expressions/loops.ts";
 import { TextBytes } from "../../batches/text-bytes.ts";
 import { RecentTexts } from "../../encoding/recent-texts.ts";
 import { ownerOf, type Slot } from "../layout.ts";
+import { isChoice } from "../substrings/cut-states.ts";
 import { Captures, NEAR_BYTES, Range } from "../substrings/cutters.ts";
 import { type Cut, Cuts, resultItemOf } from "../substrings/find-cuts.ts";
 import {
@@ -121,6 +123,31 @@ export class SubstringWriter extends ItemWriter {
     });
   }
 
+  protected override storeOf(state: Expression): StateStore {
+    const cut = this.#cuts.get(state);
+    if (cut === undefined) return super.storeOf(state);
+    noteFastPath("substring states", 1);
+    return { key: cut, write: (e) => this.#chosen(e) };
+  }
+
+  /** For a value of a state that is a cut (`cut-states.ts`). */
+  #chosen(whole: Expression): Found {
+    for (const step of stepsOf(whole)) this.step(step);
+    const e = resultOf(whole);
+    if (e.kind === "constant") return ["0", e.value === "" ? "0" : "-1"];
+    if (!isChoice(e)) return [this.start(e), this.length(e)];
+    const { name, args } = e as ExpressionOf<"operator">;
+    const first = name === "?:" ? undefined : this.#chosen(args[0]!);
+    const test = first
+      ? this.variable(`${first[1]} ${name === "??" ? ">=" : ">"} 0`)
+      : this.truth(args[0]!);
+    const [start, length] = [this.variable(), this.variable()];
+    const assign = (it: Found) => this.line(`${start} = ${it[0]}; ${length} = ${it[1]};`);
+    this.block(`if (${test})`, test, () => assign(first ?? this.#chosen(args[1]!)));
+    this.block("else", `!${test}`, () => assign(this.#chosen(args.at(-1)!)));
+    return [start, length];
+  }
+
   protected override at(e: Expression): string {
     if (!this.isCut(e)) return super.at(e);
     const [text, start, length] = [this.textBytes(e), this.start(e), this.length(e)];
@@ -153,6 +180,10 @@ export class SubstringWriter extends ItemWriter {
   #find(e: Expression, cut: Exclude<Cut, { kind: "item" }>): Found {
     const [{ of }, stop] = [cut, this.bound.stopCutting!];
     noteFastPath("substrings", 1);
+    if (cut.kind === "state") {
+      const last = `${this.value(ownerOf(e))}[${(e as ExpressionOf<"field">).name}]`;
+      return [this.variable(`${last}[0]`), this.variable(`${last}[1]`)];
+    }
     if (e.kind === "field" ? !e.isOptional : e.kind === "call" && e.name !== "exec")
       this.require(of);
     switch (cut.kind) {
@@ -181,6 +212,12 @@ export class SubstringWriter extends ItemWriter {
         const [kept, count] = [this.constant(new KeptParts()), this.variable("0")];
         this.eachPart(cut.loop, (range) => `${kept}.set(${count}++, ${range});`);
         return [kept, count];
+      }
+      case "rejoined": {
+        const [places, count] = [`${this.#cutterOf(of)}.places`, this.length(of)];
+        const start = this.variable(`${count} > 0 ? ${places}[0] : 0`);
+        const end = `${places}[2 * ${count} - 2] + ${places}[2 * ${count} - 1]`;
+        return [start, this.variable(`${count} > 0 ? ${end} - ${start} : 0`)];
       }
       case "orEmpty": {
         const start = cut.slot.item ? this.#cutterOf(of) : this.start(of);

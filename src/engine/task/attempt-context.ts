@@ -67,6 +67,20 @@ export class AttemptContext implements Context {
     if (this.#saved !== undefined) this.#user = this.#saved;
   }
 
+  /** Drops the counts of `call` if it throws. An earlier `save` stays in force. */
+  countUnlessFailing(call: () => void): void {
+    const outer = this.#saved;
+    this.save();
+    try {
+      call();
+    } catch (error) {
+      this.rollback();
+      throw error;
+    } finally {
+      this.#saved = outer;
+    }
+  }
+
   counters(): Counters {
     return { task: this.task, user: Object.fromEntries(this.#user) };
   }

@@ -210,7 +210,7 @@ export class Flow {
   async #joinPush(operator: OperatorOf<"join">, port: number, next: Push): Promise<Push> {
     const [{ task }, ways] = [this.#parts, this.#ways];
     const join = await BroadcastJoin.open(task, operator, port);
-    const [push, takeNext] = [join.joining(next), ways.into(next, operator)];
+    const [push, takeNext] = [join.joining(next, this.#parts.units), ways.into(next, operator)];
     this.#endings.push(join);
     if (this.#isCareful && join.repeats) return push;
     ways.add(push, (batch, base) => join.joinBatch(batch, base, takeNext));

@@ -1,9 +1,11 @@
 /**
  * Makes each record all or nothing in a task that may skip bad records. A record goes through its
  * functions first, while what reaches a sink is only checked and held. If nothing throws, the sinks
- * get it. So a skipped record leaves no trace in any branch.
+ * get it. So a skipped record leaves no trace in any branch. The same holds for each of several
+ * pairs that a broadcast join makes of a record.
  */
 
+import { jsonText } from "../../../api/json/json-text.ts";
 import type { RecordOrigin } from "../../../api/results/failure.ts";
 import { SheafError } from "../../../base/error.ts";
 import { withCommas } from "../../../base/wording/numbers.ts";
@@ -29,6 +31,12 @@ export interface UnitSource {
   readonly current: () => Origin;
 }
 
+interface BadPair {
+  /** Makes it anew, with its original values. */
+  readonly make: () => unknown;
+  readonly error: unknown;
+}
+
 export class RecordUnits {
   readonly isGuarded: boolean;
   /** Whether calls have to begin before the next record is read. */
@@ -41,6 +49,8 @@ export class RecordUnits {
   readonly #source: UnitSource;
   /** Sinks and their records, in turn; undefined if sinks get their records at once. */
   #held: unknown[] | undefined;
+  /** Those of the current record. They are noted only if it is kept. */
+  readonly #badPairs: BadPair[] = [];
   #resumed: Origin | undefined;
 
   constructor(context: AttemptContext, source: UnitSource) {
@@ -67,14 +77,57 @@ export class RecordUnits {
     this.#held = held;
     try {
       push(record);
+      if (this.#badPairs.length > 0) this.#skipPairs();
     } finally {
       this.#held = undefined;
+      if (this.#badPairs.length > 0) this.#badPairs.length = 0;
     }
     try {
       for (let i = 0; i < held.length; i += 2) (held[i] as Sink).push(held[i + 1]);
     } catch (error) {
       throw isCausedByRecord(error) ? new SharedFailure(error) : error;
     }
+  }
+
+  /**
+   * Within `run`: pushes the pairs of a record, and skips those that fail. The planner chooses
+   * which side probes, so a bad row of the other side must not take good pairs with it. If all
+   * fail, the record itself is bad.
+   */
+  runPairs(push: Push, matches: readonly number[], pairOf: (match: number) => unknown): void {
+    const { skipsLeft } = this.#source.guard!;
+    let [isKept, last] = [false, undefined as BadPair | undefined];
+    for (const match of matches) {
+      last = this.#tryPair(push, () => pairOf(match));
+      if (last === undefined) isKept = true;
+      // One more than may be skipped ends the task.
+      else if (this.#badPairs.length <= skipsLeft) this.#badPairs.push(last);
+    }
+    if (!isKept) throw last!.error;
+  }
+
+  #tryPair(push: Push, make: () => unknown): BadPair | undefined {
+    const [held, bad] = [this.#held!, this.#badPairs];
+    const [heldCount, badCount] = [held.length, bad.length];
+    for (let tries = 1; ; tries++) {
+      try {
+        this.#context.countUnlessFailing(() => push(make()));
+        return undefined;
+      } catch (error) {
+        if (!isCausedByRecord(error) || held.length >= 2 * HELD_RECORDS_MAX) throw error;
+        [held.length, bad.length] = [heldCount, badCount];
+        if (tries >= this.#source.guard!.tries) return { make, error };
+      }
+    }
+  }
+
+  #skipPairs(): void {
+    const origin = this.#placeOf(this.origin());
+    for (const { make, error } of this.#badPairs)
+      this.#source.guard!.skipFailed(origin, error, (bytesMax) => {
+        const json = Buffer.from(jsonText(make()));
+        return json.length <= bytesMax ? json : undefined;
+      });
   }
 
   /** Wraps a function that gets the rows of a batch, at most one for each input record. */

@@ -52,7 +52,8 @@ export class RecordGuard implements RecordSink {
   failedCount = 0;
   /** The error of the last skipped record. It is shown if the job has skipped too many. */
   lastFailure: RecordFailure | undefined;
-  readonly #tries: number;
+  /** How often a record is tried. */
+  readonly tries: number;
   readonly #spec: GuardedSpec;
   readonly #reader: GuardParts["reader"];
   readonly #sink: RecordSink;
@@ -63,7 +64,7 @@ export class RecordGuard implements RecordSink {
   constructor(parts: GuardParts) {
     const { spec, reader, sink, context } = parts;
     this.bad = new BadRecords({ phase: spec.kind, task: spec.task });
-    this.#tries = parts.triesOnce ? 1 : TRIES;
+    this.tries = parts.triesOnce ? 1 : TRIES;
     this.saver = new RecordSaver(!parts.triesOnce && !parts.isPure);
     this.#spec = spec;
     this.#reader = reader;
@@ -77,6 +78,11 @@ export class RecordGuard implements RecordSink {
     this.#context = context;
     this.#knownErrors = new Map(spec.skip.map(({ ordinal, error }) => [ordinal, error]));
     this.isActive = maySkipRecords(spec);
+  }
+
+  /** How many more records may fail in this attempt. */
+  get skipsLeft(): number {
+    return this.#spec.skipsLeft - this.failedCount;
   }
 
   /**
@@ -99,7 +105,7 @@ export class RecordGuard implements RecordSink {
   skipFailed(origin: RecordOrigin, error: unknown, contentOf?: ContentOf): void {
     const failure = new RecordFailure(origin, error);
     if (!isCausedByRecord(error)) throw failure;
-    if (this.failedCount === this.#spec.skipsLeft) throw new TooManyBadRecords(origin, error);
+    if (this.skipsLeft === 0) throw new TooManyBadRecords(origin, error);
     this.failedCount++;
     this.lastFailure = failure;
     this.skip(origin, messageOf(error), contentOf);
@@ -125,8 +131,8 @@ export class RecordGuard implements RecordSink {
   mayRetry(error: unknown, tries: number, originNow: () => RecordOrigin): boolean {
     this.#context.rollback();
     if (!isCausedByRecord(error)) throw error;
-    if (tries >= this.#tries) this.skipFailed(originNow(), error);
-    return tries < this.#tries;
+    if (tries >= this.tries) this.skipFailed(originNow(), error);
+    return tries < this.tries;
   }
 
   collect(

@@ -7,6 +7,7 @@ import { takeRepeated } from "../batches/batch-ways.ts";
 import { pickedColumns, sharesObjects } from "../batches/columns.ts";
 import { RecordCopier } from "../encoding/record-decoder.ts";
 import type { FlowTask, Push, TakeBatch } from "../flow-task.ts";
+import type { RecordUnits } from "../record-units.ts";
 import { Projector } from "../vectors/projector.ts";
 import { broadcastTable } from "./broadcast-table.ts";
 import { DiskTable } from "./disk-table.ts";
@@ -54,7 +55,7 @@ export class BroadcastJoin {
   }
 
   /** Passes on the results of the join. */
-  joining(next: Push): Push {
+  joining(next: Push, units: RecordUnits): Push {
     const [{ how, site }, port, table] = [this.#join, this.#port, this.#table];
     const { values, record: recordOf } = this.#join.picked[port]!;
     const [keyOf, counters] = [values[0]!, this.#task.context.task];
@@ -67,6 +68,8 @@ export class BroadcastJoin {
       const key = joinKeys.ofValue(value).check(site);
       return table instanceof DiskTable ? table.first(key) : this.#probe.findOne(table, key);
     };
+    const pairOf = (own: unknown, match: number): unknown =>
+      port === 0 ? [own, table.recordAt(match)] : [table.recordAt(match), own];
     return (row) => {
       const first = firstOf(keyOf(row));
       const record = recordOf(row);
@@ -74,11 +77,15 @@ export class BroadcastJoin {
       counters.JOIN_INPUT_RECORDS++;
       if (isFilter(how)) return first >= 0 === (how === "semiJoin") ? give(record) : undefined;
       if (first < 0) return how === "join" ? undefined : give([record, undefined]);
-      for (let match = first; match !== -1; ) {
-        const other = table.recordAt(match);
-        match = table.after(match);
-        const own = match === -1 ? record : this.#copier.copyIfFit(record);
-        give(port === 0 ? [own, other] : [other, own]);
+      let following = table.after(first);
+      if (units.isGuarded && following !== -1) {
+        const matches = [first];
+        for (; following !== -1; following = table.after(following)) matches.push(following);
+        return units.runPairs(give, matches, (it) => pairOf(this.#copier.copyIfFit(record), it));
+      }
+      for (let match = first; ; match = following, following = table.after(match)) {
+        if (following === -1) return give(pairOf(record, match));
+        give(pairOf(this.#copier.copyIfFit(record), match));
       }
     };
   }

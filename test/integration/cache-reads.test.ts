@@ -142,3 +142,31 @@ test("a server is asked again, except by slow calls, whose client may read the c
     ]);
   }
 });
+
+test.each(["{ version: rate() }", "{ files: [RATE] }"])(
+  "slow calls are made again after a change of %s on another function of their tasks",
+  async (declaration) => {
+    await using server = await WebServer.start();
+    using folder = projectOf(`const ask = async () => (await fetch("${server.url("rate")}")).text();
+export default lines.mapAsync(ask).map(s.dependsOn(${declaration}, (it) => it)).distinct();`);
+    for (const rate of ["1", "2"]) {
+      server.files.set("rate", rate);
+      folder.write("rate", rate);
+      expect(await cachedRun(folder)).toMatchObject({ text: `"${rate}"\n`, calls: 0 });
+    }
+    folder.write("in/c", "c\n");
+    expect(await cachedRun(folder)).toMatchObject({ text: '"2"\n', calls: 2 });
+  },
+);
+
+test("a listing counts by the kinds of its entries too", async () => {
+  using folder = projectOf(
+    `const list = () => fs.readdirSync(RATE + "s", { withFileTypes: true });
+export default lines.map(() => list()[0].isFile()).distinct();`,
+    { "rates/a": "" },
+  );
+  expect((await cachedRun(folder)).text).toBe("true\n");
+  rmSync(folder.at("rates/a"));
+  folder.write("rates/a/b", "");
+  expect((await cachedRun(folder)).text).toBe("false\n");
+});

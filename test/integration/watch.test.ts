@@ -135,6 +135,16 @@ describe("sheaf run --watch", () => {
     }
   });
 
+  test("follows the file of process.loadEnvFile()", async () => {
+    const lib = `if (!process.env.MARK) process.loadEnvFile();${marking("return process.env.MARK;")}`;
+    using folder = new RunFolder({ ...FILES, "lib/mark.ts": lib, ".env": "MARK=one" });
+    const watch = new Watching(folder, "in -o out.csv");
+    await watch.next();
+    watch.save(".env", "MARK=two");
+    expect(await watch.next()).toContain("because .env has changed");
+    expect(folder.read("out.csv")).toBe("line\ntwo\n");
+  });
+
   test("takes no stale result after a change in a folder beside a source", async () => {
     const reads = `return line + fs.readdirSync(new URL("./ends", import.meta.url)).join("");`;
     using folder = new RunFolder({ ...FILES, "lib/mark.ts": marking(reads), "lib/ends/1": "" });

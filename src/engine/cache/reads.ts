@@ -44,8 +44,11 @@ export function stateOf(path: string, aspect: Aspect): string | undefined {
     if (aspect === "target") return digestOf(realpathSync(path));
     if (aspect === "status")
       return digestOf(lstatSync(path).ctimeMs, existsSync(path) && identityOf(path));
-    if (aspect !== "content")
-      return digestOf(readdirSync(path, { recursive: aspect === "tree" }).sort());
+    if (aspect === "tree") return digestOf(readdirSync(path, { recursive: true }).sort());
+    if (aspect === "names") {
+      const entries = readdirSync(path, { withFileTypes: true });
+      return digestOf(entries.map((it) => [it.name, it.isFile(), it.isDirectory()]).sort());
+    }
     const stats = statSync(path);
     if (!stats.isFile()) return stats.isDirectory() ? "folder" : undefined;
     if (Date.now() - stats.ctimeMs < SETTLED_MS) return contentOf(path);

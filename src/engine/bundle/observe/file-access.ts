@@ -21,7 +21,7 @@ export function accessesOf(
   { name, args }: InterceptedCall,
   { shipment }: JobBundle,
 ): (FileRead | readonly [string, "written"])[] {
-  const [file, options] = [args[0], args[1]];
+  const [file, options] = [name.includes("loadEnvFile") ? (args[0] ?? ".env") : args[0], args[1]];
   const given = file instanceof URL && file.protocol === "file:" ? fileURLToPath(file) : file;
   if (typeof given !== "string" && !Buffer.isBuffer(given)) return [];
   const path = given.toString();

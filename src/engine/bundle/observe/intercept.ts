@@ -128,6 +128,7 @@ function wrapInputOutput(): void {
     // No single path stands for the result of a pattern.
     wrap("remote", "", builtin(fs), ["glob", "globSync"]);
   }
+  wrap("file", "process.", process, ["loadEnvFile"]);
   wrap("remote", "", globalThis, ["fetch"]);
   wrap("remote", "", builtin("child_process"), PROGRAM_FUNCTIONS);
   // A connection may be older than the task that uses it.

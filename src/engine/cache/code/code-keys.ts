@@ -41,6 +41,8 @@ export interface CodeKey {
   readonly hasOwnCode: boolean;
   /** What `dependsOn()` vouches for. */
   readonly waiver: Waiver;
+  /** The digests of the versions and the files that it names. */
+  readonly declared: readonly string[];
 }
 
 /** Thrown if a result cannot be cached. The message follows "because". */
@@ -107,10 +109,11 @@ export class CodeKeys {
     const beside = this.#context.urlFiles.filter(
       ({ path }) => isUnclear || reach.urlPaths.has(path),
     );
+    const files = [...paths].map((path) => named(path, this.#file(path)));
     const others = [
       ...this.#common,
       named("the environment", surroundings.processFacts(words)),
-      ...[...paths].map((path) => named(path, this.#file(path))),
+      ...files,
       ...beside.map(({ path }) => this.#opened(path, "content")),
       ...(isUnclear ? [...this.#wholeJob(), named("its place in the job", identity)] : []),
       // The walk may have ended before a function of the step.
@@ -129,6 +132,10 @@ export class CodeKeys {
       digest,
       ingredients,
       waiver,
+      declared: [
+        ...reach.dependencies.map(({ version }) => this.#reach(version).digest),
+        ...files.map((file) => file.digest),
+      ],
       hasOwnCode: reach.functions.length > 0 || reach.isUnclear,
     };
   }

@@ -114,8 +114,11 @@ export class StepKeys {
 
   #codeOf(part: Part & Partial<MapPart>, name: number | "reduce"): string {
     const key = this.#keying.code.of(part.root, part.identity);
-    const isRemote =
-      part.hasCalls || part.hasSink || (part.format?.pieces !== undefined && !part.isListed);
+    const isSource = part.format?.pieces !== undefined && !part.isListed;
+    const isRemote = part.calls.length > 0 || part.hasSink || isSource;
+    // A declaration covers all functions of its tasks.
+    for (const calls of key.declared.length > 0 ? part.calls : [])
+      this.calls[calls] = digestOf(this.calls[calls], key.declared);
     this.waivers[name] = key.waiver === "none" && isRemote ? "remote" : key.waiver;
     this.codes.push(key);
     return key.digest;

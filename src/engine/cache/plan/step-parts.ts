@@ -43,7 +43,8 @@ export interface Part {
   readonly root: unknown;
   /** Its place in the program, which no other part has. */
   readonly identity: unknown;
-  readonly hasCalls: boolean;
+  /** The names of its slow calls. */
+  readonly calls: readonly string[];
   /** Whether they hand records to a sink of the user's. */
   readonly hasSink: boolean;
 }
@@ -98,7 +99,7 @@ function partsOfJob({ definition, params }: StepJob, step: CachedStep): StepPart
       {
         root: { ...both, input, map, hasCalls: calls !== undefined },
         identity: ["map", step.label.step],
-        hasCalls: calls !== undefined,
+        calls: calls === undefined ? [] : ["map"],
         hasSink: false,
         format: format.step === undefined ? format : undefined,
         // The key of a whole file is only its path.
@@ -109,7 +110,7 @@ function partsOfJob({ definition, params }: StepJob, step: CachedStep): StepPart
     reduce: {
       root: { ...both, reduce, result, isPart, isFormatted, written },
       identity: ["reduce", step.label.step],
-      hasCalls: false,
+      calls: [],
       hasSink: written?.sink !== undefined,
     },
     calls: new Map(
@@ -201,11 +202,11 @@ class DatasetParts {
     const hasSink = operators.some(
       (each) => each.kind === "write" && destinations[each.output]!.format === "sink",
     );
-    const hasCalls = links.some(([, to]) => this.#graph.operators[to]!.kind === "calls");
+    const calls = links.filter(([, to]) => this.#graph.operators[to]!.kind === "calls");
     return {
       root: [described, placed, shuffles.length, this.#work.isHashed],
       identity: this.#identityOf(ids),
-      hasCalls,
+      calls: calls.map(([, to]) => String(to)),
       hasSink,
     };
   }

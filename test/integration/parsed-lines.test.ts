@@ -13,7 +13,7 @@ const folder = new RunFolder({ "in/lines.txt": lines.join("\n") });
 afterAll(() => folder[Symbol.dispose]());
 
 const taken = new Set<string>();
-for (const name of ["keyed records", "read fields"] as const)
+for (const name of ["keyed records", "read fields", "substring states"] as const)
   onFastPath(name, () => taken.add(name));
 
 let jobs = 0;
@@ -54,6 +54,20 @@ test.each([
   // These can tell a field that is not there.
   await pathsOf(parse, ".map(parse).map((r) => ({ b: 'none', ...r })).map((r) => [r.b])");
   await pathsOf(parse, ".map(parse).map((r) => Object.keys(r))");
+});
+
+test.each([
+  `Object.fromEntries(${PAIRS})`,
+  `${PAIRS}.reduce((o, [k, ...v]) => { o[k] = v.join('='); return o; }, {})`,
+  "{ const o = {}; for (const [, k, v] of s.matchAll(/(\\w)=(\\S*)/g)) o[k] = v.replace(/^x|3$/g, ''); return o; }",
+])("the values stay bytes in %s", async (parse) => {
+  for (const calls of [AT_ONCE, LATER])
+    expect(await pathsOf(parse, calls)).toContain("substring states");
+});
+
+test("a record that a loop may drop is still asked for", async () => {
+  const parse = `{ let o = {}; for (const [k, v] of ${PAIRS}) o = k === "c" ? undefined : { ...o, [k]: v }; return o; }`;
+  await pathsOf(parse, ".map((s) => { try { return [parse(s).a]; } catch { return ['none']; } })");
 });
 
 test("no map is made if constant keys are read", async () => {

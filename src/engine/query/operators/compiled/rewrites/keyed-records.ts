@@ -153,6 +153,9 @@ class Replacement {
       const [value, isThere] = this.#entriesOf(question.record)[
         this.#names.indexOf(question.name)
       ]!;
+      // Such an entry evaluates the loop itself, and so needs no step.
+      if (/^(loop|field)$/.test(question.record.kind) && this.#isAlwaysThere(question.record))
+        return e.kind === "field" ? value : isThere;
       const step: Expression =
         e.kind === "field" && e.isOptional
           ? record
@@ -162,6 +165,16 @@ class Replacement {
     if (e.kind === "loop") return this.#withEntryStates(e, original as Loop);
     const isMade = e.kind === "object" || isCallOf(e, "withEntry");
     return isMade && this.#keyed.has(original) ? sequence(childrenOf(e), TRUE) : e;
+  }
+
+  #isAlwaysThere(record: Expression): boolean {
+    const values = new Set([record]);
+    for (const e of values) {
+      if (e.kind === "object" || isCallOf(e, "withEntry")) continue;
+      if (this.#flows(e).length === 0) return false;
+      for (const it of this.#flows(e)) values.add(it);
+    }
+    return true;
   }
 
   #withEntryStates(e: Loop, original: Loop): Expression {

@@ -19,6 +19,8 @@ export interface AsciiMatcher {
   readonly names: readonly (string | undefined)[];
   /** Whether a match can only begin where the text does. */
   readonly isAnchored: boolean;
+  /** Whether each match begins or ends where the text does. */
+  readonly isAtEdge: boolean;
   /** Whether it has no capture, matches no empty text, and does not look at what precedes. */
   readonly isSeparator: boolean;
   readonly mayBeEmpty: boolean;
@@ -74,7 +76,10 @@ function compile(pattern: RegExp): AsciiMatcher | undefined {
   if (syntax === undefined || (pattern.ignoreCase && /[^\0-\xff]/.test(pattern.source)))
     return undefined;
   const [{ body, names }, writer] = [syntax, new MatcherWriter(pattern.flags)];
-  const isAnchored = body.every(([it]) => it?.atom.kind === "assertion" && it.atom.source === "^");
+  const asserts = (it: Term | undefined, source: string) =>
+    it?.atom.kind === "assertion" && it.atom.source === source;
+  const isAnchored = body.every((it) => asserts(it[0], "^"));
+  const isAtEdge = body.every((it) => asserts(it[0], "^") || asserts(it.at(-1), "$"));
   let attempt: string;
   try {
     const end: Rest = {
@@ -104,7 +109,14 @@ function compile(pattern: RegExp): AsciiMatcher | undefined {
   // An empty match could lie within a character.
   const takesAnyText = () => !mayBeEmpty(body) && writer.matchesOnlyAscii();
   const tables = writer.tables.map((it) => Uint8Array.of(...it, ...new Uint8Array(128)));
-  const facts = { names, bytesMax, isAnchored, isSeparator, mayBeEmpty: mayBeEmpty(body) };
+  const facts = {
+    names,
+    bytesMax,
+    isAnchored,
+    isAtEdge,
+    isSeparator,
+    mayBeEmpty: mayBeEmpty(body),
+  };
   return (
     make && { ...facts, onlyClass: writer.onlyClass(body), takesAnyText, matches: make(...tables) }
   );

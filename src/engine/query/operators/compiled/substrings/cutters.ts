@@ -7,7 +7,7 @@ import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
 import { noteFastPath } from "../../../../../base/fast-paths.ts";
 import type { TextBytes } from "../../batches/text-bytes.ts";
 import { isSpace } from "../runtime/text-functions.ts";
-import { type AsciiMatcher, asciiMatcher } from "./ascii-matcher.ts";
+import { type AsciiMatcher, asciiMatcher, singleOf } from "./ascii-matcher.ts";
 
 export type Stop = () => never;
 
@@ -102,6 +102,53 @@ export class Captures extends Cutter {
       this.places[2 * at] = byte + Buffer.byteLength(before);
       this.places[2 * at + 1] = range ? Buffer.byteLength(own) : -1;
     }
+  }
+}
+
+/** `text.replace(pattern, "")` for a prefix or a suffix, as with `/^www\./` or `/^"|"$/g`. */
+export class Stripper extends Cutter {
+  start = 0;
+  readonly #pattern: RegExp;
+  readonly #single: RegExp;
+  readonly #captures: Captures;
+  readonly #isAnchored: boolean;
+
+  static takes(pattern: RegExp): boolean {
+    const matcher = asciiMatcher(singleOf(pattern) ?? pattern);
+    return matcher?.isAtEdge === true && !matcher.mayBeEmpty;
+  }
+
+  constructor(pattern: RegExp, stop: Stop) {
+    super(stop);
+    this.#pattern = pattern;
+    this.#single = singleOf(pattern) ?? pattern;
+    this.#captures = new Captures(this.#single, stop);
+    this.#isAnchored = asciiMatcher(this.#single)!.isAnchored;
+  }
+
+  /** Returns the length. */
+  strip(text: TextBytes, start: number, length: number): number {
+    if (!this.#captures.fits(text, start, length))
+      return this.#stripString(text.read(start, length)!, start);
+    const { matches, places } = this.#captures;
+    const end = start + length;
+    this.charge(length > NEAR_BYTES && !this.#isAnchored);
+    this.start = start;
+    while (matches(text.view, start, end, places, this.start)) {
+      if (places[0] !== start) return places[0]! - this.start;
+      this.start += places[1]!;
+      if (this.#single === this.#pattern) break;
+    }
+    return end - this.start;
+  }
+
+  #stripString(text: string, start: number): number {
+    this.charge(true);
+    const match = this.#single.exec(text);
+    const [prefix, rest] = [match?.index === 0 ? match[0] : "", text.replace(this.#pattern, "")];
+    if (!isWellFormed.call(rest)) this.stop();
+    this.start = start + Buffer.byteLength(prefix);
+    return Buffer.byteLength(rest);
   }
 }
 

@@ -88,6 +88,9 @@ test.each([
   "{ const p = s.split(',').map((it) => it.trim()).filter(Boolean); return [p[1], p.length]; }",
   "[s.split('a').slice(1).slice(-2).join('a').split(',')[1], +s.split('aa', 2).join('aa')]",
   "[s.split(',').slice(2, 1).join(','), s.split('é').slice(0, -1).join('é').trim().length]",
+  "[s.replace(/^a+/, ''), +s.replace(/[ =]$/, ''), s.replace(/^.|.$/g, '').length]",
+  "[s.replace(/^\\W+|\\W+$/g, ''), s.replace(/^a|\\b\\d+$|^=/g, ''), s.replace(/^A|,.*$/i, '')]",
+  "[s.split(',')[1].replace(/^a.$/g, '').trim(), s.replace(/^.|.$/gu, ''), s.replace(/^[^a]+/g, '')]",
   "s.split(',').map((it) => it.split('=')[1]).join(',')",
   "{ const [, ...r] = s.split(','); return { r, has: s.split('=').includes('a') }; }",
   "{ const p = [s[0]]; for (const it of s.split(',')) if (it) p.push(it); return p.join(); }",
@@ -103,6 +106,7 @@ test.each([
 
 test.each([
   "[s.split(',')]",
+  "[s.replace(/^a*|b$/g, ''), s.replace(/^a|b/g, ''), s.replace(/^a/, 'b'), s.replace(/a$/m, '')]",
   "[s.split('')[1], s.split(/(,)/)[1], s.split(/,*/)[1], s.split(/^a/)[1], s.split(',', 0)[0], s.slice('1')]",
   "{ const m = s.match(PAIR); return [m?.index, m?.[1]]; }",
   "[s.match(PAIR)?.groups.length, s.match(PAIR)?.groups[1], s.match(/(a)/)?.groups]",

@@ -21,6 +21,7 @@ import { indexAt, isItem, ownerOf, type Slot, slotOf } from "../layout.ts";
 import type { Bound } from "../writers/cell-writer.ts";
 import { asciiMatcher, singleOf } from "./ascii-matcher.ts";
 import { cutStatesIn } from "./cut-states.ts";
+import { Stripper } from "./cutters.ts";
 
 /** `of` is the text or the list that it is taken from. */
 type Taken = { readonly of: Expression } & (
@@ -41,6 +42,7 @@ type Taken = { readonly of: Expression } & (
   | { readonly kind: "item"; readonly index?: number }
   | { readonly kind: "character"; readonly index: number }
   | { readonly kind: "range"; readonly call: ExpressionOf<"call"> }
+  | { readonly kind: "stripped"; readonly pattern: RegExp }
   /** The state of a loop, within it or after it. `of` is one of its values. */
   | { readonly kind: "state" }
 );
@@ -168,6 +170,7 @@ export class Cuts {
     if (RANGES.test(e.name))
       return rest.every(isNumber) ? { kind: "range", of, call: e } : undefined;
     if (e.name === "split") return splitOf(of, constantsOf(rest));
+    if (e.name === "replace") return strippedOf(of, constantsOf(rest));
     const [by] = rest.length === 1 ? constantsOf(rest) : [];
     if (isSmallInteger(by) && (e.name === "at" || (e.name === "charAt" && by >= 0)))
       return { kind: "character", of, index: by };
@@ -269,6 +272,11 @@ function splitOf(of: Expression, [by, limit = 2 ** 29, ...more]: unknown[]): Tak
       ? by !== "" && isWellFormed.call(by)
       : by instanceof RegExp && asciiMatcher(by)?.isSeparator;
   return isSeparator ? { kind: "split", of, separator: by as string | RegExp, limit } : undefined;
+}
+
+function strippedOf(of: Expression, [pattern, by, ...more]: unknown[]): Taken | undefined {
+  const strips = pattern instanceof RegExp && by === "" && Stripper.takes(pattern);
+  return strips && more.length === 0 ? { kind: "stripped", of, pattern } : undefined;
 }
 
 /** Whether it is `value ?? empty` or `value || empty`. */

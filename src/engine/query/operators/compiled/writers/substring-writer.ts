@@ -19,7 +19,7 @@ import { TextBytes } from "../../batches/text-bytes.ts";
 import { RecentTexts } from "../../encoding/recent-texts.ts";
 import { ownerOf, type Slot } from "../layout.ts";
 import { isChoice } from "../substrings/cut-states.ts";
-import { Captures, NEAR_BYTES, Range } from "../substrings/cutters.ts";
+import { Captures, NEAR_BYTES, Range, Stripper } from "../substrings/cutters.ts";
 import { type Cut, Cuts, resultItemOf } from "../substrings/find-cuts.ts";
 import {
   joinParts,
@@ -228,6 +228,11 @@ export class SubstringWriter extends ItemWriter {
         const [start, length] = this.#range(of, "slice", bounds.map(constant));
         if (e.kind === "call" && e.name === "charAt") return [start, length];
         return [start, this.shared(`${length} || -1`)];
+      }
+      case "stripped": {
+        const stripper = this.constant(new Stripper(cut.pattern, stop));
+        const length = this.variable(`${stripper}.strip(${this.bytes(of, this.textBytes(of))})`);
+        return [this.variable(`${stripper}.start`), length];
       }
       case "range":
         return this.#range(of, cut.call.name, cut.call.args.slice(1));

@@ -72,6 +72,22 @@ test("a pair is stored with its original values, and is tried twice", async () =
   ]);
 });
 
+test("a pair is stored whole if its table is on disk, and its record has further keys", async () => {
+  const pads = (id: number) => `${id},${"g".repeat(200)}\n${id},${"b".repeat(id < 8 ? 900 : 300)}`;
+  folder.write("wide.csv", `id,pad\n${lines(45_000, pads)}`);
+  folder.write("keys.csv", `id\n${lines(100_000, (id) => `${id < 8 ? id : -1000}`)}`);
+  const { ids, skipped } = await outcomeOf(
+    `read("keys.csv", { id: "int" }).flatMap(({ id }) => [{ id }, { id: id + 100 }])
+      .leftJoin(read("wide.csv", { id: "int", pad: "string" }), "id", "id")
+      .flatMap(([, it]) => (!it ? [] : it.pad.length > 300 ? it.no.such : [it.id]))`,
+    8,
+  );
+  expect(ids).toHaveLength(24);
+  expect(skipped.map((it) => JSON.parse(JSON.parse(it).record)[1].pad)).toEqual(
+    Array(8).fill("b".repeat(900)),
+  );
+});
+
 test("a record counts once if all its pairs fail", async () => {
   const { ids, skipped } = await outcomeOf(
     'few.leftJoin(orders, "id", "customer").map(([c, o]) => (c.name === "n4" ? c.no.such : o.id))',

@@ -32,8 +32,8 @@ export interface UnitSource {
 }
 
 interface BadPair {
-  /** Makes it anew, with its original values. */
-  readonly make: () => unknown;
+  /** Its original values as JSON, for `_bad/`. */
+  readonly content: Uint8Array | undefined;
   readonly error: unknown;
 }
 
@@ -77,7 +77,8 @@ export class RecordUnits {
     this.#held = held;
     try {
       push(record);
-      if (this.#badPairs.length > 0) this.#skipPairs();
+      for (const { content, error } of this.#badPairs)
+        this.skip({ ...this.origin(), content }, error);
     } finally {
       this.#held = undefined;
       if (this.#badPairs.length > 0) this.#badPairs.length = 0;
@@ -96,17 +97,19 @@ export class RecordUnits {
    */
   runPairs(push: Push, matches: readonly number[], pairOf: (match: number) => unknown): void {
     const { skipsLeft } = this.#source.guard!;
-    let [isKept, last] = [false, undefined as BadPair | undefined];
+    let [isKept, last] = [false, undefined as { error: unknown } | undefined];
     for (const match of matches) {
-      last = this.#tryPair(push, () => pairOf(match));
+      const make = () => pairOf(match);
+      last = this.#tryPair(push, make);
       if (last === undefined) isKept = true;
       // One more than may be skipped ends the task.
-      else if (this.#badPairs.length <= skipsLeft) this.#badPairs.push(last);
+      else if (this.#badPairs.length <= skipsLeft)
+        this.#badPairs.push({ ...last, content: jsonOf(make()) });
     }
     if (!isKept) throw last!.error;
   }
 
-  #tryPair(push: Push, make: () => unknown): BadPair | undefined {
+  #tryPair(push: Push, make: () => unknown): { error: unknown } | undefined {
     const [held, bad] = [this.#held!, this.#badPairs];
     const [heldCount, badCount] = [held.length, bad.length];
     for (let tries = 1; ; tries++) {
@@ -116,18 +119,9 @@ export class RecordUnits {
       } catch (error) {
         if (!isCausedByRecord(error) || held.length >= 2 * HELD_RECORDS_MAX) throw error;
         [held.length, bad.length] = [heldCount, badCount];
-        if (tries >= this.#source.guard!.tries) return { make, error };
+        if (tries >= this.#source.guard!.tries) return { error };
       }
     }
-  }
-
-  #skipPairs(): void {
-    const origin = this.#placeOf(this.origin());
-    for (const { make, error } of this.#badPairs)
-      this.#source.guard!.skipFailed(origin, error, (bytesMax) => {
-        const json = Buffer.from(jsonText(make()));
-        return json.length <= bytesMax ? json : undefined;
-      });
   }
 
   /** Wraps a function that gets the rows of a batch, at most one for each input record. */
@@ -179,6 +173,15 @@ export class RecordUnits {
     const contentOf = (bytesMax: number) =>
       content && content.length <= bytesMax ? content : undefined;
     this.#source.guard!.skipFailed(origin, error, contentOf);
+  }
+}
+
+/** Within a task, a record may be any value. */
+function jsonOf(record: unknown): Uint8Array | undefined {
+  try {
+    return Buffer.from(jsonText(record));
+  } catch {
+    return undefined;
   }
 }
 

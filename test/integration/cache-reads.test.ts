@@ -170,3 +170,18 @@ export default lines.map(() => list()[0].isFile()).distinct();`,
   folder.write("rates/a/b", "");
   expect((await cachedRun(folder)).text).toBe("false\n");
 });
+
+test("slow calls survive a further input, and a declaration that names nothing new", async () => {
+  const job = (calls: string) =>
+    `const ask = s.dependsOn({ version: 1 }, async (it) => it); export default lines${calls};`;
+  using folder = projectOf(job(".mapAsync(ask).distinct()"));
+  await cachedRun(folder);
+  for (const calls of [
+    '.concat(s.from(["c"])).mapAsync(ask).distinct()',
+    ".mapAsync(ask).map(s.dependsOn({}, (it) => it + 1)).distinct()",
+    ".mapAsync(ask).map(s.dependsOn({ version: 1 }, (it) => it + 2)).distinct()",
+  ]) {
+    folder.write("job.ts", folder.read("job.ts").replace(/const ask.*/, job(calls)));
+    expect((await cachedRun(folder)).calls, calls).toBe(2);
+  }
+});

@@ -133,7 +133,9 @@ export class CodeKeys {
       ingredients,
       waiver,
       declared: [
-        ...reach.dependencies.map(({ version }) => this.#reach(version).digest),
+        ...reach.dependencies.flatMap(({ version }) =>
+          version === undefined ? [] : this.#reach(version).digest,
+        ),
         ...files.map((file) => file.digest),
       ],
       hasOwnCode: reach.functions.length > 0 || reach.isUnclear,

@@ -42,7 +42,6 @@ export class StepKeys {
   readonly splits: Split[] = [];
   /** See `Ticket`. */
   reduces: string | undefined;
-  readonly calls: Record<string, string> = {};
   readonly waivers: Record<string, Waiver> = {};
   keyFields: readonly string[] | undefined;
   /** Stands for all results of the step; undefined if it has a task without a key. */
@@ -57,6 +56,8 @@ export class StepKeys {
   readonly afterStep: (() => Promise<void>)[] = [];
   /** The version of each input file, by its name. */
   readonly files: Map<string, string> = new Map();
+  /** By the name of each slow call: the digests that its key is made of. */
+  readonly #calls = new Map<string, Set<string>>();
   readonly #step: CachedStep;
   readonly #keying: Keying;
 
@@ -79,6 +80,13 @@ export class StepKeys {
     return keys;
   }
 
+  /** See `Ticket`. */
+  get calls(): Record<string, string> {
+    return Object.fromEntries(
+      Array.from(this.#calls, ([name, parts]) => [name, digestOf("calls", ...[...parts].sort())]),
+    );
+  }
+
   get ingredients(): Ingredient[] {
     return this.codes.flatMap(({ ingredients }) => ingredients);
   }
@@ -88,7 +96,7 @@ export class StepKeys {
     const keyOfRegion = ({ path }: RunRegion): string => keyOfRun(path);
     const parts = partsOf(step, keyOfRegion);
     for (const [name, { root, identity }] of parts.calls)
-      this.calls[name] = digestOf("calls", code.of(root, identity).digest);
+      this.#calls.set(name, new Set([code.of(root, identity).digest]));
     this.keyFields = parts.keyFields;
     this.mayRound = parts.mayRound !== undefined && code.of(parts.mayRound, "combine").hasOwnCode;
     // Slow calls need their waivers even if an input has no key.
@@ -117,8 +125,7 @@ export class StepKeys {
     const isSource = part.format?.pieces !== undefined && !part.isListed;
     const isRemote = part.calls.length > 0 || part.hasSink || isSource;
     // A declaration covers all functions of its tasks.
-    for (const calls of key.declared.length > 0 ? part.calls : [])
-      this.calls[calls] = digestOf(this.calls[calls], key.declared);
+    for (const calls of part.calls) for (const it of key.declared) this.#calls.get(calls)!.add(it);
     this.waivers[name] = key.waiver === "none" && isRemote ? "remote" : key.waiver;
     this.codes.push(key);
     return key.digest;

@@ -145,3 +145,15 @@ test("the numbers of a later file are compared with those of the first", async (
   const { stderr } = await sheaf(folder.path, "run", "job.ts", "money", "-o", "sums");
   expect(stderr).toContain('1.csv: the column "n" is in ¥, but in $ in the first file');
 });
+
+test("a date with points that has the month first only by another column gets a warning", async () => {
+  using folder = new RunFolder({
+    "job.ts": job('{ columns: { a: "date", b: "date" } }'),
+    "in/doubtful.csv": "a,b\n12/31/2024,01.02.2024\n",
+    "in/clear.csv": "a,b\n12/31/2024,01.02.2024\n12/31/2024,01.13.2024\n",
+  });
+  const { events } = await folder.run();
+  expect(events.flatMap((it) => (it.type === "warning" ? it.message : []))).toEqual([
+    expect.stringContaining("doubtful.csv: '01.02.2024' is read with the month first"),
+  ]);
+});

@@ -9,7 +9,7 @@ import { EXACT_DIGITS } from "../../../types/decimal.ts";
 import { isInstant, type TypeName, typeNamed } from "../../../types/type-names.ts";
 import { parseExactly } from "../../json/exact-integers.ts";
 import type { TableFormat } from "../unreadable-csv.ts";
-import { type DateOrder, finerNanos, isDottedMonthFirst, timeOf } from "./date-cells.ts";
+import { type DateOrder, finerNanos, timeOf } from "./date-cells.ts";
 import {
   type DecimalSign,
   decimalSignIn,
@@ -30,6 +30,8 @@ export interface Spelling {
   readonly isSignGuessed?: boolean;
   /** The order of the day and the month; undefined if no date in the file shows it. */
   readonly dates: DateOrder | undefined;
+  /** A date such as 01.02.2024, if it has the month first only because other dates have. */
+  readonly doubtfulDate?: string;
   /** The zone of timestamps that name none; undefined for UTC. */
   readonly timeZone?: string | undefined;
   /** Whether a "date" keeps its digits after the millisecond. */
@@ -246,10 +248,6 @@ function dateValue(text: string, spelling: Spelling, kind: TypeName): Date | Bad
           "Format the column as dates in the spreadsheet, and save the file again.",
         );
       }
-      if (order === "m/d/y" && isDottedMonthFirst(text)) {
-        const why = `is ${show(text)}, but between points the day usually comes first`;
-        return new BadCell(why, `If it does not, say so: ${orders[1]}.`);
-      }
       return new BadCell(
         `is ${show(text)}, which is not a ` +
           `date${order === undefined ? "" : ` as ${DATE_ORDER_NAMES[order]}`}`,
@@ -273,11 +271,11 @@ function dateValue(text: string, spelling: Spelling, kind: TypeName): Date | Bad
   }
 }
 
-/** The value of the `dates` option for each date order. */
+/** Each date order in the notation of the `dates` option. */
 export const DATE_ORDER_NAMES = {
   dmy: "dd/mm/yyyy",
   mdy: "mm/dd/yyyy",
-  "m/d/y": "mm/dd/yyyy",
+  "m/d/y": "mm/dd/yyyy or dd.mm.yyyy",
   ymd: "yy/mm/dd",
 } as const;
 

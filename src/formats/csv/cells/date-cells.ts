@@ -73,10 +73,11 @@ export function dateOrderIn(text: string): DateOrder | "either" | undefined {
   return second > 12 ? "mdy" : "either";
 }
 
-/** Whether a date has points, and only its first number can be the month: `12.31.2024`. */
-export function isDottedMonthFirst(text: string): boolean {
-  const match = NUMBERS.exec(text.trim());
-  return match?.[2] === "." && Number(match[1]) <= 12 && Number(match[3]) > 12;
+/** The same for a date with points, which `dateOrderIn` leaves out. */
+export function dottedOrderIn(text: string): DateOrder | "either" | undefined {
+  return NUMBERS.exec(text.trim())?.[2] === "."
+    ? dateOrderIn(text.replaceAll(".", "/"))
+    : undefined;
 }
 
 /** Milliseconds since 1970, or why the text is not a valid date. */

@@ -211,24 +211,13 @@ describe("csv() refuses, with the reason and what to do", () => {
 });
 
 test.each([
-  ["01.02.2024", "2024-02-01"],
-  ["31.12.2024", "2024-12-31"],
-  ["12.31.2024", "2024-12-31"],
-])("beside a column of mm/dd/yyyy, %s is %s", async (dotted, iso) => {
-  const text = `a,b\n12/31/2024,${dotted}\n01/02/2024,${dotted} 10:30\n`;
-  const { rows, errors } = await readCsv(text, { columns: { a: "date", b: "date" } });
-  expect(errors).toEqual([]);
-  expect(rows).toEqual([
-    { a: new Date("2024-12-31"), b: new Date(iso) },
-    { a: new Date("2024-01-02"), b: new Date(`${iso}T10:30Z`) },
-  ]);
-});
-
-test("dates with points after a head of mm/dd/yyyy have the day first, or name the option", async () => {
-  const text = `a,b\n${"12/31/2024,x\n".repeat(6000)}01.02.2024,x\n12.31.2024,x\n`;
-  const { rows, errors } = await readCsv(text, { columns: { a: "date" } });
-  expect(rows.at(-1)).toEqual({ a: new Date("2024-02-01") });
-  expect(errors).toEqual([expect.stringContaining('say so: csv({ dates: "mm/dd/yyyy" })')]);
+  ["31.12.2024", "2024-02-01"],
+  ["12.31.2024", "2024-01-02"],
+])("beside mm/dd/yyyy and %s, 01.02.2024 is %s", async (dotted, iso) => {
+  const text = `a,b\n12/31/2024,${dotted}\n01/02/2024,01.02.2024 10:30\n`;
+  const read = await readCsv(text, { columns: { a: "date", b: "date" } });
+  expect(read.errors).toEqual([]);
+  expect(read.rows[1]).toEqual({ a: new Date("2024-01-02"), b: new Date(`${iso}T10:30Z`) });
 });
 
 describe("csv() prefers options to its detection", () => {

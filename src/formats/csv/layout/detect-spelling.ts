@@ -16,7 +16,7 @@ import {
   type Spelling,
 } from "../cells/cell-values.ts";
 import { currenciesIn, withoutCurrency } from "../cells/currencies.ts";
-import { type DateOrder, dateOrderIn, isDottedMonthFirst } from "../cells/date-cells.ts";
+import { type DateOrder, dateOrderIn, dottedOrderIn } from "../cells/date-cells.ts";
 import { type DecimalSign, decimalSignIn } from "../cells/number-cells.ts";
 import { COMMA, type CsvGrammar, HIVE_SEPARATOR, isBackslashed } from "../csv-grammar.ts";
 import { type TableFile, termsOf, unreadableCsv } from "../unreadable-csv.ts";
@@ -70,7 +70,7 @@ export function detectSpelling(
     prefersPoint: prefersPoint && likely.length < 2,
     decimal: options.decimal ?? (likely.length === 1 ? likely[0] : undefined),
     ...(shown.length === 0 && likely.length > 0 && { isSignGuessed: true }),
-    dates: options.dates ?? commonOrder(orders.shown, dates),
+    ...(!options.dates && commonOrder(orders.shown, dates)),
     // Only numbers, dates, booleans and empty cells have no quotes.
     quotesTexts:
       rows.some(({ quoted }) => quoted.includes(true)) &&
@@ -80,10 +80,14 @@ export function detectSpelling(
 }
 
 /** A column of 12/31/2024 does not show that 01.02.2024 in another one is in January. */
-function commonOrder(shown: readonly DateOrder[], dates: readonly Cell[]): DateOrder | undefined {
-  if (shown.length !== 1) return undefined;
-  if (shown[0] !== "mdy") return shown[0];
-  return dates.some(({ text }) => isDottedMonthFirst(text)) ? "mdy" : "m/d/y";
+function commonOrder(
+  [order, other]: readonly DateOrder[],
+  cells: readonly Cell[],
+): Pick<Spelling, "dates" | "doubtfulDate"> {
+  if (other || order !== "mdy") return { dates: other ? undefined : order };
+  const { shown, unclear } = answersOf(cells, dottedOrderIn);
+  if (shown.length > 0) return { dates: shown.includes("mdy") ? "mdy" : "m/d/y" };
+  return { dates: "mdy", ...(unclear[0] && { doubtfulDate: unclear[0].text }) };
 }
 
 /** Quotes that every writer would set do not show that this one quotes all texts. */

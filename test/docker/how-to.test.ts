@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { allPages, ROOT } from "../docs/support/pages.ts";
 import { findEngine } from "./support/engine.ts";
+import { tolerantCompose } from "./support/left-network.ts";
 
 const engine = findEngine();
 const { blocks } = allPages().find(({ path }) => path === "docs/how-to/docker.md")!;
@@ -26,10 +27,10 @@ describe.runIf(engine.runs)("the page on containers", () => {
   const project = `sheaf-how-to-${process.pid}`;
 
   const bash = (script: string) => {
-    const compose = engine.runs ? engine.compose.join(" ") : "";
+    const compose = engine.runs ? tolerantCompose(engine.compose) : "";
     return spawnSync(
       "bash",
-      ["-euo", "pipefail", "-c", script.replaceAll("docker compose", compose)],
+      ["-euo", "pipefail", "-c", `${compose}\n${script.replaceAll("docker compose", "compose")}`],
       {
         cwd: ROOT,
         encoding: "utf8",
@@ -67,15 +68,6 @@ describe.runIf(engine.runs)("the page on containers", () => {
       if (language === "sh") {
         const { status, stdout, stderr } = bash(`${exported}\n${text}`);
         const where = `docs/how-to/docker.md:${line}\n${stdout}${stderr}`;
-        if (text.endsWith(" down --volumes") && stderr.includes("has active endpoints")) {
-          // A busy Docker engine can refuse to remove a network whose containers are all removed.
-          // That is no fault of the page, unless one of its containers is left.
-          const left = bash(
-            `docker ps --all --quiet --filter name=${project}_ --filter name=${project}-`,
-          );
-          expect([left.status, left.stdout], where).toEqual([0, ""]);
-          continue;
-        }
         expect(status, where).toBe(0);
         exported += `\n${text
           .split("\n")

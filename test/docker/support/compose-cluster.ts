@@ -9,6 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { packageFacts } from "../../../src/base/package-facts.ts";
 import type { Engine } from "./engine.ts";
+import { tolerantCompose } from "./left-network.ts";
 import { type LoggedLeader, type MasterLine, MasterLogs } from "./master-logs.ts";
 import { Program } from "./program.ts";
 
@@ -230,7 +231,8 @@ export class ComposeCluster {
     await this.#logs[Symbol.asyncDispose]();
     // Failures do not matter here, because everything is removed.
     await Promise.allSettled([...this.#paused].map((worker) => this.#unpause(worker)));
-    await this.compose("down", "--volumes", "--remove-orphans", "--timeout", "1");
+    const down = 'compose -f "$0" down --volumes --remove-orphans --timeout 1';
+    await this.#run(["bash", "-c", `${tolerantCompose(this.#compose)}\n${down}`, FILE]);
     rmSync(this.data, { recursive: true, force: true });
   }
 }

@@ -22,7 +22,7 @@ import type { CsvHead } from "./csv-head.ts";
 import { detectGrammar } from "./detect-grammar.ts";
 import { hasRowNames, linesOfHeader, rowNamesDoubt } from "./detect-header.ts";
 import { swallowedRowsTest } from "./detect-quotes.ts";
-import { detectSpelling } from "./detect-spelling.ts";
+import { dateWarning, detectSpelling } from "./detect-spelling.ts";
 import {
   checkOrder,
   type FoundColumn,
@@ -263,7 +263,9 @@ async function layoutBy(part: CsvHead, about: About): Promise<CsvLayout> {
     swallowsRows: given.quote === undefined ? swallowedRowsTest(grammar, below) : undefined,
     isPadded: grammar.isAligned === true || isPadded(header ? [header].concat(below) : below),
     spelling: spelt.spelling,
-    warning: doubt ? `${file.name}: ${doubt}` : (place.warning ?? spelt.warning),
+    warning: doubt
+      ? `${file.name}: ${doubt}`
+      : (place.warning ?? spelt.warning ?? dateWarning(file, spelt.spelling)),
     firstRow: below[0],
   };
 }

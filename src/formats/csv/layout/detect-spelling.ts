@@ -4,6 +4,7 @@
  * then names the option to set.
  */
 
+import { show } from "../../../base/wording/show.ts";
 import {
   BadCell,
   cellValue,
@@ -84,10 +85,19 @@ function commonOrder(
   [order, other]: readonly DateOrder[],
   cells: readonly Cell[],
 ): Pick<Spelling, "dates" | "doubtfulDate"> {
-  if (other || order !== "mdy") return { dates: other ? undefined : order };
+  if (other) return { dates: undefined };
+  if (order !== "mdy") return { dates: order };
   const { shown, unclear } = answersOf(cells, dottedOrderIn);
   if (shown.length > 0) return { dates: shown.includes("mdy") ? "mdy" : "m/d/y" };
   return { dates: "mdy", ...(unclear[0] && { doubtfulDate: unclear[0].text }) };
+}
+
+export function dateWarning({ name }: TableFile, { doubtfulDate }: Spelling): string | undefined {
+  return (
+    doubtfulDate &&
+    `${name}: ${show(doubtfulDate)} is read with the month first, as the dates without points are; ` +
+      'if that is right, set dates: "mm/dd/yyyy", and otherwise read its column as "string"'
+  );
 }
 
 /** Quotes that every writer would set do not show that this one quotes all texts. */

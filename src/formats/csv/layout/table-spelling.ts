@@ -1,6 +1,5 @@
 /** Compares how a file spells its numbers with how the first file of its input does. */
 
-import { show } from "../../../base/wording/show.ts";
 import type { Spelling } from "../cells/cell-values.ts";
 import type { CsvGrammar } from "../csv-grammar.ts";
 import type { TableFile } from "../unreadable-csv.ts";
@@ -21,7 +20,7 @@ export async function spellingInTable(
   let spelling = detect(options);
   const own = [...(spelling.currencies ?? [])];
   const first = spelling.isSignGuessed || own.length > 0 ? await firstLayout() : undefined;
-  if (first === undefined) return { spelling, warning: dateWarning(file, spelling) };
+  if (first === undefined) return { spelling };
   // Beside a file of the same dialect with decimal commas, 1.500 need not be a fraction.
   const isAlike = first.grammar.separator === separator;
   if (spelling.isSignGuessed && isAlike && first.spelling.decimal === ",")
@@ -32,13 +31,5 @@ export async function spellingInTable(
     const found = `the column "${name}" is in ${currency}, but in ${other} in the first file`;
     return { spelling, warning: `${file.name}: ${found}; its numbers are not converted` };
   }
-  return { spelling, warning: dateWarning(file, spelling) };
-}
-
-function dateWarning({ name }: TableFile, { doubtfulDate }: Spelling): string | undefined {
-  return (
-    doubtfulDate &&
-    `${name}: ${show(doubtfulDate)} is read with the month first, as the dates without points are; ` +
-      'if that is right, set dates: "mm/dd/yyyy", and otherwise read its column as "string"'
-  );
+  return { spelling };
 }

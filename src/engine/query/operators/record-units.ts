@@ -104,7 +104,7 @@ export class RecordUnits {
       if (last === undefined) isKept = true;
       // One more than may be skipped ends the task.
       else if (this.#badPairs.length <= skipsLeft)
-        this.#badPairs.push({ ...last, content: jsonOf(make()) });
+        this.#badPairs.push({ ...last, content: jsonOf(make) });
     }
     if (!isKept) throw last!.error;
   }
@@ -176,10 +176,10 @@ export class RecordUnits {
   }
 }
 
-/** Within a task, a record may be any value. */
-function jsonOf(record: unknown): Uint8Array | undefined {
+/** For `_bad/`. Undefined if it has no JSON, since within a task a record may be any value. */
+export function jsonOf(record: () => unknown): Buffer | undefined {
   try {
-    return Buffer.from(jsonText(record));
+    return Buffer.from(jsonText(record()));
   } catch {
     return undefined;
   }

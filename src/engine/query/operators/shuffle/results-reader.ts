@@ -12,7 +12,6 @@ import {
   valueAt,
 } from "../../../../api/batch.ts";
 import type { RecordReader } from "../../../../api/input.ts";
-import { jsonText } from "../../../../api/json/json-text.ts";
 import { RECORD_EXCERPT_CHARS_MAX } from "../../../../base/limits.ts";
 import { show } from "../../../../base/wording/show.ts";
 import { contentOf } from "../../../../files/read/record-content.ts";
@@ -21,7 +20,7 @@ import type { KeyCount } from "../../../task/task-spec.ts";
 import { asBatch, asColumn } from "../batches/columns.ts";
 import { gathered } from "../batches/gathered.ts";
 import type { Push } from "../flow-task.ts";
-import { HELD_RECORDS_MAX, tooManyHeld } from "../record-units.ts";
+import { HELD_RECORDS_MAX, jsonOf, tooManyHeld } from "../record-units.ts";
 import type { ChannelReducer } from "./channel.ts";
 import type { ShuffleGroups } from "./shuffle-groups.ts";
 
@@ -222,15 +221,10 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
   }
 
   content(bytesMax: number): Uint8Array | undefined {
-    try {
-      const json = Buffer.from(
-        jsonText(this.value === GROUP ? { key: this.#channel?.reducer.key?.() } : this.value),
-      );
-      return contentOf(json, 0, json.length, bytesMax);
-    } catch {
-      // Within a task, a record may be any value.
-      return undefined;
-    }
+    const json = jsonOf(() =>
+      this.value === GROUP ? { key: this.#channel?.reducer.key?.() } : this.value,
+    );
+    return json && contentOf(json, 0, json.length, bytesMax);
   }
 
   close(): void {

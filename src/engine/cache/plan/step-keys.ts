@@ -125,7 +125,7 @@ export class StepKeys {
     const isSource = part.format?.pieces !== undefined && !part.isListed;
     const isRemote = part.calls.length > 0 || part.hasSink || isSource;
     // A declaration covers all functions of its tasks.
-    for (const calls of part.calls) for (const it of key.declared) this.#calls.get(calls)!.add(it);
+    for (const call of part.calls) for (const it of key.declared) this.#calls.get(call)!.add(it);
     this.waivers[name] = key.waiver === "none" && isRemote ? "remote" : key.waiver;
     this.codes.push(key);
     return key.digest;

@@ -137,7 +137,7 @@ export class Stripper extends Cutter {
     while (matches(text.view, start, end, places, this.start)) {
       if (places[0] !== start) return places[0]! - this.start;
       this.start += places[1]!;
-      if (this.#single === this.#pattern) break;
+      if (!this.#pattern.global) break;
     }
     return end - this.start;
   }

@@ -15,7 +15,7 @@ const folder = new RunFolder({
 });
 afterAll(() => folder[Symbol.dispose]());
 
-const PRELUDE = `import { csv, from } from "sheaf";
+const PRELUDE = `import { csv, from, ndjson } from "sheaf";
   const read = (path, columns) => from(csv({ columns }), { path });
   const orders = read("orders.csv", { id: "int", customer: "int", meta: "string" });
   const customers = read("customers.csv", { id: "int", name: "string" });
@@ -73,18 +73,20 @@ test("a pair is stored with its original values, and is tried twice", async () =
 });
 
 test("a pair is stored whole if its table is on disk, and its record has further keys", async () => {
-  const pads = (id: number) => `${id},${"g".repeat(200)}\n${id},${"b".repeat(id < 8 ? 900 : 300)}`;
-  folder.write("wide.csv", `id,pad\n${lines(45_000, pads)}`);
+  const row = (id: number, pad: string) => JSON.stringify({ id, pad });
+  const pads = (id: number) =>
+    `${row(id, "g".repeat(200) + id)}\n${row(id, "b".repeat(id < 8 ? 900 : 300) + id)}`;
+  folder.write("wide.ndjson", lines(45_000, pads));
   folder.write("keys.csv", `id\n${lines(100_000, (id) => `${id < 8 ? id : -1000}`)}`);
   const { ids, skipped } = await outcomeOf(
     `read("keys.csv", { id: "int" }).flatMap(({ id }) => [{ id }, { id: id + 100 }])
-      .leftJoin(read("wide.csv", { id: "int", pad: "string" }), "id", "id")
-      .flatMap(([, it]) => (!it ? [] : it.pad.length > 300 ? it.no.such : [it.id]))`,
+      .leftJoin(from(ndjson(), { path: "wide.ndjson" }), "id", "id")
+      .flatMap(([, it]) => (!it ? [] : it.pad.length > 900 ? it.no.such : [it.id]))`,
     8,
   );
   expect(ids).toHaveLength(24);
   expect(skipped.map((it) => JSON.parse(JSON.parse(it).record)[1].pad)).toEqual(
-    Array(8).fill("b".repeat(900)),
+    Array.from({ length: 8 }, (_, id) => "b".repeat(900) + id),
   );
 });
 

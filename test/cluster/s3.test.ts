@@ -88,7 +88,7 @@ test("if two attempts of a partition upload at the same time, one of them become
   const running = run(gated.file);
   // The last task does not advance and all others are done, so it gets a backup.
   await gated.reached(2, isLast);
-  bucket.proxy.latencyMs = 300;
+  bucket.proxy.gather(2, ({ url }) => /part-00001.*\?uploads/.test(url!));
   gated.open();
   expect(await running.ended()).toMatchObject({ code: 0 });
   const begun = bucket.server.seen.filter(

@@ -6,6 +6,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, expect, test } from "vitest";
+import { Gathering } from "../support/gathering.ts";
 import { jobFile, RunFolder } from "./support/run-folder.ts";
 
 type Answer = (path: string, response: ServerResponse, request: IncomingMessage) => void;
@@ -72,11 +73,12 @@ describe("calls that wait", () => {
   test("are repeated for one record, with the same output as one call after the other", async () => {
     let isQuick = false;
     const refused = new Set(Array.from({ length: 10 }, (_, i) => `/${i * 90 + 5}`));
+    const first = new Gathering(9);
     await using server = await Asked.serve((path, response) => {
       if (refused.delete(path)) {
         response.writeHead(503, { "retry-after": "0" }).end();
       } else if (isQuick) response.end(`for ${path}`);
-      else reply(path, response);
+      else first.arrive(() => reply(path, response));
     });
     using folder = new RunFolder({
       "job.ts": jobAsking(server.url, "{ concurrency: 16 }"),

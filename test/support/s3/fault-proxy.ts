@@ -8,6 +8,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import { Dice } from "../../examples/support/input-folder.ts";
+import { Gathering } from "../gathering.ts";
 
 /** The faults that a request may get. */
 export const FAULTS = [
@@ -58,6 +59,7 @@ export class FaultProxy {
   /** The most requests that were under way at once. */
   atOnceMax = 0;
   #atOnce = 0;
+  #gathered: { gathering: Gathering; counts: (request: IncomingMessage) => boolean } | undefined;
   #requests = 0;
   readonly #target: () => string;
   readonly #server = createServer((incoming, outgoing) => this.#pass(incoming, outgoing));
@@ -76,10 +78,17 @@ export class FaultProxy {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
+  /** Holds the next requests that `counts` accepts until `count` of them have arrived. */
+  gather(count: number, counts: (request: IncomingMessage) => boolean = () => true): void {
+    this.#gathered = { gathering: new Gathering(count), counts };
+    this.atOnceMax = 0;
+  }
+
   /** No faults from now on. */
   calm(): void {
     this.plan = NO_FAULTS;
     this.latencyMs = 0;
+    this.#gathered = undefined;
     this.atOnceMax = 0;
     this.#requests = 0;
     this.faultCounts.clear();
@@ -113,11 +122,14 @@ export class FaultProxy {
         incoming.resume();
         incoming.on("end", () => refuse(outgoing, Number(fault)));
         return;
-      default:
-        setTimeout(() => {
+      default: {
+        const proceed = (): void => {
           // The client may have disconnected meanwhile, and the server too.
           if (!outgoing.destroyed) this.#forward(incoming, outgoing, fault);
-        }, this.latencyMs);
+        };
+        if (this.#gathered?.counts(incoming)) this.#gathered.gathering.arrive(proceed);
+        else setTimeout(proceed, this.latencyMs);
+      }
     }
   }
 

@@ -171,8 +171,7 @@ describe("on S3", () => {
     }
     const found = await planInput([bucket.url("gz/")], "/");
     const [split] = planSplits(found, { splittable: true, splitBytes: 1 << 20, slots: 1 });
-    bucket.proxy.latencyMs = 100;
-    bucket.proxy.atOnceMax = 0;
+    bucket.proxy.gather(9);
     let reader: ContentReader | undefined;
     const seen = await readAll([split!], (each) => {
       reader = new ContentReader(text(), each, { onAlive() {} });
@@ -185,7 +184,6 @@ describe("on S3", () => {
   });
 
   test("the content of an object is checked when it is opened, also if it was split", async () => {
-    bucket.proxy.latencyMs = 0;
     await bucket.put("odd/a", gzipSync(Buffer.from(TEXT), { level: 0 }));
     await bucket.put("odd/b", TEXT);
     const found = await planInput([bucket.url("odd/")], "/");

@@ -99,7 +99,7 @@ describe("ObjectSource", () => {
   });
 
   test("requests several pieces while it waits for the first", async () => {
-    bucket.proxy.latencyMs = 50;
+    bucket.proxy.gather(3);
     await read(large);
     expect(bucket.proxy.atOnceMax).toBe(3);
   });
@@ -236,8 +236,7 @@ test("many small objects of a split are requested together, and read in their or
     splitBytes: 1 << 20,
     slots: 1,
   });
-  bucket.proxy.latencyMs = 20;
-  bucket.proxy.atOnceMax = 0;
+  bucket.proxy.gather(9);
   const seen = await readAll([split!], (each) => text().open(each));
   expect(seen.map(({ value }) => value)).toEqual(names.map((name) => `in ${name}`));
   expect(bucket.proxy.atOnceMax).toBeGreaterThan(8);

@@ -40,6 +40,8 @@ export interface RunHooks {
   readonly noOutput?: Error | undefined;
   /** Called before the output is written to standard output. */
   readonly beforeOutput?: () => void;
+  /** Called before the output is published. If it throws, the run fails and publishes nothing. */
+  readonly beforeCommit?: () => Promise<void>;
   /** Gets all events and attempts, for the history. */
   readonly recorder?: RunRecorder | undefined;
   /** Where failed tasks are kept for `sheaf replay`; undefined if they are not. */

@@ -178,6 +178,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
       startMs,
       isInThisThread: inline || bundle.isLive === true,
       environment: request.environment,
+      beforeCommit: request.beforeCommit,
       ...where,
     });
     failedTasks?.save();

@@ -1,6 +1,6 @@
 /** `sheaf run --watch`, as a process beside which files change. */
 
-import { readdirSync, renameSync, rmSync } from "node:fs";
+import { mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { Command, sheaf } from "./support/command.ts";
 import { RunFolder } from "./support/run-folder.ts";
@@ -105,6 +105,28 @@ describe("sheaf run --watch", () => {
     expect(readdirSync(folder.at("work"))).toEqual([]);
   });
 
+  test.each([
+    ["out.csv", "out.csv"],
+    ["out", "out/notes.txt"],
+  ])("keeps an output that is changed during a run: %s", async (output, edited) => {
+    using folder = new RunFolder(FILES);
+    const waits = `if (line === "b") fs.writeFileSync("begun", "");
+      const cell = new Int32Array(new SharedArrayBuffer(4));
+      while (line === "b" && !fs.existsSync("gate")) Atomics.wait(cell, 0, 0, 5);
+      return line;`;
+    folder.write("lib/mark.ts", marking(waits));
+    const watch = new Watching(folder, `in -o ${output}`);
+    await watch.next();
+    watch.save("in/c.txt", "c\n");
+    expect(await watch.next()).toContain("done in");
+    watch.save("in/b.txt", "b\n");
+    await expect.poll(() => folder.has("begun")).toBe(true);
+    watch.save(edited, "mine\n");
+    folder.write("gate", "");
+    expect(await watch.next()).toContain(`The output ${output} was changed during the run`);
+    expect(folder.read(edited)).toBe("mine\n");
+  });
+
   test("follows the files that a job reads, and not its output among them", async () => {
     const reads = `const beside = fs.readFileSync(new URL("./end", import.meta.url), "utf8");
       return fs.readFileSync("data/start", "utf8") + line + beside;`;
@@ -153,6 +175,9 @@ describe("sheaf run --watch", () => {
     watch.save("lib/ends/2", "");
     await watch.next();
     expect(folder.read("out.csv")).toBe("line\na12\n");
+    mkdirSync(folder.at("lib/ends/3"));
+    expect(await watch.next()).toMatch(/because lib.ends.3 is new/);
+    expect(folder.read("out.csv")).toBe("line\na123\n");
     watch.process.kill("SIGTERM");
     await watch.ended();
   });

@@ -40,9 +40,16 @@ const WATCH_OPTIONS = [
     "run again whenever the job, its imports, its files or its input change, until Ctrl-C",
   ).conflicts(["masters", "on", "ui"]),
   new Option("--watched").hideHelp(),
+  new Option("--own-output <stamp>").hideHelp(),
 ];
 
-export const run: CommandDefinition<TypedRunFlags & { watch?: true; watched?: true }> = {
+interface WatchFlags {
+  readonly watch?: true;
+  readonly watched?: true;
+  readonly ownOutput?: string;
+}
+
+export const run: CommandDefinition<TypedRunFlags & WatchFlags> = {
   name: "run",
   summary: "run a job on this machine, or on a cluster",
   description:
@@ -154,14 +161,14 @@ Exit codes: 0 done, 1 the job failed, 2 usage error, 3 cluster unreachable,
 130 interrupted. The first Ctrl-C cancels the run and cleans up, the second one ends it at once.
 Sizes: 64MB, 1.5GB, 512KB; a KB is 1024 bytes. Durations: 500ms, 30s, 5m, 1h.
 `,
-  async run([job, ...inputs], { watch, watched, ...flags }, dependencies) {
+  async run([job, ...inputs], { watch, watched, ownOutput, ...flags }, dependencies) {
     if (watch) {
       const { watchCommand } = await import("../watch/watch-command.ts");
       return await watchCommand(job, inputs, flags, dependencies);
     }
     if (watched) {
       const { watchedRun } = await import("../watch/watched-run.ts");
-      return await watchedRun(job, inputs, flags, dependencies);
+      return await watchedRun(job, inputs, { ...flags, ownOutput }, dependencies);
     }
     const { runCommand } = await import("../run/run-command.ts");
     return await runCommand(job, inputs, flags, dependencies);

@@ -4,9 +4,11 @@
  * disks and in containers, and an editor may save a file in any way.
  */
 
+import { createHash } from "node:crypto";
 import { readdirSync, type Stats, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { findInputFiles } from "../../files/find/find-input-files.ts";
+import { INNER_STAGING_PREFIX } from "../../files/stores/disk/check-folder.ts";
 import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 
 /** Undefined if the path cannot be reached, which the next run reports. */
@@ -18,8 +20,10 @@ export function statsOf(path: string): Stats | undefined {
   }
 }
 
-export function stampOf({ ino, size, mtimeMs, ctimeMs }: Stats): string {
-  return `${ino} ${size} ${mtimeMs} ${ctimeMs}`;
+/** That of a folder says only that it exists. */
+export function stampOf(stats: Stats): string {
+  const { ino, size, mtimeMs, ctimeMs } = stats;
+  return stats.isDirectory() ? "folder" : `${ino} ${size} ${mtimeMs} ${ctimeMs}`;
 }
 
 /** The paths in a folder, or the path itself if it is no folder. */
@@ -31,14 +35,21 @@ export function pathsAt(path: string, recursive: boolean): string[] {
   }
 }
 
-/** The stamp of all files of an output. It is empty if there are none. */
+/** The stamp of all published files of an output. It is empty if there are none. */
 export async function outputStamp(output: string, cwd: string): Promise<string> {
   if (output === "-") return "";
-  if (isRemoteUrl(output))
-    return await findInputFiles([output], cwd).then(JSON.stringify, () => "");
-  const stamps = pathsAt(resolve(cwd, output), true).flatMap((path) => {
-    const stats = statsOf(path);
-    return stats?.isFile() ? `${path} ${stampOf(stats)}` : [];
+  const files = isRemoteUrl(output)
+    ? await findInputFiles([output], cwd).catch(() => [])
+    : filesAt(resolve(cwd, output));
+  return files.length === 0 ? "" : createHash("sha256").update(JSON.stringify(files)).digest("hex");
+}
+
+function filesAt(output: string): string[] {
+  const staging = join(output, INNER_STAGING_PREFIX);
+  const files = pathsAt(output, true).flatMap((path) => {
+    const stats = path.startsWith(staging) ? undefined : statsOf(path);
+    // The time of the inode also changes when a cache links to the file.
+    return stats?.isFile() ? `${path} ${stats.ino} ${stats.size} ${stats.mtimeMs}` : [];
   });
-  return stamps.sort().join("\n");
+  return files.sort();
 }

@@ -146,9 +146,10 @@ class Watch {
     const { words, cwd } = this.#dependencies;
     await files.begin();
     const isOwn = this.#ownOutput !== "" && this.#ownOutput === (await this.#outputStamp());
+    const replaces = isOwn && options.overwrite !== true;
     const flags = [
       ...["--watched", ...more],
-      ...(isOwn && options.overwrite !== true ? ["--overwrite"] : []),
+      ...(replaces ? ["--overwrite", "--own-output", this.#ownOutput] : []),
     ];
     this.#otherOutput = undefined;
     if (this.#interrupts.first !== undefined) return [];

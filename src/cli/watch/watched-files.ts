@@ -123,12 +123,14 @@ export class WatchedFiles {
 
   async #filesOf({ use, name }: Watched) {
     const paths = await this.#pathsOf(use, name);
+    const isListing = use === "names" || use === "tree";
     return paths.flatMap((path) => {
       const stats = this.#isWritten(path) ? undefined : statsOf(path);
       const isStream = this.#streams.some(
         ({ dev, ino }) => dev === stats?.dev && ino === stats.ino,
       );
-      return stats?.isFile() && !isStream ? [[path, stats] as const] : [];
+      const counts = stats?.isFile() || (isListing && path !== name && stats?.isDirectory());
+      return stats && counts && !isStream ? [[path, stats] as const] : [];
     });
   }
 

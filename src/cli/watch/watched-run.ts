@@ -16,11 +16,14 @@ export type RunReport =
   | { readonly type: "written"; readonly stamp: string }
   | { readonly type: "output-exists" };
 
-/** Runs the command and returns the exit code. */
+/**
+ * Runs the command and returns the exit code. `ownOutput` is the stamp of the only output that
+ * `--overwrite` may replace, if the watch has added that flag.
+ */
 export async function watchedRun(
   job: string | undefined,
   inputs: readonly string[],
-  flags: TypedRunFlags,
+  { ownOutput, ...flags }: TypedRunFlags & { readonly ownOutput: string | undefined },
   dependencies: Dependencies,
 ): Promise<number> {
   const { cwd } = dependencies;
@@ -36,8 +39,13 @@ export async function watchedRun(
   const loadRun: Dependencies["loadRun"] = async () => {
     const run = await dependencies.loadRun();
     return async (source, options, hooks) => {
+      const beforeCommit = async (): Promise<void> => {
+        if (ownOutput === undefined) return;
+        const stamp = await outputStamp(options.output, cwd);
+        if (stamp !== ownOutput && stamp !== "") throw outputChanged(options.output);
+      };
       try {
-        const result = await run(source, options, hooks);
+        const result = await run(source, options, { ...hooks, beforeCommit });
         tell({ type: "written", stamp: await outputStamp(options.output, cwd) });
         return result;
       } catch (error) {
@@ -47,10 +55,19 @@ export async function watchedRun(
       }
     };
   };
-  const words = dependencies.words.filter((word) => word !== "--watched");
+  const hidden = ["--watched", "--own-output", ownOutput];
+  const words = dependencies.words.filter((word) => !hidden.includes(word));
   try {
     return await runCommand(job, inputs, flags, { ...dependencies, words, loadRun });
   } finally {
     await sent;
   }
+}
+
+function outputChanged(output: string): SheafError {
+  return new SheafError(
+    "OUTPUT_EXISTS",
+    `The output ${output} was changed during the run, so it is kept. Remove it, or pass ` +
+      "--overwrite to replace it.",
+  );
 }

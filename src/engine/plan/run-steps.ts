@@ -52,6 +52,8 @@ export interface ReadyRun {
   readonly runId?: string;
   /** The environment variables that the run has set for the job. */
   readonly environment?: Readonly<Record<string, string>> | undefined;
+  /** Called before the output is published. */
+  readonly beforeCommit?: (() => Promise<void>) | undefined;
   /** Set if the tasks run in the planner's thread. */
   readonly isInThisThread?: boolean;
   /** Set if another process may take over the run, and must then plan the same tasks. */
@@ -216,6 +218,7 @@ export class StepRunner {
   /** Publishes the parts. The run can be cancelled until this begins. */
   async commit(): Promise<JobResult> {
     const { bundle, committer, options, signal, startMs, runId } = this.#run;
+    await this.#run.beforeCommit?.();
     throwIfCancelled(signal);
     const { counters } = this;
     const parts = committer.parts;

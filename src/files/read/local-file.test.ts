@@ -131,6 +131,18 @@ describe("an input file that differs from the plan", () => {
     expect(failure.message).toMatch(/ was overwritten\.|: another file took its place: it had /);
   });
 
+  test("is INPUT_CHANGED if a longer file that differs only in its middle has replaced it", async () => {
+    const other = `${content.slice(0, 1_500_000)}y${content.slice(1_500_001)}more\n`;
+    using folder = new InputFolder({ a: content, b: other });
+    const [file] = await planInput(["a"], folder.path);
+    renameSync(folder.at("b"), folder.at("a"));
+    while (statSync(folder.at("a")).ctimeMs === file!.inodeChangedMs) {
+      chmodSync(folder.at("a"), 0o600);
+    }
+    const failure = await readMeanwhile(text(), splitOf(file!));
+    expect(failure.message).toContain("another file took its place");
+  });
+
   test("is INPUT_CHANGED if a line in its middle has become longer", async () => {
     using folder = new InputFolder({ a: content });
     const [file] = await planInput(["a"], folder.path);

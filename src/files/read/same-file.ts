@@ -43,18 +43,16 @@ function isBeingAppended(file: InputFile, { size, mtimeMs }: Stats): boolean {
 function changeIn(file: InputFile, stats: Stats, descriptor: number): FileChange {
   const { size, mtimeMs } = stats;
   const { sizeBytes, modifiedMs, fingerprint } = file;
-  const wasReplaced = isReplaced(file, stats);
-  if (size < sizeBytes) return wasReplaced ? "replaced" : "cut";
+  if (isReplaced(file, stats)) return "replaced";
+  if (size < sizeBytes) return "cut";
   if (size === sizeBytes) {
-    if (wasReplaced) return "replaced";
     if (mtimeMs === modifiedMs) return "same";
     if (!mayBeSameTime(file, mtimeMs)) return "written";
     // The times of this mount are too coarse, so the bytes decide.
     if (fingerprint === undefined) return "same";
   }
   if (fingerprint === undefined) return "written";
-  if (fingerprintOf(descriptor, sizeBytes) === fingerprint) return "same";
-  return wasReplaced ? "replaced" : "written";
+  return fingerprintOf(descriptor, sizeBytes) === fingerprint ? "same" : "written";
 }
 
 /** Whether both times may be the same, shown by two mounts with different precision. */

@@ -1,3 +1,5 @@
+import { randomBytes } from "node:crypto";
+import { utimesSync, writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type ReadRecord, readAll } from "../../../../test/support/input-bytes.ts";
@@ -41,6 +43,31 @@ function readPlanned(
 
 const LINES = Array.from({ length: 500 }, (_, index) => `line ${index} é`);
 const TEXT = `${LINES.join("\n")}\n`;
+
+test.each([{}, { onAlive() {} }])(
+  "a packed file that is written to while it is read is not a broken one: %o",
+  async (options) => {
+    // Too large to be kept after its check, so it is read a second time.
+    const lines = randomBytes(9_000_000)
+      .toString("hex")
+      .replace(/.{999}/g, "$&\n");
+    const packed = gzipSync(lines, { level: 1 });
+    using folder = new InputFolder({ "a.gz": packed });
+    const found = await planInput(["a.gz"], folder.path);
+    const [split] = planSplits(found, { splittable: true, splitBytes: 1 << 30, slots: 1 });
+    const reader = openReader(text(), split!, options);
+    await reader.fill();
+    expect(reader.next()).toBe(true);
+    writeFileSync(folder.at("a.gz"), packed.fill(0xff, packed.length >> 1), { flag: "r+" });
+    utimesSync(folder.at("a.gz"), 1, 1);
+    const readRest = async () => {
+      do while (reader.next());
+      while (await reader.fill());
+    };
+    await expect(readRest()).rejects.toMatchObject({ code: "INPUT_CHANGED" });
+    reader.close();
+  },
+);
 
 describe("the content of a file determines its format", () => {
   const formats: Readonly<Record<string, Format>> = {

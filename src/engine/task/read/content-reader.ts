@@ -11,12 +11,14 @@
  */
 
 import type { InputFormat, Position, RecordReader, Segment, Split } from "../../../api/input.ts";
+import { isRemote } from "../../../api/input.ts";
 import type { LineCounts } from "../../../api/results/counters.ts";
 import { INPUT_WARNINGS_MAX } from "../../../base/limits.ts";
 import { LeftOutNames } from "../../../files/find/left-out-names.ts";
 import { isUnreadableContent } from "../../../files/input-error.ts";
 import type { ByteSource } from "../../../files/read/byte-source.ts";
 import { FileChecker, isBroken } from "../../../files/read/checked-file.ts";
+import { LocalFile } from "../../../files/read/local-file.ts";
 import { isPlain, openContents, openStoredContent } from "../../../files/read/open-contents.ts";
 import { openNextWith, openStored, READING } from "../../../files/read/open-source.ts";
 import { SourceQueue } from "../../../files/read/source-queue.ts";
@@ -178,6 +180,7 @@ export class ContentReader implements Reader {
    */
   #refuse(error: unknown): boolean {
     if (!isBroken(error)) throw error;
+    verifyUnchanged(this.#segment!);
     const isCounted = !isUnreadableContent(error) || this.#segment!.start === 0;
     if (isCounted && this.#checker === undefined) throw error;
     this.#reader?.close();
@@ -250,7 +253,9 @@ export class ContentReader implements Reader {
       }
       this.#leftOut.addAll(leftOut);
     } catch (error) {
-      if (this.#checker === undefined || !isBroken(error)) throw error;
+      if (!isBroken(error)) throw error;
+      verifyUnchanged(segment);
+      if (this.#checker === undefined) throw error;
       yield new BrokenFile(error);
     }
   }
@@ -259,6 +264,14 @@ export class ContentReader implements Reader {
 /** Whether the segment begins a file that is read as it is stored. */
 export function isPlainFile({ file, start }: Segment): boolean {
   return file.isPlain === true && start === 0;
+}
+
+/**
+ * A file that is written to while it is read looks broken, but must not be skipped: some of its
+ * records may have been returned. A remote store checks each request. @throws `INPUT_CHANGED`.
+ */
+function verifyUnchanged({ file }: Segment): void {
+  if (!isRemote(file) && !file.isUnsized) new LocalFile(file, 0).close();
 }
 
 function bytesOf(segments: readonly Segment[]): number {

@@ -30,6 +30,31 @@ async function cachedRun(folder: RunFolder) {
   };
 }
 
+test.each([
+  ["read", "lines.map((line) => { const read = rate(); edit(); return line + read; })"],
+  [
+    "named",
+    'lines.map(s.dependsOn({ files: [RATE] }, (line) => { const read = sh("cat " + RATE); edit(); return line + read; }))',
+  ],
+  [
+    "read by slow calls",
+    "lines.mapAsync(async (line) => { const read = rate(); edit(); return line + read; })",
+  ],
+])("keeps no result from a file that changes during the run: %s", async (_how, dataset) => {
+  // As another program would, unseen.
+  using folder = projectOf(`import { execSync } from "node:child_process";
+const sh = (command) => String(execSync(command));
+const edit = s.dependsOn({ version: 1 }, () => sh(\`! rm \${RATE}-edit || printf 2 > \${RATE}\`));
+export default ${dataset};`);
+  folder.write("in/a", "a\nc\n");
+  folder.write("rate-edit", "");
+  expect((await cachedRun(folder)).text).toContain("c2");
+  folder.write("rate", "1");
+  const { text, reasons } = await cachedRun(folder);
+  expect(text.match(/\w+/g)).toEqual(["a1", "c1", "b1"]);
+  expect(reasons).toContain("rate changed during a run");
+});
+
 const LATER_STEPS = ".distinct().sortBy((it) => it)";
 
 test.each([

@@ -34,8 +34,31 @@ export function changedFile(files: Reads["files"]): string | undefined {
   return files.find(([path, aspect, state]) => stateOf(path, aspect) !== state)?.[0];
 }
 
+/** The files and folders of `dependsOn()`, as the keys have them. */
+export interface NamedFiles {
+  /** A time before they were read. */
+  readonly sinceMs: number;
+  /** `contentOf` by path. */
+  readonly contents: Readonly<Record<string, string>>;
+}
+
+/** The first one that has changed since then. Another machine may have its own copy, or none. */
+export function changedNamedFile({ sinceMs, contents }: NamedFiles): string | undefined {
+  return Object.keys(contents).find((path) => {
+    try {
+      const names = statSync(path).isDirectory()
+        ? readdirSync(path, { recursive: true, encoding: "utf8" })
+        : [];
+      const isRecent = (name: string) => statSync(join(path, name)).ctimeMs > sinceMs - SETTLED_MS;
+      return ["", ...names].some(isRecent) && contentOf(path) !== contents[path];
+    } catch {
+      return existsSync(path);
+    }
+  });
+}
+
 /** By `identityOf`, because each task checks the same files. */
-const contents = new Map<string, string>();
+const knownContents = new Map<string, string>();
 
 /** A missing file has a state, too. A pipe or a device has none. */
 export function stateOf(path: string, aspect: Aspect): string | undefined {
@@ -53,9 +76,9 @@ export function stateOf(path: string, aspect: Aspect): string | undefined {
     if (!stats.isFile()) return stats.isDirectory() ? "folder" : undefined;
     if (Date.now() - stats.ctimeMs < SETTLED_MS) return contentOf(path);
     const identity = identityOf(path) + path;
-    if (contents.size > CONTENTS_MAX) contents.clear();
-    if (!contents.has(identity)) contents.set(identity, contentOf(path));
-    return contents.get(identity);
+    if (knownContents.size > CONTENTS_MAX) knownContents.clear();
+    if (!knownContents.has(identity)) knownContents.set(identity, contentOf(path));
+    return knownContents.get(identity);
   } catch {
     return "unreadable";
   }

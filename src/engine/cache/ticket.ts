@@ -5,6 +5,7 @@
 
 import type { Split } from "../../api/input.ts";
 import { digestOf } from "./digest.ts";
+import type { NamedFiles } from "./reads.ts";
 
 /**
  * Which reads that cannot be checked later leave a result valid. "remote" allows servers and other
@@ -18,6 +19,8 @@ export interface Ticket {
   readonly waivers: Readonly<Record<string, Waiver>>;
   /** Whether the job runs code that is not in its bundle. */
   readonly loadsOutside: boolean;
+  /** Absent if the planner is of an earlier version. */
+  readonly named?: NamedFiles;
   /** The folder or the URL of the cache. */
   readonly location: string;
   readonly limitBytes: number;

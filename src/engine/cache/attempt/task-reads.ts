@@ -12,7 +12,14 @@ import { Caller } from "../../bundle/observe/caller.ts";
 import { type Aspect, accessesOf, noteAccess } from "../../bundle/observe/file-access.ts";
 import { type InterceptedCall, intercept } from "../../bundle/observe/intercept.ts";
 import type { AnyTaskSpec } from "../../task/task-spec.ts";
-import { type FileState, type Reads, stateOf } from "../reads.ts";
+import {
+  changedFile,
+  changedNamedFile,
+  type FileState,
+  type NamedFiles,
+  type Reads,
+  stateOf,
+} from "../reads.ts";
 import type { Ticket, Waiver } from "../ticket.ts";
 
 const FILES_MAX = 10_000;
@@ -28,6 +35,7 @@ export class TaskReads {
   /** Undefined while the module loads, which the planner observes, and during samples. */
   #waiver: Waiver | undefined;
   #loadsOutside = false;
+  #named: NamedFiles | undefined;
 
   /** Call it before the module is loaded, which may keep `Date.now` in a variable. */
   constructor(bundle: JobBundle) {
@@ -42,14 +50,21 @@ export class TaskReads {
   begin(spec: AnyTaskSpec): void {
     this.#waiver = undefined;
     if (spec.kind === "sample" || spec.cache === undefined) return;
-    const { waivers, loadsOutside } = JSON.parse(spec.cache) as Ticket;
+    const { waivers, loadsOutside, named } = JSON.parse(spec.cache) as Ticket;
+    this.#named = named;
     this.#loadsOutside = loadsOutside;
     this.#waiver = waivers[spec.kind === "map" ? (spec.split.input ?? 0) : "reduce"] ?? "none";
   }
 
+  /** If a file has changed meanwhile, a result may come from both of its versions. */
   get current(): Reads {
+    const files = [...this.#files.values()];
+    const changed =
+      changedFile(files.filter(([path]) => !this.#written.has(path))) ??
+      (this.#named && changedNamedFile(this.#named));
+    if (changed !== undefined) this.#volatile ??= `${changed} changed during a run`;
     const volatile = this.#volatile ?? (this.#hasContacted ? undefined : this.#ofPackage);
-    return { files: [...this.#files.values()], volatile };
+    return { files, volatile };
   }
 
   /** The task uses a result that was computed from these files. */

@@ -135,6 +135,17 @@ test.each([
   }
 });
 
+test("the home folder counts for code that asks for it", async () => {
+  const code = 'const f = () => process.getBuiltinModule("os").homedir();';
+  const key = await keyOf(code, 1);
+  try {
+    for (const name of ["HOME", "USERPROFILE"]) vi.stubEnv(name, "/elsewhere");
+    expect(await keyOf(code, 1)).not.toBe(key);
+  } finally {
+    vi.unstubAllEnvs();
+  }
+});
+
 test("a comment within a function is no edit", async () => {
   const key = await keyOf("const f = () => g({ a: 1 }, 2); const g = (a) => a;", 1);
   const commented = "const f = () => /* x */ g({ // y\n a: 1 }, /* z */ 2); const g = (a) => a;";

@@ -17,7 +17,7 @@ import { loadReadsOf } from "../../bundle/observe/load-reads.ts";
 import { filesOfUrls } from "../../bundle/shipped/named-urls.ts";
 import { sourcesOf } from "../../bundle/source-map.ts";
 import { digestOf } from "../digest.ts";
-import { stateOf } from "../reads.ts";
+import { contentOf, type NamedFiles, stateOf } from "../reads.ts";
 import type { Waiver } from "../ticket.ts";
 import { moduleDigest, wordsOf } from "./function-text.ts";
 import { patches } from "./globals.ts";
@@ -60,6 +60,7 @@ export class CodeKeys {
   readonly #isAllUnclear: boolean;
   readonly #patches: unknown[];
   readonly #files = new Map<string, string>();
+  readonly #named = { sinceMs: Date.now(), contents: {} as Record<string, string> };
   readonly #context: ReachContext;
   #words: ReadonlySet<string> | undefined;
   #whole: Ingredient[] | undefined;
@@ -142,6 +143,11 @@ export class CodeKeys {
     };
   }
 
+  /** Those that the keys so far have. */
+  get namedFiles(): NamedFiles {
+    return this.#named;
+  }
+
   close(): void {
     this.#context.internals.close();
   }
@@ -191,8 +197,9 @@ export class CodeKeys {
 
   #file(path: string): string {
     try {
-      if (!this.#files.has(path)) this.#files.set(path, surroundings.namedFile(path, this.#bundle));
-      return this.#files.get(path)!;
+      const absolute = resolve(this.#bundle.cwd, path);
+      this.#named.contents[absolute] ??= contentOf(absolute);
+      return this.#named.contents[absolute];
     } catch (error) {
       throw new NoKey(`${path} of dependsOn() cannot be read: ${messageOf(error)}`);
     }

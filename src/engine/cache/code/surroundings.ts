@@ -1,11 +1,12 @@
 /**
  * What the functions of a job depend on outside of its bundle: the versions of Sheaf, Node and
- * installed packages, shipped and named files, and the environment.
+ * installed packages, shipped files, and the environment.
  */
 
 import { existsSync, readdirSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
-import { dirname, join, resolve, sep } from "node:path";
+import { homedir } from "node:os";
+import { dirname, join, sep } from "node:path";
 import { buildVersion, packageFacts } from "../../../base/package-facts.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { digestOf } from "../digest.ts";
@@ -43,6 +44,7 @@ export function processFacts(words: ReadonlySet<string>): string {
     usesLocale && Intl.Collator().resolvedOptions().locale,
     words.has("argv") && process.argv.slice(2),
     words.has("cwd") && process.cwd(),
+    words.has("homedir") && homedir(),
   );
 }
 
@@ -121,9 +123,4 @@ function packageFoldersAbove(path: string): string[] {
 
 function below(folder: string, name: string): string[] {
   return readdirSync(join(folder, name)).map((each) => join(name, each));
-}
-
-/** A file or a folder that `dependsOn()` names. Throws if it cannot be read. */
-export function namedFile(path: string, { cwd }: JobBundle): string {
-  return contentOf(resolve(cwd, path));
 }

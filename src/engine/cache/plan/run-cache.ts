@@ -118,6 +118,7 @@ export class RunCache {
       maySkip: this.#keying.maySkip,
       waivers: keys.waivers,
       loadsOutside: this.#keying.code.loadsOutside,
+      named: this.#keying.code.namedFiles,
       calls: keys.calls,
       keyFields: keys.keyFields,
     };

@@ -116,6 +116,9 @@ const BRANCHES: Record<string, string> = {
     RULES.flatMap((rule) => rule.test(r) ? [rule.name, <A>] : []) § RULES.flatMap((rule) => <A>) § RULES.filter((rule) => <B>)[0]?.name §
     Object.entries(CHECKS).filter(([, f]) => f(r)).filter((_, v) => <B>).map(([key]) => key).join() § Object.keys(CHECKS).filter((key) => CHECKS[key](r)) §
     Object.values(CHECKS).filter((f) => !f(r)).reduce((sum, f, v) => sum + v + <N>, 1) § Object.values(CHECKS).filter((f) => f(r)).every((f) => f(<R>)) §
+    Object.entries(RATES).filter(([k, w]) => w || <B>).map(([k, w]) => [k, <N> * w]) § Object.entries(RATES).filter((it) => <B>) § WORDS.filter((w) => <B>).map((w) => w + <S>) §
+    [...NAMES].filter(([k]) => <B>).map((it) => [it, it]) § [...NAMES.keys(), ...SET.entries()].map((it, v) => <B> ? it : v) § Array.from(NAMES.values()).includes(<A>) §
+    (() => { for (const [k, w] of NAMES) if (<B>) return w ?? k; for (const it of NAMES.entries()) if (<B>) return [touch(it), it.n, it.pop(), it[1]]; })() §
     Object.entries(CHECKS).find(([, f]) => f(r))?.[0] § (() => { const all = Object.values(CHECKS); if (<B>) all.pop(); return all.map((f) => f(r)); })() §
     (({ name = "none" } = {}) => name)(RULES.find(({ test }) => test(r))) § [<S>, <A>, r.s].sort() § [...r.ns].reverse() §
     [<N>, <A>, r.n].sort((a, b) => a - b) § <A>.toSorted() § r.ns.toSorted((a, b) => b - a) § [{ v: <N>, s: 1 }, { v: <N> }, { v: <A> }].sort((a, b) => b.v - a.v) §

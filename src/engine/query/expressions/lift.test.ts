@@ -9,6 +9,7 @@ import { decodeExpression, encodeExpression } from "./serialize.ts";
 import { isMovable, simplify, substitute } from "./tree.ts";
 import { mayFail } from "./typing.ts";
 import { ANY, NUMBER, nullable, STRING, type ValueType } from "./value-type.ts";
+import { has } from "./walk.ts";
 
 const objectOf = (fields: Record<string, ValueType>): ValueType => ({
   kind: "object",
@@ -378,6 +379,21 @@ test.each([
   const { e } = await lifted(tables, `(r) => ${body}`);
   expect(opaqueReasons(e)).toEqual([]);
   expect(functionOf(e)({ n: 2 })).toEqual(expected);
+});
+
+test.each([
+  "Object.entries(BITS).filter(([, bit]) => r.n & bit).map(([name]) => name)",
+  "Object.keys(BITS).filter((name) => r.n & BITS[name]).map((name) => name)",
+  "[...MAP].filter(([, bit]) => r.n & bit).map(([name]) => name)",
+  "[...MAP.keys()].filter((name) => r.n & MAP.get(name)).map((name) => name)",
+  "Array.from(MAP.entries()).filter(([, bit]) => r.n & bit).map(([name]) => name)",
+  "{ const all = []; for (const [name, bit] of MAP) if (r.n & bit) all.push(name); return all; }",
+  "{ const all = []; for (const [name, bit] of MAP.entries()) if (r.n & bit) all.push(name); return all; }",
+])("a table of constants is unrolled in %s", async (body) => {
+  const tables = 'var BITS = { a: 1, b: 2, c: 4 }, MAP = new Map([["a", 1], ["b", 2], ["c", 4]]);';
+  const { e } = await lifted(tables, `(r) => ${body}`);
+  expect(has(e, "opaque", "loop")).toBe(false);
+  expect(functionOf(e)({ n: 5 })).toEqual(["a", "c"]);
 });
 
 test("the callback of a replace in a constant is folded", async () => {

@@ -20,6 +20,7 @@ import { ANY_EFFECTS, type Effects, NO_EFFECTS, READS_ACTIVE } from "../uses.ts"
 import { allSourcesOf, field, has, makesList } from "../walk.ts";
 import { propertyOf } from "./captured.ts";
 import { entryOf, forEachSide } from "./choices.ts";
+import { literalOf, yielded } from "./collections.ts";
 import { sortedBy } from "./comparators.ts";
 import { append } from "./list-drafts.ts";
 import { isOwnList, methodLoop } from "./list-loops.ts";
@@ -33,6 +34,7 @@ import { replaced, unrolled } from "./unrolled-methods.ts";
 import { urlParameterOf } from "./urls.ts";
 
 /** They change nothing, but give an iterator, or have no entry in the allow-list. */
+const LISTS = /^(keys|values|entries)$/;
 const ONLY_READS = /^(keys|values|entries|matchAll)$/;
 const PROTOTYPES = [String, Number, BigInt, Date, RegExp, Array, Set, Map].map(
   (it) => it.prototype,
@@ -71,6 +73,16 @@ function isNative(name: string): boolean {
   return name in STANDARD_CLASSES ? f === STANDARD_CLASSES[name] : !isReplaced(f);
 }
 
+/** The items of `keys()`, `values()` or `entries()`, if they are known. */
+export function itemsBy(
+  machine: Machine,
+  of: Value,
+  method: string,
+  maker: Node,
+): Expression[] | undefined {
+  return isReplacedMethod(method) ? undefined : yielded(machine, of, maker, method);
+}
+
 /** `name` is such as "Math.abs" or "new Date". */
 export function callStandard(
   machine: Machine,
@@ -80,6 +92,12 @@ export function callStandard(
 ): Value {
   const { build } = machine;
   const [items, f, more] = name === "Array.from" ? values : [];
+  const copied =
+    items &&
+    !f &&
+    isNative(name) &&
+    (yielded(machine, items, maker) ?? (items.kind === "array" && items.args));
+  if (copied) return build.make({ kind: "array", args: copied }, maker);
   const takesTwo = f?.kind === "closure" && f.node.params.every(isAmongTwo);
   if (
     items &&
@@ -121,7 +139,9 @@ export function callStandard(
   if (!SIGNATURES.has(name) || readsClock || !(isNative(name) || OWN_FUNCTIONS.has(name)))
     return build.opaque(`calls ${name}()`, args, ANY_EFFECTS);
   const only = args.length === 1 && (listsFields ? machine.spelt(args[0]!) : args[0]!);
-  const literal = only && ofLiteral(build, name, only, maker);
+  // V8 takes 100 ns and more for each pair.
+  const table = only && name === "Object.entries" && literalOf(machine, only);
+  const literal = only && ofLiteral(build, name, table || only, maker);
   if (literal) return literal;
   if (name === "new RegExp" && args[1] && hasFlag(args[1], /y/))
     return build.owned(build.opaque("has a sticky pattern", args));
@@ -179,6 +199,9 @@ export function callMethod(
       [of, ...values].map((it) => machine.settle(it)),
       ANY_EFFECTS,
     );
+  const isListed = values.length === 0 && LISTS.test(name) && isListedWhole(machine, maker, frame);
+  const listed = isListed && itemsBy(machine, of, name, maker);
+  if (listed) return build.make({ kind: "array", args: listed }, maker);
   if (of.kind === "draft") {
     append(frame, receiverOf(maker)!.id, {
       kind: "array",
@@ -250,12 +273,17 @@ export function callMethod(
 
 /** `matchAll` begins at the `lastIndex` of its pattern, which other code may set unless it is new. */
 function listsMatches(machine: Machine, args: Expression[], maker: Listed, frame: Frame): boolean {
-  const [{ listedBy }, pattern] = [maker, args[1]];
-  if (!listedBy || args.length !== 2 || args.some((it) => has(it, "opaque", "scope"))) return false;
+  if (args.length !== 2 || args.some((it) => has(it, "opaque", "scope"))) return false;
+  const isNew = args[1]!.kind === "call" && args[1]!.name === "new RegExp";
+  return isListedWhole(machine, maker, frame) && (isNew || machine.isSpeculative);
+}
+
+/** Whether a list can stand for the iterator that a call gives. */
+function isListedWhole(machine: Machine, { listedBy }: Listed, frame: Frame): boolean {
+  if (!listedBy) return false;
   const lister = listedBy === true ? undefined : machine.value(listedBy, frame);
-  const isNew = pattern!.kind === "call" && pattern!.name === "new RegExp";
   const isStandard = !lister || (lister.kind === "standard" && lister.name === "Array");
-  return isStandard && isNative("Array.from") && (isNew || machine.isSpeculative);
+  return isStandard && isNative("Array.from");
 }
 
 const MAKES_LIST =
@@ -301,7 +329,7 @@ function callback(machine: Machine, f: Value, maker: Node): Expression {
 
 /** `Math.max(...list)` and `Math.min(...list)`. */
 export function extremeOf(machine: Machine, name: string, list: Value, maker: Node): Value {
-  const items = machine.iterated(list);
+  const items = machine.iterated(list, maker);
   if (items) return callStandard(machine, name, items, maker);
   const all = machine.settle(list);
   if (!isOwnList(machine, all) || !isNative(name))

@@ -12,8 +12,9 @@ import { bind, bindParameters, captured, nameIn, read } from "./bindings.ts";
 import { branch, logical } from "./branches.ts";
 import { Builder } from "./builder.ts";
 import { callStandard } from "./calls.ts";
-import { type Captured, effectsOfReading, isClass, isFlat, propertyOf } from "./captured.ts";
+import { type Captured, effectsOfReading, isClass, propertyOf } from "./captured.ts";
 import { entryOf, forEachSide, presenceOf } from "./choices.ts";
+import { yielded } from "./collections.ts";
 import { ForeignCalls, referenceTo } from "./foreign-calls.ts";
 import { escaped, memberOfInstance } from "./instances.ts";
 import { generatorOf, joined } from "./list-drafts.ts";
@@ -225,11 +226,8 @@ class Evaluator implements Machine {
     return list.map((_, at) => this.member(value, constant(at)));
   }
 
-  iterated(value: Value): Value[] | undefined {
-    const set = value.kind === "captured" && !value.source && value.value;
-    if (!(set instanceof Set) || set.size > UNROLLED_MAX || !isFlat(set))
-      return this.itemsOf(value);
-    return this.settle(value).kind === "constant" ? Array.from(set, constant) : undefined;
+  iterated(value: Value, maker: Node): Value[] | undefined {
+    return yielded(this, value, maker) ?? this.itemsOf(value);
   }
 
   invoke(callee: Value, args: readonly Value[], maker: Node, self?: Value): Value {

@@ -15,7 +15,7 @@ import { constant, type Expression, isObject, operator, UNDEFINED } from "../exp
 import { endlessTurn, type Turn, turnOf } from "../loops.ts";
 import { pathOf } from "../walk.ts";
 import { bind } from "./bindings.ts";
-import { turnBy } from "./calls.ts";
+import { itemsBy, turnBy } from "./calls.ts";
 import { counterOf, isShort } from "./counters.ts";
 import { YIELDED } from "./list-drafts.ts";
 import { statementLoop } from "./list-loops.ts";
@@ -97,7 +97,7 @@ export abstract class LoopStatements {
     const { left, right, body } = node;
     const [machine, owner] = [this.machine, ownerOfEntries(right)];
     const list = this.value(owner ?? right);
-    const items = owner ? undefined : machine.iterated(list);
+    const items = owner ? itemsBy(machine, list, "entries", right) : machine.iterated(list, right);
     if (items === undefined) {
       const turn = owner ? turnBy(machine, "entries", list) : turnOf(machine.settle(list));
       return this.#loop(node, turn, jumps, (inner) => {

@@ -147,7 +147,7 @@ export interface Machine {
   /** The elements of a short array whose length is known. */
   itemsOf(value: Value): Value[] | undefined;
   /** The same for a spread or a loop, which also take a set. */
-  iterated(value: Value): Value[] | undefined;
+  iterated(value: Value, maker: Node): Value[] | undefined;
   /** `maker` is the call, for a function that makes an object. */
   invoke(callee: Value, args: readonly Value[], maker: Node, self?: Value): Value;
   /** Runs the constructor of a class. False if its code is not followed. */

@@ -78,7 +78,8 @@ export class Operands {
           const value = it
             ? this.#value(it.type === "SpreadElement" ? it.argument : it)
             : UNDEFINED;
-          const items = it && it.type !== "SpreadElement" ? [value] : machine.iterated(value);
+          const items =
+            it && it.type !== "SpreadElement" ? [value] : machine.iterated(value, it ?? node);
           if (items) return { kind: "array", args: items.map((item) => machine.settle(item)) };
           if (!it) return build.opaque(SPREADS, []);
           return this.#ordered(call("spread", machine.settle(value)));
@@ -186,7 +187,7 @@ export class Operands {
     const values = nodes.flatMap((it) => {
       if (it.type !== "SpreadElement") return [this.#value(it)];
       const list = this.#value(it.argument);
-      const items = machine.iterated(list);
+      const items = machine.iterated(list, it);
       isKnown &&= items !== undefined;
       return items ?? [machine.build.opaque(SPREADS, [machine.settle(list)])];
     });

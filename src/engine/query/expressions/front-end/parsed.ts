@@ -65,7 +65,7 @@ export interface Name extends Identifier {
 /** `this.name`, where a constructor assigns it whatever its arguments are. */
 export type FieldTarget = Node & { isField?: true };
 
-/** A call of `matchAll` whose iterator is only read to its end, as by a spread or `Array.from`. */
+/** A call such as `matchAll` whose iterator is only read, as by a spread or `Array.from`. */
 export type Listed = Node & {
   /** For `Array.from`: the name, which must turn out to be the global. */
   listedBy?: true | Node;

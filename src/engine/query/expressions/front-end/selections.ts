@@ -23,6 +23,21 @@ import { joined } from "./list-drafts.ts";
 import { type Machine, noLocals, type Selection, UNROLLED_MAX, type Value } from "./machine.ts";
 
 const TRUE = constant(true);
+/** The code that makes a result is repeated for each item. */
+const FILTERED_MAX = 16;
+const filtered = new WeakMap<Value, Selection>();
+
+/** `list` is the result of `filter`, so a method that is called right on it need not make it. */
+export function noteFiltered(list: Expression, selection: Selection): void {
+  if (selection.items.length <= FILTERED_MAX) filtered.set(list, selection);
+}
+
+function filteredBefore(of: Value, f: Value, name: string, call: Node): Selection | undefined {
+  const known = filtered.get(of);
+  const isNext = "callee" in call && "object" in call.callee && call.callee.object === known?.maker;
+  // No later use can tell that the list was not made.
+  return isNext && name === "map" && !mayTake(f, 2) ? known : undefined;
+}
 
 function hasFunctions(it: Value): it is Captured & { source: undefined } {
   return it.kind === "captured" && !it.source && effectsOfReading(it.value, []) === READS_ACTIVE;
@@ -112,7 +127,7 @@ export function selectionMethod(
     f?.kind === "closure" || (f?.kind === "captured" && typeof f.value === "function");
   if (!isKnown || !isFunction || others.length !== Number(name === "reduce")) return undefined;
   const all = hasFunctions(of) && machine.itemsOf(of);
-  const list = all ? selectionOf(all, maker) : of;
+  const list = all ? selectionOf(all, maker) : (filteredBefore(of, f, name, maker) ?? of);
   if (list.kind !== "selection" || build.escapes(maker)) return undefined;
   const { items } = list;
   const result = (at: number, ...before: Value[]) => {

@@ -4,6 +4,7 @@ import type { Node } from "@babel/types";
 import { constant, type Expression, isObject, operator, UNDEFINED } from "../expression.ts";
 import { joined } from "./list-drafts.ts";
 import { type Frame, type Machine, UNROLLED_MAX, type Value } from "./machine.ts";
+import { noteFiltered } from "./selections.ts";
 
 interface Iteration {
   readonly of: Value;
@@ -38,8 +39,7 @@ export function unrolled(
       () => first(index + step, step),
     );
   };
-  const kept = (item: Value, index: number): Expression => {
-    const test = at(index);
+  const kept = (item: Value, test: Value): Expression => {
     const [one, none] = [[machine.settle(item)], []].map(
       (args): Expression => ({ kind: "array", args }),
     );
@@ -59,8 +59,15 @@ export function unrolled(
   if (name.startsWith("findLast")) return first(items.length - 1, -1);
   if (name.startsWith("find")) return first(0, 1);
   // An item that is a constant may be the name of a field.
-  if (name === "filter" && items.every(({ kind }) => kind === "constant"))
-    return build.make(joined(items.map((it, index) => build.step(kept(it, index)))), maker);
+  if (name === "filter" && items.every((it) => it.kind === "constant" || isPair(it))) {
+    const tested = items.map((value, index) => {
+      const test = build.step(machine.settle(truth(index)));
+      return { value, test };
+    });
+    const list = build.make(joined(tested.map(({ value, test }) => kept(value, test))), maker);
+    noteFiltered(list, { kind: "selection", items: tested, maker });
+    return list;
+  }
   if (name === "reduce") return items.reduce((sum, _, index) => at(index, sum), start!);
   if (name === "map")
     return build.make(
@@ -73,6 +80,11 @@ export function unrolled(
       machine.logical(name === "some" ? "||" : "&&", before, frame, () => truth(index)),
     constant(name === "every"),
   );
+}
+
+/** Such as an item of `Object.entries` of a constant. */
+function isPair(item: Value): boolean {
+  return item.kind === "array" && item.args.every(({ kind }) => kind === "constant");
 }
 
 /** `replace` of a constant, such as a field's name, if its callback gives constants. */

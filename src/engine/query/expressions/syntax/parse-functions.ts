@@ -62,7 +62,8 @@ export class FunctionParser {
     for (const node of variables.parents.keys()) {
       if (mayBeInline(node, variables)) (node as Inline).isInline = true;
       dropIdleFlag(node);
-      const listedBy = calledMethodOf(node) === "matchAll" && listerOf(node, variables);
+      const givesIterator = /^(matchAll|keys|values|entries)$/.test(calledMethodOf(node) ?? "");
+      const listedBy = givesIterator && listerOf(node, variables);
       if (listedBy) (node as Listed).listedBy = listedBy;
     }
     for (const [node, variable] of variables.named) {

@@ -1,0 +1,45 @@
+/** The items of a small object, `Map` or `Set` that is a constant, so that loops over them unroll. */
+
+import type { Node } from "@babel/types";
+import { constant, type Expression, isObject } from "../expression.ts";
+import { type Machine, UNROLLED_MAX, type Value } from "./machine.ts";
+
+/** Undefined unless all threads have the same value, of exactly this class. */
+function constantOf(
+  machine: Machine,
+  of: Value,
+  type: "Object" | "Map" | "Set",
+): object | undefined {
+  if ((of.kind !== "captured" && of.kind !== "constant") || of.source) return undefined;
+  const { value } = of;
+  if (!isObject(value) || Object.getPrototypeOf(value) !== globalThis[type].prototype)
+    return undefined;
+  return machine.settle(of).kind === "constant" ? value : undefined;
+}
+
+/** A literal with the properties of a plain object. */
+export function literalOf(machine: Machine, of: Expression): Expression | undefined {
+  const entries = Object.entries(constantOf(machine, of, "Object") ?? {});
+  if (entries.length === 0 || entries.length > UNROLLED_MAX) return undefined;
+  if (entries.some(([name]) => name === "__proto__")) return undefined;
+  const parts = entries.map(([name, value]) => ({ name, value: constant(value) }));
+  return machine.build.make({ kind: "object", parts });
+}
+
+/** What `keys()`, `values()` or `entries()` of a `Map` or a `Set` yields; by default, its iterator. */
+export function yielded(
+  machine: Machine,
+  of: Value,
+  maker: Node,
+  method?: string,
+): Expression[] | undefined {
+  const map = constantOf(machine, of, "Map") as Map<unknown, unknown> | undefined;
+  const all = map ?? (constantOf(machine, of, "Set") as Set<unknown> | undefined);
+  if (all === undefined || all.size > UNROLLED_MAX) return undefined;
+  const name = method ?? (map ? "entries" : "values");
+  return Array.from(all.entries(), ([key, value]) =>
+    name === "entries"
+      ? machine.build.make({ kind: "array", args: [constant(key), constant(value)] }, maker)
+      : constant(name === "keys" ? key : value),
+  );
+}

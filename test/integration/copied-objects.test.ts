@@ -9,7 +9,7 @@ import { onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const ROWS = 1500;
-const OPTIONS = { slots: 1, maxAttempts: 1 };
+const OPTIONS = { inline: true, slots: 1, maxAttempts: 1 };
 const columns = {
   id: "int",
   no: "string",

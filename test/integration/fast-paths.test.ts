@@ -11,7 +11,7 @@ import { RunFolder } from "./support/run-folder.ts";
 
 /** A batch with lists has at most 8,192. */
 const ROWS = 9000;
-const OPTIONS = { slots: 1, partitions: 2, memoryBytes: 16 * 2 ** 20 };
+const OPTIONS = { inline: true, slots: 1, partitions: 2, memoryBytes: 16 * 2 ** 20 };
 const maybe = <T, Nil>(values: fc.Arbitrary<T>, nil: Nil) => fc.option(values, { nil, freq: 9 });
 const item = fc.record(
   { sku: maybe(fc.stringMatching(/^[a-cé]$/), null), units: fc.nat(5).map((n) => n / 2) },

@@ -34,7 +34,7 @@ test.each([{}, { columns: { id: "int", a: "json?", b: "json?", c: "json?" } } as
       const lines = values.map((it, id) => JSON.stringify({ id, a: it, b: it, c: it }));
       using folder = new RunFolder({ a: `${lines.join("\n")}\n` });
       const rows = from(ndjson(options as object), { path: folder.at("a") }) as Dataset<Row>;
-      const found = await rows.map(read).sortBy("id").toArray({ slots: 1 });
+      const found = await rows.map(read).sortBy("id").toArray({ inline: true, slots: 1 });
       expect(found).toStrictEqual(lines.map((it) => read(JSON.parse(it))));
     }
     expect(taken.size).toBe(2);

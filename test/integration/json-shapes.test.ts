@@ -167,7 +167,7 @@ test.each<[FastPath, string, (sales: Dataset<Sale>) => unknown]>([
     taken += rows;
   });
   const sales = from(ndjson<Sale>(), { path: folder.at("a.ndjson") });
-  const found = await query(sales).toArray({ slots: 1 });
+  const found = await query(sales).toArray({ inline: true, slots: 1 });
   const { output } = await testDataset(query(from(texts.map((it) => JSON.parse(it)))), {});
   const sorted = (all: readonly unknown[]) => all.map((it) => inspect(it, { depth: 9 })).sort();
   expect(sorted(found)).toEqual(sorted(output));

@@ -9,7 +9,7 @@ import { onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const ROWS = 30_000;
-const OPTIONS = { slots: 1, partitions: 2, memoryBytes: 16 * 2 ** 20 };
+const OPTIONS = { inline: true, slots: 1, partitions: 2, memoryBytes: 16 * 2 ** 20 };
 const maybe = <T>(...values: fc.Arbitrary<T>[]) =>
   fc.option(fc.oneof(...values), { nil: undefined, freq: 9 });
 const drawn = fc.record({

@@ -10,7 +10,7 @@ import { onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const ROWS = 20_000;
-const OPTIONS = { slots: 1, partitions: 2, memoryBytes: 16 * 2 ** 20 };
+const OPTIONS = { inline: true, slots: 1, partitions: 2, memoryBytes: 16 * 2 ** 20 };
 const columns = {
   id: "int",
   app: "string",

@@ -33,7 +33,7 @@ test("replace and a text output work on bytes", async () => {
   const read = from(text(), { path: folder.at("a.txt") })
     .filter(() => ++taken.read > 0)
     .sortBy(() => 0);
-  await run(read.map(lineOf), { output, slots: 1 });
+  await run(read.map(lineOf), { output, inline: true, slots: 1 });
   expect(readFileSync(output, "utf8")).toBe(`${lines.map(lineOf).join("\n")}\n`);
   expect(taken.replaced).toBe(9);
   expect(taken.written).toBeGreaterThan(0);

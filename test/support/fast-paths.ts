@@ -1,4 +1,7 @@
-/** Counts the rows that have taken each fast path in this thread. */
+/**
+ * Counts the rows that have taken each fast path in this thread. Run the query with `inline`: after
+ * a slow run, as on a busy machine, the next one would move to another thread.
+ */
 
 import { subscribe } from "node:diagnostics_channel";
 import type { FastPath } from "../../src/base/fast-paths.ts";

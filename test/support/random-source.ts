@@ -5,6 +5,7 @@ export const MODULE = `
 var LIMIT = 2, DAY = new Date("2020-03-01"), WORDS = ["a", "é", ""], SET = new Set([1, "ab", NaN]);
 var RATES = { a: 2, ab: -0 }, NAMES = new Map([[1, "one"], ["a", null]]), WORD = /^a|😀/, ALL = /a/g;
 var TIERS = [{ from: 2, name: "high" }, { from: 0, name: "low" }], tools = { twice: (v) => v * 2 };
+var LARGE = { ${Array.from({ length: 66 }, (_, at) => `k${at}: ${at % 5}`)} };
 let moving = 1;
 var seen = [], clock = new Date(0), box = { n: 0 }, alias = box, lazy = { get n() { return moving; } };
 var bump = () => { moving++; seen.push(1); clock.setTime(1e13); alias.n++; };
@@ -119,6 +120,7 @@ const BRANCHES: Record<string, string> = {
     Object.entries(RATES).filter(([k, w]) => w || <B>).map(([k, w]) => [k, <N> * w]) § Object.entries(RATES).filter((it) => <B>) § WORDS.filter((w) => <B>).map((w) => w + <S>) §
     [...NAMES].filter(([k]) => <B>).map((it) => [it, it]) § [...NAMES.keys(), ...SET.entries()].map((it, v) => <B> ? it : v) § Array.from(NAMES.values()).includes(<A>) §
     (() => { for (const [k, w] of NAMES) if (<B>) return w ?? k; for (const it of NAMES.entries()) if (<B>) return [touch(it), it.n, it.pop(), it[1]]; })() §
+    Object.entries(LARGE).find(([, v]) => <B>)?.[0] § Object.entries(LARGE).find(([, v]) => v > <N>) § Object.values(LARGE).filter((v) => <B>).length §
     Object.entries(CHECKS).find(([, f]) => f(r))?.[0] § (() => { const all = Object.values(CHECKS); if (<B>) all.pop(); return all.map((f) => f(r)); })() §
     (({ name = "none" } = {}) => name)(RULES.find(({ test }) => test(r))) § [<S>, <A>, r.s].sort() § [...r.ns].reverse() §
     [<N>, <A>, r.n].sort((a, b) => a - b) § <A>.toSorted() § r.ns.toSorted((a, b) => b - a) § [{ v: <N>, s: 1 }, { v: <N> }, { v: <A> }].sort((a, b) => b.v - a.v) §

@@ -9,7 +9,7 @@ import { decodeExpression, encodeExpression } from "./serialize.ts";
 import { isMovable, simplify, substitute } from "./tree.ts";
 import { mayFail } from "./typing.ts";
 import { ANY, NUMBER, nullable, STRING, type ValueType } from "./value-type.ts";
-import { has } from "./walk.ts";
+import { has, nodesOf } from "./walk.ts";
 
 const objectOf = (fields: Record<string, ValueType>): ValueType => ({
   kind: "object",
@@ -394,6 +394,31 @@ test.each([
   const { e } = await lifted(tables, `(r) => ${body}`);
   expect(has(e, "opaque", "loop")).toBe(false);
   expect(functionOf(e)({ n: 5 })).toEqual(["a", "c"]);
+});
+
+test.each([
+  ["Object.entries(LARGE).find(([, max]) => r.n < max)?.[0]", true],
+  ["Object.keys(LARGE).find((name) => r.n < LARGE[name])", true],
+  ["Object.values(LARGE).filter((max) => r.n > max)", true],
+  ["Object.entries(LARGE).filter(([, max]) => r.n > max).map(([name]) => name)", true],
+  ["{ for (const [name, max] of Object.entries(LARGE)) if (r.n < max) return name; }", true],
+  ["Object.entries(LARGE).find(([, max]) => r.n < max)", false],
+  ["Object.entries(LARGE).filter(([, max]) => r.n > max)", false],
+  ["Object.entries(LARGE).map((pair) => ({ pair, n: r.n }))", false],
+  ["{ const all = Object.keys(LARGE); return [all, all.some((it) => it === r.s)]; }", false],
+  [
+    "{ let last; for (const it of Object.entries(LARGE)) if (it[1] < r.n) last = it; return last; }",
+    false,
+  ],
+])("a large table is listed once in %s: %s", async (body, isOnce) => {
+  const entries = Array.from({ length: 70 }, (_, at) => `k${at}: ${at}`);
+  const table = `var LARGE = { ${entries} };`;
+  const { e } = await lifted(table, `(r) => ${body}`);
+  expect(opaqueReasons(e)).toEqual([]);
+  expect(nodesOf(e).some((it) => it.kind === "call" && /^Object/.test(it.name))).toBe(!isOnce);
+  expect(functionOf(e)({ n: 5 })).toEqual(
+    new Function("r", `${table} return (() => ${body})()`)({ n: 5 }),
+  );
 });
 
 test("the callback of a replace in a constant is folded", async () => {

@@ -30,6 +30,7 @@ import {
   withChildren,
 } from "../walk.ts";
 import { isFlat } from "./captured.ts";
+import { withHoistedLists } from "./hoisted-lists.ts";
 import { urlPartOf, withoutQueries, withoutUrls } from "./urls.ts";
 
 /** These give a part of their first operand. */
@@ -93,7 +94,7 @@ export class Builder {
     const shared = sharedObjects(root);
     const isIdle = (step: Expression) =>
       this.#closed.has(step) && !nodesOf(step).some((it) => shared.has(it));
-    return transform(root, (e) =>
+    const busy = transform(root, (e) =>
       e.kind === "sequence"
         ? sequence(
             e.args.slice(0, -1).filter((it) => !isIdle(it)),
@@ -101,6 +102,7 @@ export class Builder {
           )
         : e,
     );
+    return withHoistedLists(busy, (e) => this.#closed.has(e));
   }
 
   /** `reason` continues "it ...". It is empty for a consequence of another opaque part. */

@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import { type Dataset, from, ndjson } from "sheaf";
 import { expect, test } from "vitest";
-import { onFastPath } from "../support/fast-paths.ts";
+import { IN_THIS_THREAD, onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 type Value = { length?: number; 0?: { n?: number }; tags?: string[] } | undefined;
@@ -34,7 +34,7 @@ test.each([{}, { columns: { id: "int", a: "json?", b: "json?", c: "json?" } } as
       const lines = values.map((it, id) => JSON.stringify({ id, a: it, b: it, c: it }));
       using folder = new RunFolder({ a: `${lines.join("\n")}\n` });
       const rows = from(ndjson(options as object), { path: folder.at("a") }) as Dataset<Row>;
-      const found = await rows.map(read).sortBy("id").toArray({ inline: true, slots: 1 });
+      const found = await rows.map(read).sortBy("id").toArray(IN_THIS_THREAD);
       expect(found).toStrictEqual(lines.map((it) => read(JSON.parse(it))));
     }
     expect(taken.size).toBe(2);

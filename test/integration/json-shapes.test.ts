@@ -6,7 +6,7 @@ import { type Dataset, from, ndjson, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
 import type { FastPath } from "../../src/base/fast-paths.ts";
-import { onFastPath } from "../support/fast-paths.ts";
+import { IN_THIS_THREAD, onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const usual = (id: number) =>
@@ -167,7 +167,7 @@ test.each<[FastPath, string, (sales: Dataset<Sale>) => unknown]>([
     taken += rows;
   });
   const sales = from(ndjson<Sale>(), { path: folder.at("a.ndjson") });
-  const found = await query(sales).toArray({ inline: true, slots: 1 });
+  const found = await query(sales).toArray(IN_THIS_THREAD);
   const { output } = await testDataset(query(from(texts.map((it) => JSON.parse(it)))), {});
   const sorted = (all: readonly unknown[]) => all.map((it) => inspect(it, { depth: 9 })).sort();
   expect(sorted(found)).toEqual(sorted(output));

@@ -5,7 +5,7 @@ import { parquetWriteBuffer } from "hyparquet-writer";
 import { type Dataset, from, parquet } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
-import { onFastPath } from "../support/fast-paths.ts";
+import { IN_THIS_THREAD, onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const ROWS = 40_000;
@@ -59,7 +59,7 @@ test("joins on a dictionary's codes give each pair, also through a stored result
     return (kinds.length > 0 ? kinds : [undefined]).map((kind) => ({ id, sku, kind }));
   });
   const lines = (all: unknown[]) => all.map((it) => JSON.stringify(it)).sort();
-  expect(lines(await again.toArray({ inline: true, slots: 1 }))).toEqual(lines(expected));
+  expect(lines(await again.toArray(IN_THIS_THREAD))).toEqual(lines(expected));
 });
 
 test("a compiled loop reads the fields of a struct, in which a missing value is null", async () => {
@@ -69,7 +69,7 @@ test("a compiled loop reads the fields of a struct, in which a missing value is 
     const { geo } = event as (typeof events)[number];
     return geo?.city !== "c3" && geo?.zip !== 5;
   };
-  const found = await eventsIn(folder).filter(isWanted).toArray({ inline: true, slots: 1 });
+  const found = await eventsIn(folder).filter(isWanted).toArray(IN_THIS_THREAD);
   expect(found).toStrictEqual(events.filter(isWanted));
   expect(compiledRows).toBeGreaterThanOrEqual(process.env.SHEAF_KERNELS === "off" ? 0 : ROWS);
 });
@@ -90,7 +90,7 @@ test("several distinct counts of groups that exceed a batch count each value onc
       all: of.count(),
     }))
     .sortBy("big")
-    .toArray({ inline: true, slots: 1 });
+    .toArray(IN_THIS_THREAD);
   const skus = (all: typeof events) => new Set(all.flatMap((it) => it.sku ?? [])).size;
   expect(found).toEqual([
     { big: false, low: 21, texts: 21, skus: skus(events.slice(0, 21)), all: 42 },
@@ -122,7 +122,5 @@ test("first, last and maxBy keep the order of rows when values grow long, or a k
       }))
       .sortBy("key");
   const { output } = await testDataset(query(from(events.map(rowOf))), {});
-  expect(await query(eventsIn(folder).map(rowOf)).toArray({ inline: true, slots: 1 })).toEqual(
-    output,
-  );
+  expect(await query(eventsIn(folder).map(rowOf)).toArray(IN_THIS_THREAD)).toEqual(output);
 });

@@ -1,10 +1,10 @@
-/**
- * Counts the rows that have taken each fast path in this thread. Run the query with `inline`: after
- * a slow run, as on a busy machine, the next one would move to another thread.
- */
+/** Counts the rows that have taken each fast path in this thread. */
 
 import { subscribe } from "node:diagnostics_channel";
 import type { FastPath } from "../../src/base/fast-paths.ts";
+
+/** Without `inline`, a query moves to another thread after a slow run, as on a busy machine. */
+export const IN_THIS_THREAD = { inline: true, slots: 1 };
 
 /** `onRows` is called whenever the path has taken some. */
 export function onFastPath(wanted: FastPath, onRows: (rows: number) => void): void {

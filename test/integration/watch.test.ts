@@ -182,6 +182,15 @@ describe("sheaf run --watch", () => {
     await watch.ended();
   });
 
+  test("does not run again for the folders that a run makes", async () => {
+    const makes = `fs.readdirSync("."); fs.mkdtempSync("made-"); return line;`;
+    using folder = new RunFolder({ ...FILES, "lib/mark.ts": marking(makes), "in/a.txt": "a\nb\n" });
+    const watch = new Watching(folder, "in -o new/out.csv");
+    await watch.next();
+    watch.save("in/b.txt", "c\n");
+    expect(await watch.next()).toMatch(/because in.b\.txt is new\./);
+  });
+
   test.each([
     ["run job.ts - -o out", "cannot read standard input again"],
     ["run job.ts in -o out --on spark", "cannot be used with option '--on"],

@@ -21,9 +21,11 @@ export function statsOf(path: string): Stats | undefined {
 }
 
 /** That of a folder says only that it exists. */
+export const FOLDER_STAMP = "folder";
+
 export function stampOf(stats: Stats): string {
   const { ino, size, mtimeMs, ctimeMs } = stats;
-  return stats.isDirectory() ? "folder" : `${ino} ${size} ${mtimeMs} ${ctimeMs}`;
+  return stats.isDirectory() ? FOLDER_STAMP : `${ino} ${size} ${mtimeMs} ${ctimeMs}`;
 }
 
 /** The paths in a folder, or the path itself if it is no folder. */

@@ -171,6 +171,7 @@ class Watch {
     const [code, signal] = await ended;
     this.#child = undefined;
     await taken;
+    await files.acceptFolders();
     if (code === EXIT_DONE) {
       files.forgetUnused();
     } else if (signal !== null && !child.killed && this.#interrupts.first === undefined) {

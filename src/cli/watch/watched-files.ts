@@ -2,7 +2,7 @@
  * The files that a watch looks at, and which of them have changed since a run began.
  *
  * What always holds: a change after `begin` is found, also of a file that the run names only later.
- * What the command itself writes is never a change.
+ * What the command itself writes is never a change, and neither is a folder that appears in a run.
  */
 
 import { fstatSync } from "node:fs";
@@ -11,7 +11,7 @@ import type { PathUse } from "../../base/used-paths.ts";
 import { findInputFiles } from "../../files/find/find-input-files.ts";
 import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
 import { deltaLogOf } from "../../formats/tables/current-files.ts";
-import { pathsAt, stampOf, statsOf } from "./stamps.ts";
+import { FOLDER_STAMP, pathsAt, stampOf, statsOf } from "./stamps.ts";
 
 const CODE_FILE = /\.([cm]?[jt]sx?|json)$/;
 /** The folders that Sheaf makes beside an output: `.NAME.sheaf` and `.NAME.sheaf-ID`. */
@@ -92,6 +92,17 @@ export class WatchedFiles {
     }
   }
 
+  /** Call it after a run. Nothing shows whether the job has made a folder. */
+  async acceptFolders(): Promise<void> {
+    for (const watched of this.#watched.values()) {
+      if (!isListing(watched.use)) continue;
+      const { before } = watched;
+      for (const [path, stamp] of before) if (stamp === FOLDER_STAMP) before.delete(path);
+      for (const [path, stats] of await this.#filesOf(watched))
+        if (stats.isDirectory()) before.set(path, FOLDER_STAMP);
+    }
+  }
+
   /** Forgets what the run has not named. Call it only if it has succeeded, and so named all. */
   forgetUnused(): void {
     for (const [key, { isCurrent }] of this.#watched) if (!isCurrent) this.#watched.delete(key);
@@ -123,13 +134,12 @@ export class WatchedFiles {
 
   async #filesOf({ use, name }: Watched) {
     const paths = await this.#pathsOf(use, name);
-    const isListing = use === "names" || use === "tree";
     return paths.flatMap((path) => {
       const stats = this.#isWritten(path) ? undefined : statsOf(path);
       const isStream = this.#streams.some(
         ({ dev, ino }) => dev === stats?.dev && ino === stats.ino,
       );
-      const counts = stats?.isFile() || (isListing && path !== name && stats?.isDirectory());
+      const counts = stats?.isFile() || (isListing(use) && path !== name && stats?.isDirectory());
       return stats && counts && !isStream ? [[path, stats] as const] : [];
     });
   }
@@ -156,6 +166,10 @@ export class WatchedFiles {
       path.startsWith(join(dirname(own), `.${basename(own)}.`));
     return BESIDE_OUTPUT.test(path) || this.#written.some(isOf);
   }
+}
+
+function isListing(use: PathUse): boolean {
+  return use === "names" || use === "tree";
 }
 
 function configsAbove(path: string): string[] {

@@ -5,6 +5,7 @@
  * variable may have kept what was read.
  */
 
+import { monotonicMs } from "../../../base/monotonic-ms.ts";
 import { withCommas } from "../../../base/wording/numbers.ts";
 import { SourceReader } from "../../../formats/source/source-reader.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
@@ -23,6 +24,9 @@ import {
 import type { Ticket, Waiver } from "../ticket.ts";
 
 const FILES_MAX = 10_000;
+/** A slower check of the files of `dependsOn()` gets one part in so many of a thread's time. */
+const CHECK_MS_MAX = 5;
+const CHECK_SHARE = 20;
 
 export class TaskReads {
   readonly #bundle: JobBundle;
@@ -36,6 +40,9 @@ export class TaskReads {
   #waiver: Waiver | undefined;
   #loadsOutside = false;
   #named: NamedFiles | undefined;
+  #namedDueMs = 0;
+  /** The keys in `#files` of what the running task has read. */
+  readonly #ofTask = new Set<string>();
 
   /** Call it before the module is loaded, which may keep `Date.now` in a variable. */
   constructor(bundle: JobBundle) {
@@ -49,6 +56,7 @@ export class TaskReads {
 
   begin(spec: AnyTaskSpec): void {
     this.#waiver = undefined;
+    this.#ofTask.clear();
     if (spec.kind === "sample" || spec.cache === undefined) return;
     const { waivers, loadsOutside, named } = JSON.parse(spec.cache) as Ticket;
     this.#named = named;
@@ -58,13 +66,27 @@ export class TaskReads {
 
   /** If a file has changed meanwhile, a result may come from both of its versions. */
   get current(): Reads {
-    const files = [...this.#files.values()];
-    const changed =
-      changedFile(files.filter(([path]) => !this.#written.has(path))) ??
-      (this.#named && changedNamedFile(this.#named));
+    const changed = this.#changedRead() ?? this.#changedNamed();
     if (changed !== undefined) this.#volatile ??= `${changed} changed during a run`;
     const volatile = this.#volatile ?? (this.#hasContacted ? undefined : this.#ofPackage);
-    return { files, volatile };
+    return { files: [...this.#files.values()], volatile };
+  }
+
+  #changedRead(): string | undefined {
+    const files = Array.from(this.#ofTask, (key) => this.#files.get(key)!);
+    // SQLite makes that file for a reader too.
+    const isOwn = (path: string) => this.#written.has(path) || path.endsWith("-wal");
+    return changedFile(files.filter(([path]) => !isOwn(path)));
+  }
+
+  /** A large folder is not checked after each short task. */
+  #changedNamed(): string | undefined {
+    const startMs = monotonicMs();
+    if (this.#named === undefined || startMs < this.#namedDueMs) return undefined;
+    const changed = changedNamedFile(this.#named);
+    const tookMs = monotonicMs() - startMs;
+    if (tookMs > CHECK_MS_MAX) this.#namedDueMs = startMs + CHECK_SHARE * tookMs;
+    return changed;
   }
 
   /** The task uses a result that was computed from these files. */
@@ -86,8 +108,9 @@ export class TaskReads {
 
   #noteFile(call: InterceptedCall): void {
     for (const [path, aspect] of accessesOf(call, this.#bundle)) {
-      if (aspect === "written" ? this.#written.has(path) : this.#files.has(`${aspect} ${path}`))
-        continue;
+      const key = `${aspect} ${path}`;
+      if (this.#files.has(key)) this.#ofTask.add(key);
+      if (aspect === "written" ? this.#written.has(path) : this.#files.has(key)) continue;
       const caller = Caller.of(call, this.#bundle, this.#loadsOutside);
       if (caller === undefined) return;
       if (aspect === "written") {
@@ -105,6 +128,7 @@ export class TaskReads {
     const state = isFull ? undefined : stateOf(path, aspect);
     if (state !== undefined) {
       this.#files.set(key, [path, aspect, state]);
+      this.#ofTask.add(key);
       noteAccess(path, aspect);
     } else if (this.#waiver !== "all") {
       this.#volatile ??= `its functions read ${isFull ? `more than ${withCommas(FILES_MAX)} files` : path}`;

@@ -421,6 +421,19 @@ test.each([
   );
 });
 
+test.each([16, 33, 64])("loops over a table of %i entries are compiled", async (length) => {
+  const table = `var T = { ${Array.from({ length }, (_, at) => `k${at}: ${at}`)} };`;
+  for (const body of [
+    "Object.entries(T).find(([, max]) => r.n < max)?.[0] ?? null",
+    ...(length < 64
+      ? [
+          "Object.entries(T).map(([, x]) => Object.entries(T).filter(([, y]) => x + y === r.n).length)",
+        ]
+      : []),
+  ])
+    expect(opaqueReasons((await lifted(table, `(r) => ${body}`)).e)).toEqual([]);
+});
+
 test("the callback of a replace in a constant is folded", async () => {
   const { e } = await lifted(
     "",

@@ -4,6 +4,9 @@ import type { Node } from "@babel/types";
 import { constant, type Expression, isObject } from "../expression.ts";
 import { type Machine, UNROLLED_MAX, type Value } from "./machine.ts";
 
+/** A loop over more pairs is not unrolled, since the function might get too large to compile. */
+const PAIRS_MAX = 16;
+
 /** Undefined unless all threads have the same value, of exactly this class. */
 function constantOf(
   machine: Machine,
@@ -20,7 +23,7 @@ function constantOf(
 /** A literal with the properties of a plain object. */
 export function literalOf(machine: Machine, of: Expression): Expression | undefined {
   const entries = Object.entries(constantOf(machine, of, "Object") ?? {});
-  if (entries.length === 0 || entries.length > UNROLLED_MAX) return undefined;
+  if (entries.length === 0 || entries.length > PAIRS_MAX) return undefined;
   if (entries.some(([name]) => name === "__proto__")) return undefined;
   const parts = entries.map(([name, value]) => ({ name, value: constant(value) }));
   return machine.build.make({ kind: "object", parts });
@@ -35,8 +38,8 @@ export function yielded(
 ): Expression[] | undefined {
   const map = constantOf(machine, of, "Map") as Map<unknown, unknown> | undefined;
   const all = map ?? (constantOf(machine, of, "Set") as Set<unknown> | undefined);
-  if (all === undefined || all.size > UNROLLED_MAX) return undefined;
   const name = method ?? (map ? "entries" : "values");
+  if (!all || all.size > (name === "entries" ? PAIRS_MAX : UNROLLED_MAX)) return undefined;
   return Array.from(all.entries(), ([key, value]) =>
     name === "entries"
       ? machine.build.make({ kind: "array", args: [constant(key), constant(value)] }, maker)

@@ -33,8 +33,8 @@ import { ofTable, selectionMethod } from "./selections.ts";
 import { replaced, unrolled } from "./unrolled-methods.ts";
 import { urlParameterOf } from "./urls.ts";
 
-/** They change nothing, but give an iterator, or have no entry in the allow-list. */
 const LISTS = /^(keys|values|entries)$/;
+/** They change nothing, but give an iterator, or have no entry in the allow-list. */
 const ONLY_READS = /^(keys|values|entries|matchAll)$/;
 const PROTOTYPES = [String, Number, BigInt, Date, RegExp, Array, Set, Map].map(
   (it) => it.prototype,

@@ -24,9 +24,10 @@ import {
 import type { Ticket, Waiver } from "../ticket.ts";
 
 const FILES_MAX = 10_000;
-/** A slower check of the files of `dependsOn()` gets one part in so many of a thread's time. */
-const CHECK_MS_MAX = 5;
-const CHECK_SHARE = 20;
+/** A check of the files of `dependsOn()` that takes longer is not made after each task. */
+const QUICK_CHECK_MS = 5;
+/** The time from one such check to the next, as a multiple of its own. */
+const CHECK_SPACING = 20;
 
 export class TaskReads {
   readonly #bundle: JobBundle;
@@ -74,18 +75,17 @@ export class TaskReads {
 
   #changedRead(): string | undefined {
     const files = Array.from(this.#ofTask, (key) => this.#files.get(key)!);
-    // SQLite makes that file for a reader too.
-    const isOwn = (path: string) => this.#written.has(path) || path.endsWith("-wal");
-    return changedFile(files.filter(([path]) => !isOwn(path)));
+    // SQLite makes a write-ahead log also for a reader.
+    const isWrittenByJob = (path: string) => this.#written.has(path) || path.endsWith("-wal");
+    return changedFile(files.filter(([path]) => !isWrittenByJob(path)));
   }
 
-  /** A large folder is not checked after each short task. */
   #changedNamed(): string | undefined {
     const startMs = monotonicMs();
     if (this.#named === undefined || startMs < this.#namedDueMs) return undefined;
     const changed = changedNamedFile(this.#named);
     const tookMs = monotonicMs() - startMs;
-    if (tookMs > CHECK_MS_MAX) this.#namedDueMs = startMs + CHECK_SHARE * tookMs;
+    if (tookMs > QUICK_CHECK_MS) this.#namedDueMs = startMs + CHECK_SPACING * tookMs;
     return changed;
   }
 

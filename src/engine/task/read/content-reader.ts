@@ -10,8 +10,14 @@
  * decides how much can be decompressed. A file that the format refuses is one such record, too.
  */
 
-import type { InputFormat, Position, RecordReader, Segment, Split } from "../../../api/input.ts";
-import { isRemote } from "../../../api/input.ts";
+import {
+  type InputFormat,
+  isRemote,
+  type Position,
+  type RecordReader,
+  type Segment,
+  type Split,
+} from "../../../api/input.ts";
 import type { LineCounts } from "../../../api/results/counters.ts";
 import { INPUT_WARNINGS_MAX } from "../../../base/limits.ts";
 import { LeftOutNames } from "../../../files/find/left-out-names.ts";

@@ -88,13 +88,13 @@ export class Builder {
     return sequence(steps.at(-1) === value ? steps.slice(0, -1) : steps, value);
   }
 
-  /** Drops the steps that make objects of constants, unless their identity may matter. */
+  /** Drops the steps that make objects of constants, and hoists their lists, if nothing can tell. */
   finish(given: Expression): Expression {
     const root = withoutQueries(withoutUrls(given));
     const shared = sharedObjects(root);
     const isIdle = (step: Expression) =>
       this.#closed.has(step) && !nodesOf(step).some((it) => shared.has(it));
-    const busy = transform(root, (e) =>
+    const trimmed = transform(root, (e) =>
       e.kind === "sequence"
         ? sequence(
             e.args.slice(0, -1).filter((it) => !isIdle(it)),
@@ -102,7 +102,7 @@ export class Builder {
           )
         : e,
     );
-    return withHoistedLists(busy, (e) => this.#closed.has(e));
+    return withHoistedLists(trimmed, (e) => this.#closed.has(e));
   }
 
   /** `reason` continues "it ...". It is empty for a consequence of another opaque part. */

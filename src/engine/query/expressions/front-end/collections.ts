@@ -29,7 +29,7 @@ export function literalOf(machine: Machine, of: Expression): Expression | undefi
   return machine.build.make({ kind: "object", parts });
 }
 
-/** What `keys()`, `values()` or `entries()` of a `Map` or a `Set` yields; by default, its iterator. */
+/** The items of `keys()`, `values()` or `entries()` of a `Map` or a `Set`, or of its iterator. */
 export function yielded(
   machine: Machine,
   of: Value,

@@ -146,7 +146,7 @@ export interface Machine {
   spelt(e: Expression): Expression;
   /** The elements of a short array whose length is known. */
   itemsOf(value: Value): Value[] | undefined;
-  /** The same for a spread or a loop, which also take a set. */
+  /** The same for a spread or a loop, which also take a set or a map. `maker` makes its pairs. */
   iterated(value: Value, maker: Node): Value[] | undefined;
   /** `maker` is the call, for a function that makes an object. */
   invoke(callee: Value, args: readonly Value[], maker: Node, self?: Value): Value;

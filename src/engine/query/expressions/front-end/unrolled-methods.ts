@@ -59,11 +59,11 @@ export function unrolled(
   if (name.startsWith("findLast")) return first(items.length - 1, -1);
   if (name.startsWith("find")) return first(0, 1);
   // An item that is a constant may be the name of a field.
-  if (name === "filter" && items.every((it) => it.kind === "constant" || isPair(it))) {
-    const tested = items.map((value, index) => {
-      const test = build.step(machine.settle(truth(index)));
-      return { value, test };
-    });
+  if (name === "filter" && items.every((it) => it.kind === "constant" || isListOfConstants(it))) {
+    const tested = items.map((value, index) => ({
+      value,
+      test: build.step(machine.settle(truth(index))),
+    }));
     const list = build.make(joined(tested.map(({ value, test }) => kept(value, test))), maker);
     noteFiltered(list, { kind: "selection", items: tested, maker });
     return list;
@@ -83,7 +83,7 @@ export function unrolled(
 }
 
 /** Such as an item of `Object.entries` of a constant. */
-function isPair(item: Value): boolean {
+function isListOfConstants(item: Value): boolean {
   return item.kind === "array" && item.args.every(({ kind }) => kind === "constant");
 }
 

@@ -88,7 +88,7 @@ export class Builder {
     return sequence(steps.at(-1) === value ? steps.slice(0, -1) : steps, value);
   }
 
-  /** Drops the steps that make objects of constants, and hoists their lists, if nothing can tell. */
+  /** Drops the steps that make objects of constants and hoists lists, where nothing can tell. */
   finish(given: Expression): Expression {
     const root = withoutQueries(withoutUrls(given));
     const shared = sharedObjects(root);

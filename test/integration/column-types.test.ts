@@ -1,41 +1,13 @@
 /** Columns keep their types and values on their way through a dataset, and keys compare by value. */
 
-import { readFileSync } from "node:fs";
 import { tableFromIPC } from "@uwdata/flechette";
 import fc from "fast-check";
 import { parquetMetadata } from "hyparquet";
-import * as sheaf from "sheaf";
 import { describe, expect, test } from "vitest";
 import { FineDate } from "../../src/base/fine-date.ts";
-import { typeOfLeaf } from "../../src/formats/parquet/parquet-types.ts";
 import { type DataType, FLOAT64, INT64, someType } from "../../src/types/data-type.ts";
-import { typeName } from "../../src/types/type-names.ts";
 import { tableOf, typesOf } from "../support/typed-tables.ts";
-import { RunFolder } from "./support/run-folder.ts";
-
-type Files = Record<string, string | Uint8Array>;
-
-/** Runs an expression. `rows` are the Parquet files in `in`, and `read()` names another input. */
-async function outputOf(expression: string, files: Files, ending = "csv") {
-  using folder = new RunFolder(files);
-  const read = (format: sheaf.InputFormat<unknown, unknown>, name: string) =>
-    sheaf.from(format, { name, path: folder.at(name) });
-  const scope = { ...sheaf, read, rows: read(sheaf.parquet(), "in") };
-  const build = new Function("{ rows, read, from, csv, ndjson, parquet }", `return ${expression}`);
-  const [output, warnings] = [folder.at(`out.${ending}`), [] as string[]];
-  const onEvent = (event: sheaf.JobEvent) =>
-    void (event.type === "warning" && warnings.push(event.message));
-  const { steps } = await sheaf.run(build(scope), { output, partitions: 1, onEvent });
-  const bytes = readFileSync(output);
-  return { bytes, text: bytes.toString(), warnings, steps: steps.length };
-}
-
-async function typesIn(expression: string, files: Files): Promise<string> {
-  const { schema } = parquetMetadata((await outputOf(expression, files, "parquet")).bytes);
-  return schema
-    .flatMap((it) => (it.type ? `${it.name} ${typeName(typeOfLeaf(it))}` : []))
-    .join("; ");
-}
+import { type Files, outputOf, typesIn } from "./support/written-types.ts";
 
 /** Each gives the rows that it gets. */
 const PASS_THROUGH = [
@@ -303,70 +275,6 @@ test("a Delta table has the types of its log, and its folders still give strings
   expect((await outputOf("rows", { "in/a.parquet": bytes })).text).toBe(
     "id,k,d,late\n1,9,,\n1,10,2026-01-31T00:00:00.000Z,\n",
   );
-});
-
-test.each([
-  ["(r) => [r, r]", "id int32; d day"],
-  ["(r) => (r.id > 0 ? [{ e: r.d }] : [])", "e day"],
-  ["(r) => String(r.id).split('').map((c) => ({ ...r, c }))", "id int32; d day; c string"],
-  ["function* (r) { yield { n: r.id }; }", "n int32"],
-  ["(r) => { r.id /= 2; return [r]; }", "id float64; d day"],
-])("flatMap(%s) gives %s", async (f, expected) => {
-  const columns = [
-    { name: "id", type: { kind: "int", bits: 32, isSigned: true } },
-    { name: "d", type: { kind: "day" } },
-  ] as const;
-  const files = { in: await tableOf(columns, [{ id: 1, d: new Date(0) }]) };
-  expect(await typesIn(`rows.flatMap(${f})`, files)).toBe(expected);
-});
-
-test.each([
-  ["(_, all) => all", "id int32; d day"],
-  ["(_, all) => [...all].slice(0, 1)", "id int32; d day"],
-  [
-    "function* (_, all) { let n = 0; for (const r of all) yield { n: ++n, ...r }; }",
-    "n int64; id int32; d day",
-  ],
-  ["(_, all) => Array.from(all, (r) => ({ ...r, id: r.id + 1 }))", "id int64; d day"],
-  ["(_, all) => [...all].map((r) => ({ ...r, d: r.d.toISOString() }))", "id int32; d string"],
-  ["(_, all) => [...all, { id: 0.5, more: true }]", "id float64; d day; more boolean"],
-  [
-    "(_, all) => [...all].map((r) => ({ ...r, ...{ d: r.d.toISOString() } }))",
-    "id int32; d string",
-  ],
-  ["() => [{ id: 1 }]", "id int64"],
-])("groupBy().flatMap(%s) gives %s", async (f, expected) => {
-  const columns = [
-    { name: "id", type: { kind: "int", bits: 32, isSigned: true } },
-    { name: "d", type: { kind: "day" } },
-  ] as const;
-  const files = { in: await tableOf(columns, [{ id: 1, d: new Date(0) }]) };
-  expect(await typesIn(`rows.groupBy("id").flatMap(${f})`, files)).toBe(expected);
-});
-
-test.each([
-  ["(r) => { const o = { id: r.id }; o.b = 2; return [o]; }", "id,b 1,2"],
-  ["(r) => { const o = { id: r.id, b: 2 }; Reflect.deleteProperty(o, 'b'); return [o]; }", "id 1"],
-  ["(r) => { const all = [{ id: r.id }]; all.unshift({ b: 2 }); return all; }", "b,id 2, ,1"],
-  [
-    "function* (r) { yield { id: r.id }; yield* JSON.parse('[{\"b\":2}]').values(); }",
-    "id,b 1, ,2",
-  ],
-])("flatMap(%s) has the columns that its records have", async (f, lines) => {
-  const ids = 'read(csv({ columns: { id: "int" } }), "a.csv")';
-  const linesOf = async (expression: string) =>
-    (await outputOf(expression, { "a.csv": "id\n1\n" })).text.trim().replaceAll("\n", " ");
-  expect(await linesOf(`${ids}.flatMap(${f})`)).toBe(lines);
-  const merged = `${ids}.join(${ids}.flatMap(${f}), () => 0, () => 0).map(([, y]) => ({ ...y }))`;
-  expect(await linesOf(merged)).toBe(lines);
-});
-
-test("a column that is changed under another name is written with the change", async () => {
-  const columns = [{ name: "j", type: { kind: "json" } }] as const;
-  const files = { in: await tableOf(columns, [{ j: { a: 1 } }]) };
-  const changed = "rows.map((r) => ({ j: r.j, same: r.j })).map((r) => (r.same.b = 2, { j: r.j }))";
-  const { bytes } = await outputOf(changed, files, "parquet");
-  expect((await outputOf("rows", { in: bytes }, "ndjson")).text).toBe('{"j":{"a":1,"b":2}}\n');
 });
 
 describe("csv({ keepText })", () => {

@@ -116,11 +116,13 @@ function typeOf(
       return field.empty;
     case "date":
       return { kind: "timestamp", unit: shape!.digits[1] > 6 ? "ns" : "us", isUtc: true };
+    case "bigint":
     case "decimal": {
       const [whole, scale] = shape!.digits;
+      if (kind === "bigint" && whole === 0) return typeNamed(kind).type;
       // Most readers take 38 digits at most.
       const precision = whole + scale > 38 ? DECIMAL_DIGITS_MAX : 38;
-      return { kind, precision, scale: Math.min(scale, precision) };
+      return { kind: "decimal", precision, scale: Math.min(scale, precision) };
     }
     case "list":
       return { kind, item: typeOf(shape!.item, field, `${path}[]`) };

@@ -25,7 +25,7 @@ const FIELDS_MAX = 10_000;
 const DEPTH_MAX = 32;
 const EXAMPLE_CHARS_MAX = 40;
 
-/** The most digits of decimals before and after the point, and of times after the second. */
+/** The most digits of decimals, of bigints beyond 64 bits, and of times after the second. */
 type Digits = readonly [whole: number, fraction: number];
 
 export interface Summary {
@@ -64,7 +64,9 @@ export class Shape {
     if (kind === "decimal") {
       const { unscaled, scale } = value as Decimal;
       this.#widen([String(unscaled).replace("-", "").length - scale, scale]);
-    } else if (kind === "date" && nanosOf(value as Date) % 1000 !== 0) this.#widen([0, 9]);
+    } else if (kind === "bigint" && BigInt.asIntN(64, value as bigint) !== value)
+      this.#widen([String(value).replace("-", "").length, 0]);
+    else if (kind === "date" && nanosOf(value as Date) % 1000 !== 0) this.#widen([0, 9]);
     if (kind === this.#lastKind || kind === "null") return;
     this.#lastKind = kind;
     if (this.examples.has(kind)) return;

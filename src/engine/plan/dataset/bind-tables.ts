@@ -40,6 +40,7 @@ import { type EncodedPlan, encodePlan } from "../../query/logical/serialize.ts";
 import { addWriters, type WholeGraph } from "../../query/physical/add-writers.ts";
 import { lower } from "../../query/physical/lower.ts";
 import { functionsAt, type Graph, type Source } from "../../query/physical/operators.ts";
+import { functionsOfCalls } from "../../query/physical/schema/call-results.ts";
 import { castsOf, strayCast } from "../../query/physical/schema/casts.ts";
 import { lineagesOf } from "../../query/physical/schema/function-lineage.ts";
 import { keepsCasts } from "../../query/physical/schema/kept-casts.ts";
@@ -215,7 +216,10 @@ async function bind(
   const isUseful =
     own.some(({ schema }) => schema.kind !== "unknown") ||
     planned.destinations.some(({ format }) => /^[ct]sv$/.test(format));
-  const lineages = isUseful ? lineagesOf(lowered) : undefined;
+  const context = { remember: remembered, bundle: written.bundle };
+  const lineages = isUseful
+    ? lineagesOf(lowered, await liftAll(functionsOfCalls(operators), context))
+    : undefined;
   const schemas = new Schemas(operators, (source) => own[source]!.schema, lineages);
   const first = planned.destinations[0]!;
   const hasTwin = (source: number, type: DataType) =>

@@ -109,6 +109,7 @@ export function strayCast(types: readonly DataType[]): Cast | null {
 function orderCast(given: DataType, stray: Cast | null = null): Cast | null {
   if (given.kind === "tuple") return tupleCast(given.items.map((it) => orderCast(it, stray)));
   if (given.kind === "unknown") return given.partly ? orderCast(given.partly, stray) : stray;
+  if (given.kind === "struct") return given.isTentative ? stray : null;
   const stored = given.kind === "string" && !given.isTentative ? given.storedAs : undefined;
   if (stored?.kind === "int" || stored?.kind === "float")
     return orderCast({ kind: "decimal", precision: 20, scale: 0 });

@@ -1,4 +1,4 @@
-/** The lineage of an expression. It follows paths, literals, spreads, `?:` and `??`. */
+/** The lineage of an expression. It follows paths, literals, spreads, lookups, `?:` and `??`. */
 
 import { effectsOf } from "../../expressions/effects.ts";
 import { callOf, type Expression, resultOf } from "../../expressions/expression.ts";
@@ -7,6 +7,7 @@ import { addedBy, partsOf } from "../../expressions/loops.ts";
 import { type FieldUse, NO_USES, type Path } from "../../expressions/uses.ts";
 import { field, has, isMissing, makesList, nodesOf, pathOf } from "../../expressions/walk.ts";
 import type { Graph } from "../operators.ts";
+import { resultsOfCall } from "./call-results.ts";
 import {
   COMPUTED,
   type FunctionLineage,
@@ -16,9 +17,19 @@ import {
   type Origin,
 } from "./lineage.ts";
 
-export function lineagesOf({ expressions, operators, tracedUses }: Graph): Lineages {
+const NOT_FOLLOWED: FunctionLineage = {
+  ...{ result: COMPUTED, escaped: [], exposed: [] },
+  ...{ record: () => COMPUTED, item: () => COMPUTED },
+};
+
+/** `ofCalls` has the expressions of `functionsOfCalls`. */
+export function lineagesOf(
+  { expressions, operators, tracedUses }: Graph,
+  ofCalls: ReadonlyMap<object, Expression>,
+): Lineages {
   const lineages = new Map(Array.from(expressions, ([f, e]) => [f, functionLineage(e)]));
   for (const it of operators) {
+    if (it.kind === "calls") lineages.set(it, guessed(resultsOfCall(it, ofCalls)));
     if (it.kind !== "groups" || typeof it.each !== "function") continue;
     const except = tracedUses.get(it.each)?.passesOnExcept;
     if (except !== undefined) lineages.set(it, groupLineage(except));
@@ -30,7 +41,13 @@ export function lineagesOf({ expressions, operators, tracedUses }: Graph): Linea
 function groupLineage(except: readonly string[]): FunctionLineage {
   const copy: Origin = { kind: "object", parts: [{ origin: input(), except }] };
   const item = () => guess(except.length === 0 ? input() : copy);
-  return { result: COMPUTED, escaped: [], exposed: [], item };
+  return { ...NOT_FOLLOWED, item };
+}
+
+/** Each result is expected to be the value of one of these. */
+function guessed(results: readonly Expression[]): FunctionLineage {
+  const items = results.map((e) => functionLineage(e).record());
+  return { ...NOT_FOLLOWED, record: () => guess({ kind: "either", items }) };
 }
 
 function functionLineage(root: Expression): FunctionLineage {
@@ -47,15 +64,12 @@ function functionLineage(root: Expression): FunctionLineage {
     const owner = isOfItems && e.kind === "field" && originOf(e.of);
     if (owner && owner.kind === "input") return input(...owner.path, e.name);
     if (e.kind === "array") return { kind: "tuple", items: e.args.map(originOf) };
-    if (e.kind === "operator" && (e.name === "?:" || e.name === "??")) {
-      const items = e.args
-        .slice(-2)
-        .filter((it) => resultOf(it).kind !== "throw")
-        .map(originOf);
-      return items.length === 2 ? { kind: "either", items } : (items[0] ?? COMPUTED);
-    }
+    const choices = choicesOf(e);
+    if (choices) return oneOf(choices);
     if (e.kind === "object") {
-      const parts = e.parts.map(({ value, ...part }) => ({ ...part, origin: originOf(value) }));
+      const parts = e.parts.map(({ value, ...part }) => {
+        return { ...part, origin: part.name === undefined ? recordOf(value) : originOf(value) };
+      });
       if (parts.some(({ name }) => name === undefined)) return { kind: "object", parts };
       // An object has the names that are integers first.
       return {
@@ -63,13 +77,16 @@ function functionLineage(root: Expression): FunctionLineage {
         parts: Object.values(Object.fromEntries(parts.map((it) => [it.name!, it]))),
       };
     }
-    if (isOfItems) return COMPUTED;
-    escaped.push(...escapedIn(inputUse(e, "kept") ?? NO_USES, []));
+    if (!isOfItems) escaped.push(...escapedIn(inputUse(e, "kept") ?? NO_USES, []));
+    const inSide = sidePathOf(e);
+    if (inSide && inSide.length > 1) return { kind: "side", path: inSide };
     // What it has copied has escaped, so the writer checks the types.
     return isChangedCopy(e) ? originOf(e.args[0]!) : COMPUTED;
   };
+  const recordOf = (e: Expression, origin = originOf(e)): Origin =>
+    origin === COMPUTED ? likeArguments(resultOf(e)) : origin;
   const oneOf = (all: readonly Expression[] = []): Origin => {
-    const items = all.map(originOf);
+    const items = all.map((it) => (all.length > 1 && numberIn(it)) || originOf(it));
     return items.length > 1 ? { kind: "either", items } : (items[0] ?? COMPUTED);
   };
   const originOfItems = (list: Expression): Origin => {
@@ -84,7 +101,43 @@ function functionLineage(root: Expression): FunctionLineage {
     );
     return yields.length > 0 ? guess(oneOf(yields)) : originOfItems(root);
   };
-  return { result: originOf(root), escaped, exposed, item };
+  const result = originOf(root);
+  return { result, escaped, exposed, record: () => recordOf(root, result), item };
+}
+
+/** The values of `?:` or `??`, also in `(a ?? b).name`. */
+function choicesOf(whole: Expression): Expression[] | undefined {
+  const e = resultOf(whole);
+  if (e.kind === "field") return choicesOf(e.of)?.map((of) => ({ ...e, of }));
+  if (e.kind !== "operator" || (e.name !== "?:" && e.name !== "??")) return undefined;
+  return e.args.slice(-2).filter((it) => resultOf(it).kind !== "throw");
+}
+
+function numberIn(whole: Expression): Origin | undefined {
+  const e = resultOf(whole);
+  const isNumber = e.kind === "constant" && !e.source && typeof e.value === "number";
+  return isNumber ? { kind: "number", value: e.value } : undefined;
+}
+
+/** Code that is not followed often gives its records back, with more or fewer fields. */
+function likeArguments(e: Expression): Origin {
+  const given = escapedIn(inputUse(e, "kept") ?? NO_USES, []).map((path) => input(...path));
+  return guess({ kind: "object", parts: [...given, COMPUTED].map((origin) => ({ origin })) });
+}
+
+/** Set for a side, for one of its records, and for a chain of fields on that. */
+function sidePathOf(whole: Expression): Path | undefined {
+  const e = resultOf(whole);
+  if (e.kind === "scope") return [];
+  if (e.kind === "field") {
+    const path = sidePathOf(e.of);
+    return path && [...path, e.name];
+  }
+  const picksRecord =
+    (e.kind === "call" && /^(get|at)$/.test(e.name)) ||
+    (e.kind === "opaque" && [callOf("find"), callOf("findLast")].includes(e.reason));
+  const side = picksRecord ? sidePathOf(e.args[0]!) : undefined;
+  return side?.length === 1 ? [...side, "0"] : undefined;
 }
 
 /** A rule may have put `undefined` for the owner in `owner?.field`. */

@@ -12,8 +12,12 @@ import { isFilter, type Operator, type OperatorOf, type Picked } from "../operat
 /** Where a value comes from. */
 export type Origin =
   | { readonly kind: "computed" | "missing" }
+  /** A constant that stands beside other choices, as in `price ?? 0`. */
+  | { readonly kind: "number"; readonly value: number }
   /** The value at this path of the input, unchanged. */
   | { readonly kind: "input"; readonly path: Path }
+  /** The value at this path of a side. The path begins with its name, and "0" is any record. */
+  | { readonly kind: "side"; readonly path: Path }
   | { readonly kind: "object"; readonly parts: readonly ObjectPart[] }
   | { readonly kind: "tuple"; readonly items: readonly Origin[] }
   | { readonly kind: "either"; readonly items: readonly Origin[] }
@@ -37,13 +41,15 @@ export interface Lineage {
 export interface FunctionLineage extends Lineage {
   /** Those of `escaped` that may change even if the result is dropped. */
   readonly exposed: readonly Path[];
+  /** Where the result comes from, if it is a record. It guesses more than `result`. */
+  record(): Origin;
   /** Where the items of the result come from. */
   item(): Origin;
 }
 
 /**
- * By function, and for a function of groups by its operator. Paths begin at the function's first
- * argument. One that is not listed is taken to only read.
+ * By function, and for a function of groups or of calls by its operator. Paths begin at the
+ * function's first argument. One that is not listed is taken to only read.
  */
 export type Lineages = ReadonlyMap<object, FunctionLineage>;
 
@@ -77,13 +83,16 @@ export function lineageOf(operator: Operator, lineages: Lineages): Lineage {
     const item = lineages.get(operator)?.item() ?? COMPUTED;
     return { result: below(recordPath(operator.picked, "0"), item), escaped: [] };
   }
+  if (operator.kind === "calls")
+    return { result: below(["0"], lineages.get(operator)?.record() ?? COMPUTED), escaped: [] };
+  const isMap = operator.kind === "map" && operator.pickers === undefined;
   const escaped: Path[] = [];
   const call = (by: Picker | undefined): Origin => {
     const at = ["0"];
     if (typeof by !== "function") return by === undefined ? MISSING : input(...at, by);
     const lineage = lineages.get(by);
     for (const path of lineage?.escaped ?? []) escaped.push([...at, ...path]);
-    return lineage ? below(at, lineage.result) : COMPUTED;
+    return lineage ? below(at, isMap ? lineage.record() : lineage.result) : COMPUTED;
   };
   return { result: resultOf(operator, call), escaped };
 }

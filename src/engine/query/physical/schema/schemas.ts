@@ -83,11 +83,14 @@ export class Schemas {
     this.#types.push(UNKNOWN);
   }
 
-  /** `input` is the type at which the paths begin, after the operator's functions have run. */
+  /**
+   * `input` is the type at which the paths begin, after the operator's functions have run: a tuple
+   * of its inputs, and last its sides.
+   */
   lineageOf(operator: Operator): Lineage & { readonly input: DataType } {
     const lineage = lineageOf(operator, this.#lineages);
     const items = inputsOf(operator).map((each) => this.of(each));
-    const given = required({ kind: "tuple", items });
+    const given = required({ kind: "tuple", items: [...items, this.#sidesOf(operator)] });
     const hasAliases = inputsOf(operator).some((it) => this.#withAliases.has(it.id));
     const mayChange = lineage.escaped.some((path) => isMutable(path.reduce(memberOf, given)));
     const escaped = hasAliases && mayChange ? items.map((_, port) => [`${port}`]) : lineage.escaped;
@@ -95,6 +98,14 @@ export class Schemas {
     if (hasAliases || (isOwn && returnsObjectTwice(lineage.result, given)))
       this.#withAliases.add(operator.id);
     return { ...lineage, input: escaped.reduce(afterEscape, given) };
+  }
+
+  /** Their records are frozen, so no function changes a type. */
+  #sidesOf(operator: Operator): DataType {
+    const fields = ("sides" in operator ? operator.sides : []).flatMap(({ name, stored }) =>
+      stored ? { name, type: { kind: "list", item: this.of(stored) } as const } : [],
+    );
+    return structOf(fields);
   }
 }
 
@@ -125,15 +136,20 @@ function afterEscape(type: DataType, [first, ...rest]: Path): DataType {
 export function typeOf(origin: Origin, input: DataType): DataType {
   switch (origin.kind) {
     case "computed":
+    case "number":
       return UNKNOWN;
     case "missing":
       return { kind: "null" };
     case "input":
       return origin.path.reduce(memberOf, input);
-    case "guess":
-      return tentative(typeOf(origin.of, input));
+    case "side":
+      return input.kind === "tuple" ? origin.path.reduce(memberOf, input.items.at(-1)!) : UNKNOWN;
+    case "guess": {
+      const type = typeOf(origin.of, input);
+      return type.kind === "struct" && type.fields.length === 0 ? UNKNOWN : tentative(type);
+    }
     case "either":
-      return origin.items.map((item) => typeOf(item, input)).reduce(unify);
+      return commonType(origin.items, input);
     case "tuple":
       return required({ kind: "tuple", items: origin.items.map((item) => typeOf(item, input)) });
     case "object":
@@ -141,6 +157,15 @@ export function typeOf(origin: Origin, input: DataType): DataType {
     case "measure":
       return AGGREGATES[origin.measure].resultType(nullable(typeOf(origin.of, input)));
   }
+}
+
+/** A decimal stays one beside a number that it holds. */
+function commonType(items: readonly Origin[], input: DataType): DataType {
+  const types = items.map((it) => typeOf(it, input));
+  const decimal = types.find((it) => it.kind === "decimal");
+  const fits = (it: Origin) =>
+    it.kind === "number" && decimal && scalarOf(decimal).store(it.value) !== undefined;
+  return types.filter((_, at) => !fits(items[at]!)).reduce(unify);
 }
 
 function objectType(parts: readonly ObjectPart[], input: DataType): DataType {

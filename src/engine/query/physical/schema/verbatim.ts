@@ -158,7 +158,9 @@ function resolve(origin: Origin, path: Path, scope: Scope): Found {
     case "missing":
       return [];
     case "computed":
+    case "number":
     case "guess":
+    case "side":
       return undefined;
     case "input":
       return [{ path: [...origin.path, ...path], isAlone: first === undefined }];

@@ -1,0 +1,162 @@
+/** What a function copies keeps its type: from its record, from a side, and through other code. */
+
+import { describe, expect, test } from "vitest";
+import { tableOf } from "../support/typed-tables.ts";
+import { outputOf, typesIn } from "./support/written-types.ts";
+
+const files = {
+  in: await tableOf({ id: "int32", d: "day", p: "decimal(9,2)", u: "uint64" }, [
+    { id: 1, d: new Date(0), p: "0.10", u: 2n ** 64n - 1n },
+    { id: 2, d: new Date(0), p: "0.20", u: 2n ** 64n - 1n },
+  ]),
+};
+const ALL = "id int32; d day; p decimal(9,2); u uint64";
+const ask = "Promise.resolve(0.5)";
+
+test.each([
+  [`mapAsync(async (r) => ({ ...r, x: await ${ask} }))`, `${ALL}; x float64`],
+  [`mapAsync(async (r) => { r.x = await ${ask}; return r; })`, `${ALL}; x float64`],
+  [`mapAsync((r) => ${ask}.then((x) => ({ on: r.d, x })))`, "on day; x float64"],
+  ["mapAsync(async ({ id, p }) => ({ id: id + 1, price: p }))", "id int64; price decimal(9,2)"],
+  ["mapAsync(async (r) => { r.p /= 8; return { p: r.p, d: r.d }; })", "p float64; d day"],
+  [
+    `mapAsync(async (r) => { try { return { d: r.d, x: await ${ask} }; } catch { return { d: r.d }; } })`,
+    "d day; x float64",
+  ],
+  ["mapAsync(async () => { throw 1; }, { retries: 0, otherwise: (r) => ({ on: r.d }) })", "on day"],
+  ["mapAsync(async (r) => r.id / 4)", "value float64"],
+  ["mapAsync(async (r) => JSON.stringify(r.id))", "value string"],
+  ["mapBatches(9, (all) => all.map((r) => ({ on: r.d, id: r.id + 1 })))", "on day; id int64"],
+  ["mapBatches(9, async (all) => all.map((r) => ({ on: r.d })))", "on day"],
+  ["mapBatches(9, (all) => Promise.all(all.map(async (r) => ({ on: r.d }))))", "on day"],
+  [
+    "mapBatches(9, async (all) => (await all.map(() => 0.5)).map((x, i) => ({ ...all[i], x })))",
+    `${ALL}; x float64`,
+  ],
+  [
+    "mapBatches(9, async (all) => { const o = []; for (const r of all) o.push({ d: r.d }); return o; })",
+    "d day",
+  ],
+  ["map((r) => ({ a: r.p ?? 0, b: r.id > 1 ? r.p : -0.25 }))", "a decimal(9,2); b decimal(9,2)"],
+  ["map((r) => ({ a: r.id > 1 ? r.p : 0.001, b: r.id > 1 ? r.p : 1e7 }))", "a float64; b float64"],
+  [
+    "map((r) => ({ a: r.id > 1 ? r.p : NaN, b: r.id > 1 ? r.p : null }))",
+    "a float64; b decimal(9,2)",
+  ],
+  ["fullJoin(rows, 'id', 'id').map(([a, b]) => ({ d: (a ?? b).d }))", "d day"],
+  ["map((r) => structuredClone(r))", ALL],
+  ["map((r) => ({ ...structuredClone(r), id: r.id + 1 }))", ALL.replace("int32", "int64")],
+  ["map((r) => Object.assign({}, r, { p: 'free' }))", ALL.replace("decimal(9,2)", "string")],
+  ["map((r) => Object.fromEntries(Object.entries(r).filter(([name]) => name < 'e')))", "d day"],
+  ["join(rows, 'id', 'id').map(([a, b]) => Object.assign({}, a, b))", ALL],
+])("%s gives %s", async (calls, expected) => {
+  expect(await typesIn(`rows.${calls}`, files)).toBe(expected);
+});
+
+test("a sum after mapAsync adds decimals exactly", async () => {
+  const sum = 'rows.mapAsync(async (r) => ({ ...r })).aggregate((of) => ({ p: of.sum("p") }))';
+  expect((await outputOf(sum, files)).text).toBe("p\n0.3\n");
+});
+
+test("a declared day is written as one, unless a call has given it a time", async () => {
+  const days = 'read(parquet({ columns: { id: "int", d: "day" } }), "in")';
+  const call = "async (r) => { if (r.id > 1) r.d = new Date(5); return r; }";
+  const { text } = await outputOf(`${days}.mapAsync(${call}).sortBy("id")`, files);
+  expect(text).toBe("id,d\n1,1970-01-01\n2,1970-01-01T00:00:00.005Z\n");
+});
+
+describe("a field of a side", () => {
+  const using = 'rows.using({ m: rows.asMap("id"), a: rows.sortBy("id").asArray() })';
+
+  test.each([
+    ["map((r, { m }) => ({ on: m.get(r.id + 1)?.d }))", "on day"],
+    ["map((r, { m }) => ({ n: r.id, ...m.get(r.id + 1) }))", `n int32; ${ALL}`],
+    ["map((r, s) => ({ p: (s.m.get(9) ?? s.m.get(r.id)).p }))", "p decimal(9,2)"],
+    ["map((r, { a }) => ({ p: a.find((it) => it.id >= r.id).p }))", "p decimal(9,2)"],
+    ["map((_, { a, m }) => ({ x: a[0].d, y: a.at(-1).u, n: m.size }))", "x day; y uint64; n int64"],
+    ["flatMap((r, { m }) => (m.has(r.id) ? [{ on: m.get(r.id).d }] : []))", "on day"],
+    ["mapAsync(async (r, { m }) => ({ on: m.get(r.id).d }))", "on day"],
+  ])("%s gives %s", async (calls, expected) => {
+    expect(await typesIn(`${using}.${calls}`, files)).toBe(expected);
+  });
+
+  test("is added exactly", async () => {
+    const prices = `${using}.map((r, { m }) => ({ p: m.get(r.id).p }))`;
+    const { text } = await outputOf(`${prices}.aggregate((of) => ({ p: of.sum("p") }))`, files);
+    expect(text).toBe("p\n0.3\n");
+  });
+});
+
+test.each([
+  ['aggregate((of) => ({ n: of.sum("u") }))', "decimal(38,0)", `${2n ** 65n - 2n}`],
+  ["map((r) => ({ n: r.id > 1 ? -(10n ** 40n) : 7 }))", "decimal(76,0)", `7 -${10n ** 40n}`],
+  ["map((r) => ({ n: [BigInt(r.id) << 62n] })).take(1)", "int64", `[${2n ** 62n}]`],
+])("bigints get a type that holds them: %s", async (calls, type, values) => {
+  expect(await typesIn(`rows.${calls}`, files)).toMatch(` ${type}`);
+  const { bytes } = await outputOf(`rows.${calls}`, files, "parquet");
+  expect((await outputOf("rows", { in: bytes })).text).toBe(`n ${values} `.replaceAll(" ", "\n"));
+});
+
+test.each([
+  ["(r) => [r, r]", "id int32; d day"],
+  ["(r) => (r.id > 0 ? [{ e: r.d }] : [])", "e day"],
+  ["(r) => String(r.id).split('').map((c) => ({ ...r, c }))", "id int32; d day; c string"],
+  ["function* (r) { yield { n: r.id }; }", "n int32"],
+  ["(r) => { r.id /= 2; return [r]; }", "id float64; d day"],
+])("flatMap(%s) gives %s", async (f, expected) => {
+  const columns = [
+    { name: "id", type: { kind: "int", bits: 32, isSigned: true } },
+    { name: "d", type: { kind: "day" } },
+  ] as const;
+  const files = { in: await tableOf(columns, [{ id: 1, d: new Date(0) }]) };
+  expect(await typesIn(`rows.flatMap(${f})`, files)).toBe(expected);
+});
+
+test.each([
+  ["(_, all) => all", "id int32; d day"],
+  ["(_, all) => [...all].slice(0, 1)", "id int32; d day"],
+  [
+    "function* (_, all) { let n = 0; for (const r of all) yield { n: ++n, ...r }; }",
+    "n int64; id int32; d day",
+  ],
+  ["(_, all) => Array.from(all, (r) => ({ ...r, id: r.id + 1 }))", "id int64; d day"],
+  ["(_, all) => [...all].map((r) => ({ ...r, d: r.d.toISOString() }))", "id int32; d string"],
+  ["(_, all) => [...all, { id: 0.5, more: true }]", "id float64; d day; more boolean"],
+  [
+    "(_, all) => [...all].map((r) => ({ ...r, ...{ d: r.d.toISOString() } }))",
+    "id int32; d string",
+  ],
+  ["() => [{ id: 1 }]", "id int64"],
+])("groupBy().flatMap(%s) gives %s", async (f, expected) => {
+  const columns = [
+    { name: "id", type: { kind: "int", bits: 32, isSigned: true } },
+    { name: "d", type: { kind: "day" } },
+  ] as const;
+  const files = { in: await tableOf(columns, [{ id: 1, d: new Date(0) }]) };
+  expect(await typesIn(`rows.groupBy("id").flatMap(${f})`, files)).toBe(expected);
+});
+
+test.each([
+  ["(r) => { const o = { id: r.id }; o.b = 2; return [o]; }", "id,b 1,2"],
+  ["(r) => { const o = { id: r.id, b: 2 }; Reflect.deleteProperty(o, 'b'); return [o]; }", "id 1"],
+  ["(r) => { const all = [{ id: r.id }]; all.unshift({ b: 2 }); return all; }", "b,id 2, ,1"],
+  [
+    "function* (r) { yield { id: r.id }; yield* JSON.parse('[{\"b\":2}]').values(); }",
+    "id,b 1, ,2",
+  ],
+])("flatMap(%s) has the columns that its records have", async (f, lines) => {
+  const ids = 'read(csv({ columns: { id: "int" } }), "a.csv")';
+  const linesOf = async (expression: string) =>
+    (await outputOf(expression, { "a.csv": "id\n1\n" })).text.trim().replaceAll("\n", " ");
+  expect(await linesOf(`${ids}.flatMap(${f})`)).toBe(lines);
+  const merged = `${ids}.join(${ids}.flatMap(${f}), () => 0, () => 0).map(([, y]) => ({ ...y }))`;
+  expect(await linesOf(merged)).toBe(lines);
+});
+
+test("a column that is changed under another name is written with the change", async () => {
+  const columns = [{ name: "j", type: { kind: "json" } }] as const;
+  const files = { in: await tableOf(columns, [{ j: { a: 1 } }]) };
+  const changed = "rows.map((r) => ({ j: r.j, same: r.j })).map((r) => (r.same.b = 2, { j: r.j }))";
+  const { bytes } = await outputOf(changed, files, "parquet");
+  expect((await outputOf("rows", { in: bytes }, "ndjson")).text).toBe('{"j":{"a":1,"b":2}}\n');
+});

@@ -1,7 +1,8 @@
 /** Time zones and the common scales of a table apply at any depth, in Parquet and in Arrow. */
 
-import { writeFileSync } from "node:fs";
-import { duration, list } from "@uwdata/flechette";
+import { readFileSync, writeFileSync } from "node:fs";
+import { duration, list, tableFromIPC } from "@uwdata/flechette";
+import { parquetMetadata } from "hyparquet";
 import { arrow, type Dataset, from, parquet, run } from "sheaf";
 import { describe, expect, test } from "vitest";
 import { type DataType, INT64, STRING, structOf } from "../../src/types/data-type.ts";
@@ -64,6 +65,19 @@ describe.each([
     const row = { id: 5, all: [5_000_000_000n], v: 5e9 };
     expect(await rows.toArray()).toEqual([row, row]);
     expect(await rows.filter((it) => it.v === 5e9).toArray()).toHaveLength(2);
+    await run(rows, { output: folder.at("out.parquet") });
+    const notes = parquetMetadata(readFileSync(folder.at("out.parquet"))).key_value_metadata!;
+    const { fields } = tableFromIPC(Buffer.from(notes[0]!.value!, "base64")).schema;
+    expect(fields[2]!.type).toEqual(duration(3));
+
+    const [first, second] = [0, 1].map((it) =>
+      from(format(), { path: folder.at(`in/${it}.${ending}`) }).select("v"),
+    );
+    const warnings: string[] = [];
+    await first!.concat(second!).toArray({
+      onEvent: (event) => void (event.type === "warning" && warnings.push(event.message)),
+    });
+    expect(warnings.join()).toContain("durations count different units");
   });
 
   test("timeZone applies to nested timestamps", async () => {

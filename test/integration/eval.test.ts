@@ -37,6 +37,21 @@ describe("sheaf eval", () => {
     expect(stdout).toBe("word,count\nGET,3\n");
   });
 
+  test.each([
+    [["k=x", "k=__HIVE_DEFAULT_PARTITION__"], "-,x"],
+    [["k=07", "k=__HIVE_DEFAULT_PARTITION__"], "-,07"],
+    [["k=10", "k=9", "k=__HIVE_DEFAULT_PARTITION__"], "-,10,9"],
+    [["k=1", "k=1.5"], "1,1.5"],
+    [["k=2026-01-31", "k=later"], "2026-01-31,later"],
+  ])("gives a column of the folders %j a type that fits them all", async (names, expected) => {
+    using folder = new RunFolder(
+      Object.fromEntries(names.map((it) => [`in/${it}/a.csv`, "v,w\n1,2\n"])),
+    );
+    const line = 'rows.map(({ k }) => ({ k: String(k ?? "-") })).sortBy("k")';
+    const { stdout, stderr } = await sheaf(folder.path, "eval", line, "in");
+    expect(stdout.trim().split("\n").slice(1).join(), stderr).toBe(expected);
+  });
+
   test("keeps codes that begin with a zero apart from numbers, and says so", async () => {
     using folder = new RunFolder({
       "a.csv": 'zip,excel,n,day\n01234,="007",0,2024-02-30\n1234,7,0.5,2024-02-01\n',

@@ -2,12 +2,13 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { gunzipSync } from "node:zlib";
+import { brotliCompressSync, gunzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
 import { ClusterProcesses } from "../cluster/support/cluster-processes.ts";
 import { childEnvironment } from "../support/child-environment.ts";
 import { TlsFront } from "../support/s3/tls-front.ts";
 import { type Habits, WebServer } from "../support/web-server.ts";
+import { sheaf } from "./support/command.ts";
 import { RunFolder } from "./support/run-folder.ts";
 import { addUp, SUMS, WEB_FILES, WEB_JOBS } from "./support/web-jobs.ts";
 
@@ -99,4 +100,24 @@ test("a cluster reads with the token of its own machines, and stores it nowhere"
   }
   expect(storedIn(folder.at("master-1"))).toContain(server.url("a.csv"));
   expect(storedIn(folder.at("master-1"))).not.toContain("s3cret");
+});
+
+test("eval knows the format of URLs that differ in their query, and names a page", async () => {
+  using folder = new RunFolder({});
+  await using server = await WebServer.start({
+    "a.csv.br": brotliCompressSync("name\nAnn\nBo\n"),
+    export: "<!DOCTYPE html>\n<p>Try later",
+  });
+  const count = (...names: string[]) =>
+    sheaf(folder.path, "eval", "rows.count()", ...names.map((it) => server.url(it)));
+  expect((await count("a.csv.br?year=1", "a.csv.br?year=2")).stdout).toBe("count\n4\n");
+  expect((await count("export")).stderr).toContain("export is a web page");
+});
+
+test("a download that is dropped between two short ranges does not end the process", async () => {
+  using folder = new RunFolder({});
+  await using server = await WebServer.start({ "a.csv": `id,v\n${"123456,1\n".repeat(300_000)}` });
+  server.habits = { rangeBytesMax: 100_000 };
+  const { stdout, stderr } = await sheaf(folder.path, "eval", "rows.count()", server.url("a.csv"));
+  expect(stdout, stderr).toBe("count\n300000\n");
 });

@@ -11,7 +11,7 @@ import { type DataType, isScalar } from "../../types/data-type.ts";
 import { scalarOf } from "../../types/scalars.ts";
 import { columnsCall, isAmbiguous, ROWS_TRIED } from "../peek/column-kinds.ts";
 import { withLaterColumns } from "../peek/later-columns.ts";
-import { partitionColumns } from "../peek/partition-columns.ts";
+import { partitionColumns, withAllFolders } from "../peek/partition-columns.ts";
 import { filesToPeek, type NamedFindings, peekFile, SAMPLE_ROWS_MAX } from "../peek/peek-file.ts";
 import {
   givenOptions,
@@ -79,8 +79,11 @@ export async function evalInput(
     return { format, question, ...declaring(inFolders, declare) };
   }
   if (format === "files") {
-    const notes = [`${name} is neither a table nor a text file, so each file is one row.`];
-    return { format, call, question, record: undefined, notes: call === "files()" ? [] : notes };
+    const isPage = call === "files()";
+    const what = isPage ? "a web page" : "neither a table nor a text file";
+    const isExpected = isPage && /\.x?html?\b/i.test(name);
+    const notes = isExpected ? [] : [`${name} is ${what}, so each file is one row.`];
+    return { format, call, question, record: undefined, notes };
   }
   if (format === "parquet" || format === "arrow")
     return { format, question, ...declaring(columns!, (all) => declareTyped(format, all)) };
@@ -113,7 +116,7 @@ export async function evalInput(
   const folders = isGuess ? files.map(partitionTexts) : [];
   const notes: string[] = [];
   const all = hasHeader ? await withLaterColumns(columns, files) : columns;
-  const widened = all.map(({ name, kind: seen, possibleCode }): PeekedColumn => {
+  const widened = withAllFolders(all, rows, files).map(({ name, kind: seen, possibleCode }) => {
     const field = hasHeader ? name : `column${name}`;
     const inFolders = folders.flatMap((texts) => texts.get(name) ?? []);
     notes.push(...codeNote(field, [...rows.map((row) => row[name] ?? ""), ...inFolders]));
@@ -125,7 +128,7 @@ export async function evalInput(
     // A value may be missing in a record that was not looked at. Texts of CSV stay required until
     // one is missing, so that a file with other columns is refused.
     const stays = isWhole || kind.endsWith("?") || (isGuess && !isFinal && kind === "string");
-    return { name: field, kind: stays ? kind : `${kind}?`, spelt: "cell", possibleCode };
+    return { name: field, kind: stays ? kind : `${kind}?`, spelt: "cell" as const, possibleCode };
   });
   if (isGuess && isFinal && widened.some(({ kind }) => kind !== "string?")) notes.push(FINAL_GUESS);
   return {

@@ -4,6 +4,7 @@
  */
 
 import { detectEncoding } from "../../files/encodings/detect-encoding.ts";
+import { withoutQuery } from "../../files/read/content-kind.ts";
 import { unreadableKindOf } from "../../files/read/unreadable-kind.ts";
 import { csv } from "../../formats/csv/csv.ts";
 import { ndjson } from "../../formats/json/ndjson.ts";
@@ -60,7 +61,7 @@ async function peekArrow(peeked: PeekedFile): Promise<Findings | undefined> {
 export function isWorkbook(name: string, head: Buffer): boolean {
   if (!/^(504b0304|d0cf11e0)/.test(head.toString("hex", 0, 4))) return false;
   return (
-    /\.(xls[xmb]?|xlt[xm]|ods)$/i.test(name) ||
+    /\.(xls[xmb]?|xlt[xm]|ods)$/i.test(withoutQuery(name)) ||
     /^PK.*\0xl\/(work|_rels)/s.test(head.toString("latin1"))
   );
 }
@@ -126,7 +127,8 @@ async function jsonRecords(peeked: PeekedFile): Promise<unknown[] | Error> {
     peeked.rowsTried,
     () => ++bad < peeked.rowsTried,
   ).catch(() => []);
-  return good.length > (/\.(nd)?jsonl?(\.\w+)?$/i.test(peeked.name) ? 0 : 10 * bad) ? good : strict;
+  const isNamed = /\.(nd)?jsonl?(\.\w+)?$/i.test(withoutQuery(peeked.name));
+  return good.length > (isNamed ? 0 : 10 * bad) ? good : strict;
 }
 
 async function peekPage(peeked: PeekedFile): Promise<Findings | undefined> {
@@ -209,7 +211,7 @@ async function peekCsv(peeked: PeekedFile): Promise<Findings | undefined> {
 }
 
 function isTableName(name: string): boolean {
-  return /\.(csv|tsv|tab)(\.[a-z0-9]+)?$/i.test(name);
+  return /\.(csv|tsv|tab)(\.[a-z0-9]+)?$/i.test(withoutQuery(name));
 }
 
 async function peekText(peeked: PeekedFile): Promise<Findings | undefined> {

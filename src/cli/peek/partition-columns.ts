@@ -26,6 +26,26 @@ export function partitionColumns(
   });
 }
 
+/** `rows` are those of the first file. Its columns from folders get a type that fits all others. */
+export function withAllFolders(
+  columns: readonly PeekedColumn[],
+  rows: readonly Record<string, string>[],
+  files: readonly InputFile[],
+): PeekedColumn[] {
+  const [folders, found] = [files.map(partitionTexts), partitionColumns(files)];
+  return columns.map((column) => {
+    const { name, kind } = column;
+    const first = folders[0]!.get(name);
+    const ofAll = found.find((it) => it.name === name);
+    if (!ofAll || !rows.every((row) => (row[name] ?? "") === (first ?? ""))) return column;
+    const seen = kind.replace("?", "") as TypeName;
+    const texts = folders.flatMap((it) => it.get(name) ?? []).filter((it) => !/^(NULL)?$/.test(it));
+    const fits =
+      first !== undefined && texts.every((it) => typeNamed(seen).parse(it) !== undefined);
+    return { ...column, kind: !fits ? ofAll.kind : ofAll.kind.endsWith("?") ? `${seen}?` : kind };
+  });
+}
+
 /** A code such as `007` or `1.10` is not the number that it looks like. */
 function spells(text: string, kind: TypeName): boolean {
   const value = typeNamed(kind).parse(text);

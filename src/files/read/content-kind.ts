@@ -107,7 +107,12 @@ export function isNamedPacked(name: string): boolean {
 }
 
 function endingOf(name: string): string {
-  return name.slice(name.lastIndexOf(".") + 1).toLowerCase();
+  return withoutQuery(name).split(".").at(-1)!.toLowerCase();
+}
+
+/** URLs that differ only in their query have it in their names, as the files of `wget` do. */
+export function withoutQuery(name: string): string {
+  return /\.[a-z]\w*$/i.test(name) ? name : name.replace(/(?<=\.\w+)\?.*/s, "");
 }
 
 /**

@@ -7,6 +7,7 @@ import { isBroken } from "../../files/read/checked-file.ts";
 import { READING } from "../../files/read/open-source.ts";
 import {
   type DataType,
+  DURATION_UNIT,
   type Field,
   isScalar,
   isWideDecimal,
@@ -25,6 +26,7 @@ import { type ParquetField, ParquetFile } from "./parquet-file.ts";
 import { ARROW_SCHEMA, type FileSchema } from "./parquet-metadata.ts";
 import { dataTypeOf } from "./parquet-schema.ts";
 import type { Selection } from "./selection.ts";
+import { durationScaleOf } from "./values/adjusted-leaves.ts";
 import { SeenScales } from "./values/seen-scales.ts";
 
 const FOOTERS_AT_ONCE = 16;
@@ -158,11 +160,21 @@ async function fileSchema(
           : NULL;
       return { name, type };
     }
-    // Arrow's metadata describes the stored type, so an adjusted column gets none.
-    const type = types.get(field.column) ?? dataTypeOf(field.column.node);
+    const type = types.get(field.column) ?? adjustedType(field, stored, selection);
     return { name, type: readType(widened(type, logged), kind) };
   });
   return structOf(fields);
+}
+
+/** Arrow's metadata describes the stored type, so only a duration keeps it, with its new unit. */
+function adjustedType(
+  field: ParquetField,
+  stored: readonly Field[],
+  selection: Selection,
+): DataType {
+  const [type, scale] = [dataTypeOf(field.column!.node), durationScaleOf(field, selection)];
+  const arrow = stored.find((it) => it.name === field.column!.name)?.type.arrow;
+  return arrow && scale ? { ...type, arrow: arrow.replace(DURATION_UNIT, `${scale / 3}`) } : type;
 }
 
 /** Undefined for a nested type, which the footers describe. */

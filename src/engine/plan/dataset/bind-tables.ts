@@ -94,7 +94,10 @@ export async function bindTables(
   settings: Settings,
 ): Promise<BoundGraph> {
   const tables = new Map<Site, Table>();
-  const needsArrow = written.outputs.destinations.some(({ format }) => isTyped(format));
+  const needsArrow =
+    written.outputs.destinations.some(({ format }) => isTyped(format)) ||
+    (written.graph.sources.length > 1 &&
+      written.graph.operators.some((it) => it.kind === "concat"));
   for (const [index, source] of written.graph.sources.entries())
     tables.set(source.site, {
       source,

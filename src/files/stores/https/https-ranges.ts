@@ -6,7 +6,7 @@ import type { MissingRange } from "../../read/remote/remote-ranges.ts";
 import { isAbsent, Refusal } from "./https-error.ts";
 import { withTries } from "./https-request.ts";
 import { getPlanned } from "./mirrors.ts";
-import { encodingOf, extentOf } from "./version.ts";
+import { encodingOf, extentOf, isIdentified } from "./version.ts";
 
 /** See `FetchRange`. */
 export async function fetchRange(range: MissingRange, signal: AbortSignal): Promise<void> {
@@ -33,6 +33,8 @@ async function receive(range: MissingRange, watch: StallWatch): Promise<void> {
     if (!(at <= start) || encodingOf(answer) !== undefined) {
       throw new Error("it returned the wrong byte range");
     }
+    if (!isIdentified(answer))
+      throw new Error("it returned neither the file's size nor its version");
     for await (const chunk of answer as AsyncIterable<Buffer>) {
       watch.progressed();
       const wanted = chunk.subarray(range.start - at, end - at);

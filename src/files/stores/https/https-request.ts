@@ -81,6 +81,11 @@ export async function get(
   for (let redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
     const answer = await send(url, { ...headers, ...token }, watch);
     const { statusCode = 0 } = answer;
+    if (statusCode === 200 && range && answer.headers["content-range"] !== undefined) {
+      // Its body may be the range or the file.
+      answer.destroy();
+      return await get(input, watch, undefined, secrets);
+    }
     if (statusCode === 200 || statusCode === 206) {
       const mirror = redirects === 0 ? undefined : mirrorOf(url, secrets);
       const isSignIn = SIGN_IN.test(url.host + url.pathname) && !SIGN_IN.test(input);
@@ -130,12 +135,17 @@ function send(
   watch: StallWatch,
 ): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    const options = { headers, signal: watch.signal, auth: null };
+    const { signal } = watch;
+    signal.throwIfAborted();
+    const options = { headers, auth: null };
     const request = (url.protocol === "https:" ? getHttps : getHttp)(url, options, (answer) => {
       watch.progressed();
       // The caller sees an error of the body when it reads the body, which may be later.
       resolve(answer.on("error", () => undefined));
     });
-    request.on("error", reject);
+    // Node's own `signal` may emit an error on a socket that has just lost its listeners.
+    const abort = () => request.destroy();
+    signal.addEventListener("abort", abort);
+    request.on("error", reject).on("close", () => signal.removeEventListener("abort", abort));
   });
 }

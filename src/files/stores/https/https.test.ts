@@ -107,6 +107,26 @@ test("a cache may answer a range with the whole file", async () => {
   expect(await read(file, 200_000)).toBe(TEXT.slice(200_000));
 });
 
+test("an error page with the status 200 is not taken for a range", async () => {
+  await using server = await serve();
+  const file = await find(server.url("a.txt"));
+  const pages = ["Busy, try again"];
+  server.habits = {
+    before: (_, response) => pages.length > 0 && Boolean(response.writeHead(200).end(pages.pop())),
+  };
+  expect(await read(file)).toBe(TEXT);
+});
+
+test("a range with the status 200 is not taken for the file", async () => {
+  await using server = await serve();
+  server.habits = {
+    before: ({ headers }, response) =>
+      headers.range &&
+      Boolean(response.setHeader("content-range", `bytes 0-0/${TEXT.length}`).end("l")),
+  };
+  expect(await read(await find(server.url("a.txt")))).toBe(TEXT);
+});
+
 test("two versions are not joined after a broken connection, even without validators", async () => {
   await using server = await serve();
   server.habits = { noRanges: true, validator: "none" };
@@ -229,7 +249,7 @@ test.each<Habits>([{}, { noLength: true }])("a page is no data, with %j", async 
       url === "/export" &&
       redirect(response, "/login"),
   };
-  for (const name of ["export", "b.log"]) {
+  for (const name of ["export", "b.log", "login?id=1&format=csv"]) {
     expect((await errorFrom(find(server.url(name)))).message).toContain("an HTML page");
   }
   expect(await read(await find(server.url("login")))).toBe(page);

@@ -24,6 +24,7 @@ const BUFFERED_BYTES_MAX = 64 * 1024 ** 2;
 const ONE_SPLIT_BYTES = 1024 ** 2;
 const FORMATS = "[ct]sv|txt|log|(?:nd)?json|jsonl|parquet|xlsx|arrows?|feather|warc";
 const DATA_NAME = new RegExp(`\\.(?:${FORMATS}|zip|tar|tgz|bz2|xz|zst|gz)$`, "i");
+const DATA_QUERY = new RegExp(`[?&]\\w*(?:format|output)=(?:${FORMATS})(?:&|$)`, "i");
 
 /** See `Store.look`. */
 export async function look(url: string): Promise<FileFacts | undefined> {
@@ -80,7 +81,8 @@ function isHtml({ headers }: Answer): boolean {
 
 /** Only the content can tell, because scripts often send their data as `text/html`. */
 function mayBeWrongPage(url: string, answer: Answer): boolean {
-  return isHtml(answer) && (answer.isSignIn || DATA_NAME.test(new URL(url).pathname));
+  const { pathname, search } = new URL(url);
+  return isHtml(answer) && (answer.isSignIn || DATA_NAME.test(pathname) || DATA_QUERY.test(search));
 }
 
 function refusePage(url: string, start: Buffer | undefined): void {

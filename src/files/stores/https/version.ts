@@ -67,6 +67,14 @@ export function requirePlanned(file: InputFile, answer: Answer): void {
   if ((isOther && !isCopy) || sizeBytes !== file.sizeBytes) throw otherVersion(file, sizeBytes);
 }
 
+/** False if nothing tells it from an error page that a server sends with the status 200. */
+export function isIdentified(answer: IncomingMessage): boolean {
+  const { etag, modified } = validatorsOf(answer);
+  return (
+    answer.statusCode === 206 || (etag ?? modified ?? extentOf(answer).sizeBytes) !== undefined
+  );
+}
+
 /** The error for an answer that is not the planned one. */
 export function otherVersion(file: InputFile, sizeBytes: number): SheafError {
   const { code, message, data } = changed(file, sizeBytes);

@@ -36,6 +36,14 @@ export function rescalesDurations({ scales = {} }: Selection): boolean {
   return Object.keys(scales).some((path) => path.endsWith(DURATION));
 }
 
+/** For a field that is a duration, if the files of its table have different units. */
+export function durationScaleOf(field: ParquetField, { scales }: Selection): number | undefined {
+  const { node, isNested } = field.column!;
+  if (isNested) return undefined;
+  const [[path = ""] = []] = scalesOf([field], Array(node.endLeaf).fill(0));
+  return scales?.[path];
+}
+
 export function adjusted(
   field: ParquetField,
   { timeZone, scales }: Selection,

@@ -1,11 +1,17 @@
 /**
- * Finds the columns that `concat` appends with different scales: times of day, which are counts of
- * their unit, and wide decimals, which may be strings. Their equal values may differ in JavaScript.
+ * Finds the columns that `concat` appends with different scales: times of day and durations, which
+ * are counts of their unit, and wide decimals, which may be strings. Their equal values may differ
+ * in JavaScript.
  */
 
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import { show } from "../../../../base/wording/show.ts";
-import { type DataType, isWideDecimal, memberOf } from "../../../../types/data-type.ts";
+import {
+  type DataType,
+  DURATION_UNIT,
+  isWideDecimal,
+  memberOf,
+} from "../../../../types/data-type.ts";
 import { typeName } from "../../../../types/type-names.ts";
 import { fieldOf } from "../../expressions/field-uses.ts";
 import type { WholeGraph } from "../add-writers.ts";
@@ -21,6 +27,12 @@ export function mixedScales({ operators, used }: WholeGraph, schemas: Schemas): 
     for (const { name, type } of parents.flatMap((it) => spreadFields(schemas.of(it)))) {
       if (!firsts.has(name)) firsts.set(name, type);
       const found = fieldOf(used[id], name) ? differences(firsts.get(name)!, type, hasKeys) : [];
+      const [one, other] = [firsts.get(name)!, type].map((it) => it.arrow?.match(DURATION_UNIT));
+      if (one && other && `${one}` !== `${other}` && fieldOf(used[id], name))
+        messages.add(
+          `concat() appends the field ${show(name)}, whose durations count different units. ` +
+            "Read the files as one input, which converts them to the finest unit.",
+        );
       for (const types of found)
         messages.add(
           `concat() appends the field ${show(name)} with the types ${types}, so equal values may differ. ` +

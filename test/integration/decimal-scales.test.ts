@@ -19,6 +19,7 @@ const query = (rows: Dataset<{ k: number | undefined; n: number; amount: Decimal
       rated: of.sum((it) => it.amount.times(RATES[it.n] ?? 2)),
       parts: of.sum((it) => it.amount.times(it.n / 8)),
       orZero: of.sum((it) => (it.n > 2 ? it.amount : 0) as Decimal),
+      orFive: of.sum((it) => (it.n > 2 ? it.amount : 5) as Decimal),
       orNull: of.sum((it) => (it.n > 2 ? it.amount : null)),
       parsed: of.sum((it) => LocalDecimal.from(`${it.n / 4}`)),
       least: of.min((it) => (it.n > 1 ? it.amount : undefined)),

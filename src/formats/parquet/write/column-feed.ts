@@ -244,7 +244,7 @@ const FLAG_NUMBERS = Float64Array.from(FLAGS, Number);
 function numbersOf(source: Column, rows: Int32Array, type: DataType): NumberColumn | undefined {
   if (source.kind !== "values")
     return source.kind === "number" || source.kind === "date" ? source : undefined;
-  const { flags, decimals } = source;
+  const { flags, mixed, decimals = mixed } = source;
   if (decimals && type.kind === "decimal" && decimals.scale === type.scale) {
     const { values } = decimals.unscaled;
     const end = 10 ** type.precision;

@@ -67,7 +67,7 @@ export function isUnchanged(given: Column, cast: Cast | null | undefined): boole
   const isOrder = cast?.to === "order" || cast?.to === "stray";
   const column = isOrder ? withoutNull(given) : given;
   if (!cast || (column.kind === "values" && column.decimals !== undefined)) return true;
-  if (cast.to === "unscaled") return false;
+  if (cast.to === "unscaled") return column.kind === "values" && column.mixed !== undefined;
   if (cast.to !== "tuple")
     return column.kind === "values" ? column.longs !== undefined : column.kind !== "text";
   const items = column.kind === "values" ? column.inner?.columns : undefined;

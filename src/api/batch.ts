@@ -245,6 +245,8 @@ export interface BatchReader {
   readonly span?: Int32Array | undefined;
   /** Makes a row of the latest batch the current record, for a message. It does not move on. */
   showRow(row: number): void;
+  /** After `showRow`: gives its `excerpt` at any later time, if that would take long to make now. */
+  laterExcerpt?(): (charsMax: number) => string;
   /** Gives the reader's key the position of such a row. If absent, `showRow` does no more. */
   moveTo?(row: number): void;
 }

@@ -1,5 +1,6 @@
 /** A function that mutates its record and then fails gets the original values when it is retried. */
 
+import { run } from "sheaf";
 import { expect, test } from "vitest";
 import { RunFolder } from "./support/run-folder.ts";
 
@@ -61,3 +62,30 @@ test.each([3, 4, 5, 6])(
     expect((await folder.run({ slots: 1, maxAttempts: 1 })).parts.join("")).toBe(prices);
   },
 );
+
+test.each([
+  ["a small row", "rows", 10],
+  ["a large row", "rows", 5000],
+  ["a stored result", 'rows.groupBy("id", "text").count().sortBy("id").take(900)', 10],
+])("a call that fails after later batches were read shows %s as it was", async (_, rows, chars) => {
+  using folder = new RunFolder({
+    "make.ts": `import { from } from "sheaf";
+      const rows = Array.from({ length: 900 }, (_, id) => ({ id, text: \`t\${id}\`.padEnd(${chars}, ".") }));
+      export default from(rows).write({ format: "parquet" });`,
+    "job.ts": `import { from, parquet } from "sheaf";
+      const rows = from(parquet());
+      let open;
+      const late = new Promise((resolve) => { open = resolve; });
+      export default ${rows}.mapAsync(async (row) => {
+        if (row.id === 300) open();
+        if (row.id !== 7) return row.id;
+        row.text = "changed";
+        await late;
+        throw new Error("refused");
+      }, { concurrency: 64, retries: 0 });`,
+  });
+  const one = { slots: 1, partitions: 1, splitBytes: 2 ** 26 };
+  await run(folder.at("make.ts"), { ...one, output: folder.at("in/a.parquet") });
+  const { error } = await folder.fail(one);
+  expect(error.message).toMatch(/The record: .*\b7\b.*t7\.\.\./);
+});

@@ -137,11 +137,12 @@ export function originOf(
   reader: RecordReader<unknown, unknown>,
   split: Split,
   ordinal: number,
+  hasExcerpt = true,
 ): RecordOrigin {
   try {
     const { path, fileIndex, offset } = reader.position;
     const segment = split.segments.find(({ file }) => file.index === fileIndex);
-    const excerpt = reader.excerpt(RECORD_EXCERPT_CHARS_MAX);
+    const excerpt = hasExcerpt ? reader.excerpt(RECORD_EXCERPT_CHARS_MAX) : "";
     return {
       ordinal,
       file: segment === undefined ? path : shownPath(segment, path),

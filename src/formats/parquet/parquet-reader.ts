@@ -126,8 +126,15 @@ export class ParquetReader implements RecordReader<Position, Row>, BatchReader {
   }
 
   excerpt(charsMax: number): string {
-    const cells = Object.entries(this.value).map(([name, value]) => [name, value ?? null]);
-    return excerptOf(jsonText(Object.fromEntries(cells)), charsMax);
+    return this.laterExcerpt()(charsMax);
+  }
+
+  laterExcerpt(): (charsMax: number) => string {
+    const row = this.value;
+    return (charsMax) => {
+      const cells = Object.entries(row).map(([name, value]) => [name, value ?? null]);
+      return excerptOf(jsonText(Object.fromEntries(cells)), charsMax);
+    };
   }
 
   content(bytesMax: number): Uint8Array | undefined {

@@ -19,7 +19,7 @@ import { FinalFailure, isCausedByRecord } from "../../task/record-failure.ts";
 import type { OperatorOf } from "../physical/operators.ts";
 import { type FlowTask, type Push, refusedAt, type Sink } from "./flow-task.ts";
 import { settled } from "./narrow.ts";
-import type { Origin, RecordUnits } from "./record-units.ts";
+import { type Origin, type RecordUnits, shownOf } from "./record-units.ts";
 
 /** At most `concurrency` times this many calls are running, or waiting for an earlier one. */
 const WINDOW_PER_CALL = 16;
@@ -209,7 +209,8 @@ export class Calls implements Sink {
     if (!units.isGuarded && otherwise === undefined) {
       const batch =
         records.length === 1 ? "" : `one of a batch of ${records.length}, whose first is `;
-      throw new FinalFailure({ ...origin, excerpt: batch + origin.excerpt }, error, tries);
+      const shown = shownOf(origin);
+      throw new FinalFailure({ ...shown, excerpt: batch + shown.excerpt }, error, tries);
     }
     if (records.length === 1) return units.skip(origin, error);
     // Only the bad records of the batch are skipped. A call for each finds them.

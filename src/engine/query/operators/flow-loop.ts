@@ -13,14 +13,17 @@ import type { MapTaskSpec, ReduceTaskSpec } from "../../task/task-spec.ts";
 import { functionsAt } from "../physical/operators.ts";
 import type { Flow } from "./flow.ts";
 import type { FlowTask, TakeBatch } from "./flow-task.ts";
-import { RecordUnits } from "./record-units.ts";
+import { RecordUnits, shownOf } from "./record-units.ts";
 
 /** How many bytes of a record that waits for a call are kept for `_bad/`. */
 const CONTENT_BYTES_MAX = 1024 * 1024;
+/** A larger row gets its excerpt at once: the record that waits may be a small part of it. */
+const HELD_ROW_BYTES_MAX = 2048;
 const ORIGINS_MAX = 64;
 const NOTHING = (): void => undefined;
 
 type Reader = RecordReader<unknown, unknown>;
+type Fields = Record<string, unknown>;
 
 export class FlowLoop {
   readonly units: RecordUnits;
@@ -54,10 +57,15 @@ export class FlowLoop {
     const guard = maySkipRecords(spec) ? this.guard : undefined;
     const current = () => {
       const { ordinal } = progress.read();
-      if (this.#base !== undefined) batchesOf(this.#reader!)!.showRow(ordinal - this.#base);
+      const batches = this.#base === undefined ? undefined : batchesOf(this.#reader!);
+      batches?.showRow(ordinal - this.#base!);
       this.#origins++;
-      const origin = originOf(this.#reader!, this.#split, ordinal);
-      return guard ? { ...origin, content: reader.content(CONTENT_BYTES_MAX) } : origin;
+      const from = this.#reader!;
+      const mayHold = batches?.laterExcerpt && roomAfter(from.value, HELD_ROW_BYTES_MAX) >= 0;
+      const laterExcerpt = mayHold ? batches.laterExcerpt!() : undefined;
+      const { file, offset, excerpt } = originOf(from, this.#split, ordinal, !mayHold);
+      const content = guard && reader.content(CONTENT_BYTES_MAX);
+      return { ordinal, file, offset, excerpt, content, laterExcerpt };
     };
     this.units = new RecordUnits(context, { guard, current });
   }
@@ -79,7 +87,7 @@ export class FlowLoop {
   ): Promise<void> {
     const { units, guard } = this;
     const { context, progress, watcher } = this.#task;
-    const take = watcher?.before(entry, () => units.origin()) ?? entry;
+    const take = watcher?.before(entry, () => shownOf(units.origin())) ?? entry;
     this.#reader = reader;
     this.#loop = new MapLoop({
       split: this.#split,
@@ -158,4 +166,18 @@ function pausing(reader: Reader, units: RecordUnits, flow: Flow, rowsMax: () => 
     content: (bytesMax) => reader.content(bytesMax),
     close: () => reader.close(),
   };
+}
+
+/** Roughly what is left of `bytes` after `value`. It stops below 0. A view holds a whole buffer. */
+function roomAfter(value: unknown, bytes: number): number {
+  if (typeof value === "string") return bytes - 8 - value.length;
+  if (typeof value !== "object" || value === null) return bytes - 8;
+  let room = bytes - 16;
+  if (value instanceof Date) return room;
+  if (ArrayBuffer.isView(value) || value instanceof Map || value instanceof Set) return -1;
+  if (Array.isArray(value))
+    for (let at = 0; at < value.length && room >= 0; at++) room = roomAfter(value[at], room);
+  // Several times as fast as `Object.values`.
+  else for (const name in value) if (room >= 0) room = roomAfter((value as Fields)[name], room);
+  return room;
 }

@@ -8,6 +8,7 @@
 import { jsonText } from "../../../api/json/json-text.ts";
 import type { RecordOrigin } from "../../../api/results/failure.ts";
 import { SheafError } from "../../../base/error.ts";
+import { RECORD_EXCERPT_CHARS_MAX } from "../../../base/limits.ts";
 import { withCommas } from "../../../base/wording/numbers.ts";
 import type { AttemptContext } from "../../task/attempt-context.ts";
 import type { RecordGuard } from "../../task/map/record-guard.ts";
@@ -21,6 +22,17 @@ export const HELD_RECORDS_MAX = 2_000_000;
 export interface Origin extends RecordOrigin {
   /** Its bytes, for `_bad/`. */
   readonly content?: Uint8Array | undefined;
+  /** If set, `excerpt` is empty: only a record that fails needs one (`shownOf`). */
+  readonly laterExcerpt?: ((charsMax: number) => string) | undefined;
+}
+
+/** What a message says about it. */
+export function shownOf({ ordinal, file, offset, excerpt, laterExcerpt }: Origin): RecordOrigin {
+  try {
+    return { ordinal, file, offset, excerpt: laterExcerpt?.(RECORD_EXCERPT_CHARS_MAX) ?? excerpt };
+  } catch {
+    return { ordinal, file, offset, excerpt };
+  }
 }
 
 /** What a task tells about its input. */
@@ -137,14 +149,10 @@ export class RecordUnits {
         try {
           return this.run(push, tries === 1 ? record : saved());
         } catch (error) {
-          if (!guard.mayRetry(error, tries, () => this.#placeOf(current()))) return;
+          if (!guard.mayRetry(error, tries, () => shownOf(current()))) return;
         }
       }
     };
-
-  #placeOf({ content: _, ...origin }: Origin): RecordOrigin {
-    return origin;
-  }
 
   /** The input record from which the record that is being pushed comes. */
   origin(): Origin {
@@ -160,7 +168,7 @@ export class RecordUnits {
       this.run(push, record);
     } catch (error) {
       if (!isCausedByRecord(error)) throw error;
-      if (!this.isGuarded) throw new RecordFailure(origin, error);
+      if (!this.isGuarded) throw new RecordFailure(shownOf(origin), error);
       this.#context.rollback();
       this.skip(origin, error);
     } finally {
@@ -169,10 +177,11 @@ export class RecordUnits {
   }
 
   /** Notes a bad record. Throws if the task has skipped too many. */
-  skip({ content, ...origin }: Origin, error: unknown): void {
+  skip(origin: Origin, error: unknown): void {
+    const { content } = origin;
     const contentOf = (bytesMax: number) =>
       content && content.length <= bytesMax ? content : undefined;
-    this.#source.guard!.skipFailed(origin, error, contentOf);
+    this.#source.guard!.skipFailed(shownOf(origin), error, contentOf);
   }
 }
 

@@ -143,8 +143,13 @@ class StepReader implements RecordReader<unknown, unknown>, BatchReader {
   }
 
   excerpt(charsMax: number): string {
-    if (this.#source.hasNoKeys) return show(this.value, charsMax);
-    return `${show(this.key, charsMax)} ${show(this.value, charsMax)}`.slice(0, charsMax);
+    return this.laterExcerpt()(charsMax);
+  }
+
+  laterExcerpt(): (charsMax: number) => string {
+    const { key, value } = this;
+    if (this.#source.hasNoKeys) return (charsMax) => show(value, charsMax);
+    return (charsMax) => `${show(key, charsMax)} ${show(value, charsMax)}`.slice(0, charsMax);
   }
 
   content(bytesMax: number): Uint8Array | undefined {

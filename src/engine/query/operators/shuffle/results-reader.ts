@@ -121,6 +121,11 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
     this.value = valueAt(asColumn(this.#batch!), row);
   }
 
+  laterExcerpt(): (charsMax: number) => string {
+    const { value } = this;
+    return (charsMax) => show(value, charsMax);
+  }
+
   get bytesRead(): number {
     return this.#bytesRead();
   }

@@ -13,6 +13,7 @@ import {
   Unreadable,
   type Value,
 } from "./machine.ts";
+import { eitherObject } from "./object-drafts.ts";
 
 type Evaluate = () => Value;
 
@@ -103,7 +104,7 @@ function fork(
   for (const [id, a] of one.locals) {
     const b = other.locals.get(id);
     if (b && a !== b && isExpression(a) && isExpression(b))
-      frame.locals.set(id, operator("?:", test, a, b));
+      frame.locals.set(id, eitherObject(machine, test, a, b) ?? operator("?:", test, a, b));
     else if (a !== b && a.kind === "draft" && b?.kind === "draft")
       frame.locals.set(id, eitherDraft(test, a, b));
     else if (a === b) frame.locals.set(id, a);

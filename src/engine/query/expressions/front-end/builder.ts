@@ -134,6 +134,10 @@ export class Builder {
     return this.#makers.get(e) === node;
   }
 
+  makerOf(e: Expression): Node | undefined {
+    return this.#makers.get(e);
+  }
+
   escapes(maker: Node): boolean {
     return this.#escaping.has(maker);
   }

@@ -1,8 +1,16 @@
 /** Evaluates the spreads in a list, and `Object.entries` and its kin for literals. */
 
 import type { Node } from "@babel/types";
-import { constant, type Expression, type Property } from "../expression.ts";
-import { childrenOf, field, has, pathOf } from "../walk.ts";
+import {
+  constant,
+  type Expression,
+  operator,
+  type Property,
+  resultOf,
+  sequence,
+  stepsOf,
+} from "../expression.ts";
+import { childrenOf, field, has, isCallOf, pathOf } from "../walk.ts";
 import { nameIn } from "./bindings.ts";
 import type { Builder } from "./builder.ts";
 import { joined } from "./list-drafts.ts";
@@ -49,10 +57,9 @@ export function ofLiteral(
   maker: Node,
 ): Expression | undefined {
   const list = (args: Expression[]) => build.make({ kind: "array", args }, maker);
-  if (name === "Object.fromEntries" && of.kind === "array") {
-    const parts = of.args.flatMap(propertyOf);
-    if (parts.length < of.args.length) return undefined;
-    build.step(of);
+  const parts = name === "Object.fromEntries" && propertiesOf(of);
+  if (parts) {
+    if (of.kind === "array") build.step(of);
     return build.make({ kind: "object", parts }, maker);
   }
   if (!/^Object\.(keys|values|entries)$/.test(name) || of.kind !== "object") return undefined;
@@ -71,8 +78,27 @@ export function ofLiteral(
   );
 }
 
+/** For a list of entries. One that a test keeps becomes `...(test ? { name: value } : {})`. */
+function propertiesOf(list: Expression): Property[] | undefined {
+  const literalOf = (it: Expression): Expression | undefined => {
+    const parts = propertiesOf(resultOf(it));
+    return parts && sequence(stepsOf(it), { kind: "object", parts });
+  };
+  if (list.kind === "array") {
+    const parts = list.args.flatMap(propertyOf);
+    return parts.length < list.args.length ? undefined : parts;
+  }
+  if (list.kind === "operator" && list.name === "?:") {
+    const [yes, no] = list.args.slice(1).map(literalOf);
+    return yes && no && [{ value: operator("?:", list.args[0]!, yes, no) }];
+  }
+  const all = isCallOf(list, "concat") ? childrenOf(list).map(propertiesOf) : [undefined];
+  return all.every((it) => it !== undefined) ? all.flat() : undefined;
+}
+
 function propertyOf(entry: Expression): Property[] {
-  const [key, value] = entry.kind === "array" ? entry.args : [];
+  const [key, value, more] = entry.kind === "array" ? entry.args : [];
+  if (more) return [];
   const name = key && nameIn(key);
   return name === undefined || name === "__proto__" || !value ? [] : [{ name, value }];
 }

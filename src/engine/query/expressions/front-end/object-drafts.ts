@@ -18,6 +18,8 @@ import { isCallOf } from "../walk.ts";
 import { BAILOUT, type Frame, type Machine } from "./machine.ts";
 import type { Name } from "./parsed.ts";
 
+const changedDrafts = new WeakSet<Expression>();
+
 /** False if `variable` is no draft. `change` gets the parts of a literal that equals its object. */
 export function changeDraft(
   machine: Machine,
@@ -28,11 +30,34 @@ export function changeDraft(
   const { local } = variable as Name;
   const old = local?.isDraft && frame.isExact ? machine.expression(variable, frame) : undefined;
   if (!old || old.kind === "opaque" || !mayChange(machine, variable as Name)) return false;
-  frame.locals.set(
-    local!.id,
-    machine.build.make({ kind: "object", parts: change(partsOf(old)) }, maker),
-  );
+  const changed = machine.build.make({ kind: "object", parts: change(partsOf(old)) }, maker);
+  changedDrafts.add(changed);
+  frame.locals.set(local!.id, changed);
   return true;
+}
+
+/**
+ * `test ? yes : no`, if both have only added fields to one draft. A choice between whole objects
+ * would double with each such test.
+ */
+export function eitherObject(
+  { build }: Machine,
+  test: Expression,
+  yes: Expression,
+  no: Expression,
+): Expression | undefined {
+  if (yes.kind !== "object" || no.kind !== "object") return undefined;
+  const [longer, shorter] = yes.parts.length > no.parts.length ? [yes, no] : [no, yes];
+  const maker = build.makerOf(longer);
+  const isStart = shorter.parts.every((it, at) => it === longer.parts[at]);
+  if (!maker || !changedDrafts.has(longer) || !isStart) return undefined;
+  const rests = [yes, no].map(
+    (it): Expression => ({ kind: "object", parts: it.parts.slice(shorter.parts.length) }),
+  );
+  const parts = [...shorter.parts, { value: operator("?:", test, ...rests) }];
+  const merged = build.make({ kind: "object", parts }, maker);
+  changedDrafts.add(merged);
+  return merged;
 }
 
 /** The states of `reduce` that begin as a new literal, and that only their callback has. */

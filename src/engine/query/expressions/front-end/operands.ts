@@ -37,6 +37,7 @@ import {
   Unreadable,
   type Value,
 } from "./machine.ts";
+import { noteEntryList } from "./unrolled-methods.ts";
 
 const OPERATORS = new Map(Array.from(COMPARISONS, ([name, callee]) => [callee, name]));
 
@@ -320,6 +321,7 @@ export class Operands {
           const isExtreme = of.kind === "standard" && /^Math\.m(ax|in)$/.test(`${of.name}.${name}`);
           if (isExtreme && given.some(({ type }) => type === "SpreadElement"))
             return next(this.#extreme(`Math.${name}`, node));
+          if (of.kind === "standard" && name === "fromEntries") noteEntryList(given[0]);
           const [lookUp, { values, isKnown }] = [machine.build.mark(), this.#list(given)];
           if (name === undefined && isKnown && machine.isSpeculative && of.kind === "captured")
             return next(machine.invoke(machine.member(of, key), values, node));

@@ -14,6 +14,20 @@ interface Iteration {
   readonly frame: Frame;
 }
 
+/** The calls in the chain that gives `Object.fromEntries` its argument. */
+const entryLists = new WeakSet<Node>();
+
+/** Other filters of a record's entries stay loops, which need less code. */
+export function noteEntryList(node: Node | undefined): void {
+  if (node?.type !== "CallExpression" || node.callee.type !== "MemberExpression") return;
+  entryLists.add(node);
+  noteEntryList(node.callee.object);
+}
+
+function isEntry(item: Value): boolean {
+  return item.kind === "array" && item.args.length === 2 && item.args[0]!.kind === "constant";
+}
+
 /** Undefined for any other method. */
 export function unrolled(
   machine: Machine,
@@ -59,7 +73,9 @@ export function unrolled(
   if (name.startsWith("findLast")) return first(items.length - 1, -1);
   if (name.startsWith("find")) return first(0, 1);
   // An item that is a constant may be the name of a field.
-  if (name === "filter" && items.every((it) => it.kind === "constant" || isListOfConstants(it))) {
+  const isKnown = (it: Value) =>
+    it.kind === "constant" || isListOfConstants(it) || (entryLists.has(maker) && isEntry(it));
+  if (name === "filter" && items.every(isKnown)) {
     const tested = items.map((value, index) => ({
       value,
       test: build.step(machine.settle(truth(index))),

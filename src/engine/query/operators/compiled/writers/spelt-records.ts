@@ -6,6 +6,7 @@
 
 import type { Shape } from "../../../../../api/batch.ts";
 import { asKeys, mayShareColumns, SHAPES_MAX } from "../../../../../formats/rows/record-shapes.ts";
+import { truthOf } from "../../../expressions/decided-tests.ts";
 import {
   call,
   constant,
@@ -109,6 +110,8 @@ export class SpeltRecords {
     const isOptional = e.kind === "operator" && e.name === "&&" && place === "spread";
     if (isOptional || (e.kind === "operator" && e.name === "?:")) {
       const [test, yes, no = UNDEFINED] = e.args as [Expression, Expression, Expression?];
+      const truth = truthOf(test, (it) => this.#typeOf(it));
+      if (truth !== undefined) return this.#decided(test, truth ? yes : no, place);
       if (resultOf(yes).kind === "throw") return this.#unless(test, [yes, UNDEFINED], no, place);
       if (resultOf(no).kind === "throw") return this.#unless(test, [UNDEFINED, no], yes, place);
       return this.#ofChoice([yes, no], place, (values) => this.#branch(test, values));
@@ -130,6 +133,12 @@ export class SpeltRecords {
   #unless(test: Expression, steps: Expression[], e: Expression, place: Place): Spelt | undefined {
     const spelt = this.#of(e, place);
     return spelt && { ...spelt, code: this.#after([this.#branch(test, steps)], spelt.code) };
+  }
+
+  /** For a choice that the types of the columns decide. It adds no shapes. */
+  #decided(test: Expression, e: Expression, place: Place): Spelt | undefined {
+    const spelt = this.#of(e, place);
+    return spelt && { ...spelt, code: this.#after([test], spelt.code) };
   }
 
   #ofColumn(e: Expression, place: Place, isPresent = false): Spelt | undefined {

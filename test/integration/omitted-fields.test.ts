@@ -41,6 +41,7 @@ test.each([
   kept('k !== "note" && v !== null'),
   kept('(count(k), v != null && v !== "")'),
   "Object.fromEntries(Object.entries(r).filter(([, v]) => v).map(([k, v]) => [k.toUpperCase(), v]))",
+  "Object.fromEntries(Object.entries(r).filter(([, v]) => v != null).map(([k, v]) => (count(k), [k, v])))",
   copied("if (v != null) o[k] = v;"),
   copied('{ if (v === undefined) continue; o[k] = v === "" ? "none" : v; }'),
   "{ const o = { id: r.id }; if (r.n) o.n = r.n; else o.why = r.kind; if (r.note) o.id = -1; return o; }",

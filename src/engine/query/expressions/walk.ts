@@ -58,15 +58,14 @@ export function has(root: Expression, ...kinds: Expression["kind"][]): boolean {
   return nodesOf(root).some(({ kind }) => kinds.includes(kind));
 }
 
-/** The number of nodes, if none were shared. */
-export function sizeOf(root: Expression): number {
-  const sizes = new Map<Expression, number>();
-  for (const e of nodesOf(root))
-    sizes.set(
-      e,
-      childrenOf(e).reduce((sum, it) => sum + sizes.get(it)!, 1),
-    );
-  return sizes.get(root)!;
+/** The number of nodes, if none were shared. `known` keeps the sizes for further calls. */
+export function sizeOf(e: Expression, known = new Map<Expression, number>()): number {
+  let size = known.get(e);
+  if (size !== undefined) return size;
+  size = 1;
+  for (const child of childrenOf(e)) size += sizeOf(child, known);
+  known.set(e, size);
+  return size;
 }
 
 export function field(of: Expression, name: string): Expression {

@@ -98,6 +98,7 @@ class Evaluator implements Machine {
   /** Two functions may have the same syntax, and other variables. */
   #recursing: object | undefined;
   #visits = 0;
+  readonly #sizes = new Map<Expression, number>();
   readonly #foreign: ForeignCalls | undefined;
 
   constructor(program: Program, findings: Findings) {
@@ -135,9 +136,16 @@ class Evaluator implements Machine {
 
   value(node: Node, frame: Frame): Value {
     if (++this.#visits > VISITS_MAX) throw new RangeError(TOO_LARGE);
-    if (node.type === "Identifier") return read(this, this.#program, node, frame);
+    if (node.type === "Identifier") return this.#bounded(read(this, this.#program, node, frame));
     const value = new Operands(this, frame).evaluate(node);
     return this.foreign?.ordered(value) ?? value;
+  }
+
+  /** Each assignment may double a variable's tree, which is walked before the pass ends. */
+  #bounded(value: Value): Value {
+    if (isExpression(value) && sizeOf(value, this.#sizes) > WIDE_NODES_MAX)
+      throw new RangeError(TOO_LARGE);
+    return value;
   }
 
   expression(node: Node, frame: Frame): Expression {

@@ -20,7 +20,7 @@ import {
 } from "../../../expressions/expression.ts";
 import { mayFail } from "../../../expressions/typing.ts";
 import { fieldType, typeOfValue, union, type ValueType } from "../../../expressions/value-type.ts";
-import { childrenOf, field, isMissing, isSame, pathOf } from "../../../expressions/walk.ts";
+import { childrenOf, field, has, isMissing, isSame, pathOf } from "../../../expressions/walk.ts";
 import { isAbsent, type Slot } from "../layout.ts";
 import type { Bound } from "./cell-writer.ts";
 
@@ -110,7 +110,8 @@ export class SpeltRecords {
     const isOptional = e.kind === "operator" && e.name === "&&" && place === "spread";
     if (isOptional || (e.kind === "operator" && e.name === "?:")) {
       const [test, yes, no = UNDEFINED] = e.args as [Expression, Expression, Expression?];
-      const truth = truthOf(test, (it) => this.#typeOf(it));
+      // Another choice may share a step, which only the same test keeps from being repeated.
+      const truth = has(e, "count", "opaque") ? undefined : truthOf(test, (it) => this.#typeOf(it));
       if (truth !== undefined) return this.#decided(test, truth ? yes : no, place);
       if (resultOf(yes).kind === "throw") return this.#unless(test, [yes, UNDEFINED], no, place);
       if (resultOf(no).kind === "throw") return this.#unless(test, [UNDEFINED, no], yes, place);
@@ -178,9 +179,9 @@ export class SpeltRecords {
       if (old || except.includes(name)) dropped.push(except.includes(name) ? value : old!);
       if (except.includes(name)) continue;
       const earlier = old ?? (before.base && this.#lacking(before, name));
-      const has = earlier ? part.shapes.map((it) => it!.includes(name)) : [];
-      const mayStay = has.includes(false);
-      fields.set(name, mayStay ? this.#branch(this.byShape(part, has), [value, earlier!]) : value);
+      const own = earlier ? part.shapes.map((it) => it!.includes(name)) : [];
+      const mayStay = own.includes(false);
+      fields.set(name, mayStay ? this.#branch(this.byShape(part, own), [value, earlier!]) : value);
     }
     const added = part.shapes.map((it) => it!.filter((name) => !except.includes(name)));
     const shapes = before.shapes.flatMap((shape) => added.map((it) => [...shape!, ...it]));

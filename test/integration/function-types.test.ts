@@ -1,6 +1,8 @@
 /** What a function copies keeps its type: from its record, from a side, and through other code. */
 
+import { duration, tableFromIPC } from "@uwdata/flechette";
 import { describe, expect, test } from "vitest";
+import { INT64 } from "../../src/types/data-type.ts";
 import { tableOf } from "../support/typed-tables.ts";
 import { outputOf, typesIn } from "./support/written-types.ts";
 
@@ -63,6 +65,34 @@ test("a declared day is written as one, unless a call has given it a time", asyn
   const call = "async (r) => { if (r.id > 1) r.d = new Date(5); return r; }";
   const { text } = await outputOf(`${days}.mapAsync(${call}).sortBy("id")`, files);
   expect(text).toBe("id,d\n1,1970-01-01\n2,1970-01-01T00:00:00.005Z\n");
+});
+
+test.each([
+  ["map((r) => JSON.stringify(r).length)", "39"],
+  ["map((r) => Object.keys(r).join())", '"id,d"'],
+  ["mapAsync(async (r) => Object.keys(r))", '["id","d"]'],
+  ["mapAsync(async (r) => structuredClone(r).d)", '"1970-01-01T00:00:00.000Z"'],
+])("what %s makes of a record with a declared day need not be a record", async (call, line) => {
+  const days = 'read(parquet({ columns: { id: "int", d: "day" } }), "in")';
+  expect((await outputOf(`${days}.${call}`, files, "ndjson")).text).toBe(`${line}\n${line}\n`);
+});
+
+test.each([
+  "mapAsync(async (r) => { for (const k in r) r[k] = change(r[k]); return r; })",
+  "map((r) => Object.fromEntries(Object.entries(r).map(([k, v]) => [k, change(v)])))",
+])("%s gives no type that any value would fit", async (call) => {
+  const wait = { ...INT64, arrow: JSON.stringify({ type: duration(1) }) };
+  const row = { t: 5000, y: new Uint8Array([255]), j: { a: 1 }, wait: 5000 };
+  const files = { in: await tableOf({ t: "time(ms)", y: "bytes", j: "json", wait }, [row]) };
+  const change = '(v) => (typeof v === "object" ? JSON.stringify(v) : Number(v) / 1000)';
+  const changed = `((change) => rows.${call})(${change})`;
+  expect(await typesIn(changed, files)).toBe("t int64; y string; j string; wait int64");
+  const unitsIn = async (expression: string) => {
+    const { bytes } = await outputOf(expression, files, "arrow");
+    return tableFromIPC(bytes).schema.fields.at(-1)!.type;
+  };
+  expect(await unitsIn("rows")).toMatchObject(duration(1));
+  expect(await unitsIn(changed)).toMatchObject({ bitWidth: 64, signed: true });
 });
 
 describe("a field of a side", () => {

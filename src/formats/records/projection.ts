@@ -70,10 +70,15 @@ function renamed(names: readonly string[], sources: readonly string[]): Change {
 function printed(printers: ReadonlyMap<string, Conversion>): Change {
   return {
     record(row) {
-      const copy = { ...row };
-      for (const [name, print] of printers)
-        if (Object.hasOwn(row, name)) copy[name] = print(row[name]);
-      return copy;
+      // A tentative schema does not even prove that it is a record.
+      if (typeof row !== "object" || Array.isArray(row)) return row;
+      let copy: Record<string, unknown> | undefined;
+      for (const [name, print] of printers) {
+        if (!Object.hasOwn(row, name)) continue;
+        copy ??= { ...row };
+        copy[name] = print(row[name]);
+      }
+      return copy ?? row;
     },
     batch(batch) {
       const columns = batch.columns.map((column, index): Column => {

@@ -47,7 +47,7 @@ function groupLineage(except: readonly string[]): FunctionLineage {
 /** Each result is expected to be the value of one of these. */
 function guessed(results: readonly Expression[]): FunctionLineage {
   const items = results.map((e) => functionLineage(e).record());
-  return { ...NOT_FOLLOWED, record: () => guess({ kind: "either", items }) };
+  return { ...NOT_FOLLOWED, record: () => guess({ kind: "either", items }, true) };
 }
 
 function functionLineage(root: Expression): FunctionLineage {
@@ -122,7 +122,8 @@ function numberIn(whole: Expression): Origin | undefined {
 /** Code that is not followed often gives its records back, with more or fewer fields. */
 function likeArguments(e: Expression): Origin {
   const given = escapedIn(inputUse(e, "kept") ?? NO_USES, []).map((path) => input(...path));
-  return guess({ kind: "object", parts: [...given, COMPUTED].map((origin) => ({ origin })) });
+  const parts = [...given, COMPUTED].map((origin) => ({ origin }));
+  return guess({ kind: "object", parts }, true);
 }
 
 /** Set for a side, for one of its records, and for a chain of fields on that. */
@@ -145,8 +146,8 @@ function isOfMissing(e: Expression): boolean {
   return isMissing(e) || (e.kind === "field" && isOfMissing(e.of));
 }
 
-function guess(of: Origin): Origin {
-  return of === COMPUTED ? of : { kind: "guess", of };
+function guess(of: Origin, isWeak = false): Origin {
+  return of === COMPUTED ? of : { kind: "guess", of, isWeak };
 }
 
 /**

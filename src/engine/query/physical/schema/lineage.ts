@@ -21,8 +21,11 @@ export type Origin =
   | { readonly kind: "object"; readonly parts: readonly ObjectPart[] }
   | { readonly kind: "tuple"; readonly items: readonly Origin[] }
   | { readonly kind: "either"; readonly items: readonly Origin[] }
-  /** It seems to be this, but opaque code may have changed or replaced it. */
-  | { readonly kind: "guess"; readonly of: Origin }
+  /**
+   * It seems to be this, but opaque code may have changed or replaced it. A weak guess gives only
+   * the types that values can confirm.
+   */
+  | { readonly kind: "guess"; readonly of: Origin; readonly isWeak?: boolean }
   | { readonly kind: "measure"; readonly measure: MeasureKind; readonly of: Origin };
 
 /** A field, or without a name a spread, which leaves out the fields in `except`. */

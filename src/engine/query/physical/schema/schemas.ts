@@ -7,11 +7,13 @@
 
 import {
   type DataType,
+  DURATION_UNIT,
   type Field,
   isScalar,
   memberOf,
   nullable,
   required,
+  someType,
   structOf,
   tentative,
   UNKNOWN,
@@ -146,7 +148,8 @@ export function typeOf(origin: Origin, input: DataType): DataType {
       return input.kind === "tuple" ? origin.path.reduce(memberOf, input.items.at(-1)!) : UNKNOWN;
     case "guess": {
       const type = typeOf(origin.of, input);
-      return type.kind === "struct" && type.fields.length === 0 ? UNKNOWN : tentative(type);
+      if (type.kind === "struct" && type.fields.length === 0) return UNKNOWN;
+      return tentative(origin.isWeak ? confirmable(type) : type);
     }
     case "either":
       return commonType(origin.items, input);
@@ -157,6 +160,15 @@ export function typeOf(origin: Origin, input: DataType): DataType {
     case "measure":
       return AGGREGATES[origin.measure].resultType(nullable(typeOf(origin.of, input)));
   }
+}
+
+/** Any integer fits a time or a duration, and any string fits bytes or JSON, whatever it means. */
+function confirmable(type: DataType): DataType {
+  if (type.kind === "struct")
+    return { ...type, fields: type.fields.map((it) => ({ ...it, type: confirmable(it.type) })) };
+  const isVague = (it: DataType) =>
+    /^(time|bytes|json)$/.test(it.kind) || (it.arrow?.search(DURATION_UNIT) ?? -1) >= 0;
+  return someType(type, isVague) ? UNKNOWN : type;
 }
 
 /** A decimal stays one beside a number that it holds. */

@@ -3,6 +3,7 @@
  * compiled loop, and give what they give without the optimizer.
  */
 
+import { hash } from "node:crypto";
 import { expect, test, vi } from "vitest";
 import { onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
@@ -111,4 +112,14 @@ test("the quick methods of a slot give the standard texts, and the standard erro
   using failing = folderFor("rows.map((r) => ({ at: new Date(r.kind).toISOString() }))");
   const { error } = await failing.fail(options);
   expect(error.message).toMatch(/RangeError: Invalid time value\n.*job\.ts:11/);
+});
+
+test("a slot hashes a string without a native object, and gives the standard digest", async () => {
+  using folder = folderFor(`rows.filter((r) => r.id === 1).map((r) => ({
+    digest: createHash("md5").update(r.kind).digest("hex"),
+    isNative: Reflect.ownKeys(createHash("md5")).length > 0,
+  }))`);
+  folder.write("job.ts", `import { createHash } from "node:crypto"; ${folder.read("job.ts")}`);
+  const { text } = await folder.run({ splitBytes: 2 ** 24 });
+  expect(JSON.parse(text)).toEqual({ digest: hash("md5", "refund"), isNative: false });
 });

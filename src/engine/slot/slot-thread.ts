@@ -19,7 +19,7 @@ import type { JobBundle } from "../bundle/job-bundle.ts";
 import { type LoadedJob, loadBundle, loadRuntimeAhead } from "../bundle/load-bundle.ts";
 import { isSheafFile } from "../bundle/source-map.ts";
 import type { TaskReads } from "../cache/attempt/task-reads.ts";
-import { useQuickMethods } from "../query/expressions/quick/quick-methods.ts";
+import { useQuickHash, useQuickMethods } from "../query/expressions/quick/quick-methods.ts";
 import { AttemptLog, tailOf } from "../task/attempt-log.ts";
 import { LateEmit } from "../task/emit/emit-gate.ts";
 import { OpenResources } from "../task/open-resources.ts";
@@ -111,6 +111,8 @@ port.on("message", (request: SlotRequest) => {
       if (request.environment !== undefined) setEnvironment(request.environment);
       params = request.params;
       bundle = request.bundle;
+      // A key of the cache must not depend on the thread that has computed it.
+      if (request.hasCache !== true) useQuickHash(bundle.code);
       loading = loadWithoutWarning(request);
       sampler = new Sampler(() => loadBundle(request.bundle, { isForSamples: true }), params);
       return;

@@ -6,6 +6,7 @@
 import { standIns } from "../../../../base/shipped-folder.ts";
 import { quickIso } from "./iso-string.ts";
 import { quickLocaleMethod } from "./locales.ts";
+import { quickCreateHash } from "./quick-hash.ts";
 
 /** Only for a thread that is Sheaf's own. */
 export function useQuickMethods(): void {
@@ -17,6 +18,17 @@ export function useQuickMethods(): void {
     "toLocaleString",
     quickLocaleMethod(Number.prototype, "toLocaleString"),
   );
+}
+
+/** The same for `createHash`, before the job's `code` is loaded. Few jobs need the module. */
+export function useQuickHash(code: string): void {
+  const crypto = code.includes("createHash") && process.getBuiltinModule("node:crypto");
+  const isStandard = crypto && /^function createHash\(/.test(String(crypto.createHash));
+  const value = isStandard && quickCreateHash(crypto);
+  if (!value) return;
+  standIns.set(value, "createHash");
+  Reflect.defineProperty(crypto, "createHash", { value });
+  process.getBuiltinModule("node:module").syncBuiltinESMExports();
 }
 
 /** A method that a preloaded module has replaced stays. */

@@ -17,7 +17,7 @@ const call = fc.oneof(
   fc.tuple(fc.constant("copy")),
 );
 
-function outcomeOf(run) {
+function outcomeOf<T>(run: () => T): T | string {
   try {
     return run();
   } catch (error) {
@@ -28,12 +28,12 @@ function outcomeOf(run) {
 test("quickCreateHash gives the results and errors of createHash", () => {
   const algorithm = fc.constantFrom("md5", "sha1", "sha256", "sha512", "SHA224", "none");
   const property = fc.property(algorithm, fc.array(call, { maxLength: 5 }), (name, calls) => {
-    const outcomesOf = (create) => {
+    const outcomesOf = (create: typeof quick) => {
       const hash = outcomeOf(() => create(name));
       if (typeof hash === "string") return hash;
       return calls.map(([method, ...args]) =>
         outcomeOf(() => {
-          const result = hash[method](...args);
+          const result = Reflect.apply(hash[method], hash, args);
           return result === hash || (method === "copy" ? result.digest("hex") : result);
         }),
       );

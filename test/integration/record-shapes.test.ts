@@ -35,6 +35,13 @@ type Query = (tickets: Dataset<Ticket>) => { write(options: object): unknown };
 const agents = () => from([{ name: "x", team: 1, score: -1 }]);
 const late = ({ kind, ...rest }: Ticket) => ({ ...rest, late: rest.score, kind: `${kind}!` });
 
+/** A map for each bit of this field adds a flag. */
+function withFlags(field: "score" | "id"): Query {
+  const add = (n: number) =>
+    new Function(`return (it) => ({ ...it, ...(it.${field} & ${1 << n} && { f${n}: 1 }) })`)();
+  return (it) => Array.from({ length: 24 }, (_, n) => add(n)).reduce((all, f) => all.map(f), it);
+}
+
 function filesIn(path: string): string[] {
   return readdirSync(path, { recursive: true, encoding: "utf8" })
     .filter((name) => name.includes("part-"))
@@ -71,6 +78,8 @@ test.each<[FastPath, string, Query, object]>([
         .sortBy(([{ id }]) => id),
     { format: "ndjson" },
   ],
+  ["spread columns", "many maps that may add a field", withFlags("score"), { format: "ndjson" }],
+  ["spread columns", "such maps with too many shapes", withFlags("id"), { format: "parquet" }],
   [
     "spread columns",
     "an aggregate",

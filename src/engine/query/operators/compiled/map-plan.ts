@@ -206,7 +206,7 @@ export class MapPlan {
       const columns = inner.map((assemble) => assemble(made));
       const own = { ...(isList ? listOf(columns) : { names, columns }), present: present?.(made) };
       if (codes === undefined) return columnOf(own);
-      if (spread) return spread.columnOf(base!(made) as ValueColumn, own, codes(made));
+      if (spread) return spread.columnOf(base!(made) as ValueColumn, own, codes(made), made.rows);
       return columnOfShapes(own, { all, codes: codes(made) }, hasNull ? () => null : undefined);
     };
   }

@@ -15,7 +15,7 @@ import {
 import { compiled } from "../../../../../base/compiled.ts";
 import { noteFastPath } from "../../../../../base/fast-paths.ts";
 import { literal } from "../../../../../formats/rows/make-row.ts";
-import { asKeys } from "../../../../../formats/rows/record-shapes.ts";
+import { asKeys, SHAPES_MAX } from "../../../../../formats/rows/record-shapes.ts";
 import { columnNamed } from "../../batches/columns.ts";
 
 type Make = (record: unknown, values: readonly unknown[]) => unknown;
@@ -54,7 +54,7 @@ export class Spread {
     return answers.size === 1 ? answers.has(true) : undefined;
   }
 
-  #resultOf(shape: Shape): Shape {
+  resultOf(shape: Shape): Shape {
     if (!this.#results.has(shape)) {
       const kept = shape.filter((name) => !this.#except.includes(name));
       this.#results.set(shape, asKeys([...this.#before, ...kept, ...this.#after]));
@@ -67,14 +67,14 @@ export class Spread {
     const some = recordAt.some!;
     const before: Fields = { names: this.#before, columns: own };
     const after: Fields = { names: this.#after, columns: own.slice(before.names.length) };
-    const names = this.#resultOf(some.names);
+    const names = this.resultOf(some.names);
     const columns = names.map((name) => {
       const isSpread = !before.names.includes(name) || this.#isReplaced(name, some);
       return columnNamed(after, name) ?? columnNamed(isSpread ? some : before, name)!;
     });
     const shapes = (): RecordShapes | undefined => {
       const given = some.shapes();
-      return given && { all: given.all.map((it) => this.#resultOf(it)), codes: given.codes };
+      return given && { all: given.all.map((it) => this.resultOf(it)), codes: given.codes };
     };
     const at = (row: number) =>
       this.#make(
@@ -98,7 +98,7 @@ export class ChosenSpread {
   }
 
   /** `own` has the spread's value where a shape lacks a field, if that is a column. */
-  columnOf(record: ValueColumn, own: Fields, chosen: Int32Array): Column {
+  columnOf(record: ValueColumn, own: Fields, chosen: Int32Array, rows: Int32Array): Column {
     const [some, shapes] = [record.at.some!, this.#shapes];
     const isKnown = (name: string) =>
       some.areAll || some.names.includes(name) || shapes.every((it) => it.includes(name));
@@ -108,23 +108,34 @@ export class ChosenSpread {
       const after = shapes[at]!.map((name) => columnNamed(own, name)!);
       return (spread.columnOf(record, after) as ValueColumn).at;
     });
-    let found: RecordShapes | undefined;
+    const end = (rows.at(-1) ?? 0) + 1;
+    let found: RecordShapes | null | undefined;
     const allShapes = (): RecordShapes | undefined => {
-      const given = found ? undefined : some.shapes();
-      found ??= given && {
-        all: each.flatMap((it) => it.some!.shapes()!.all),
-        codes: combined(chosen, given),
-      };
-      return found;
+      if (found === undefined) found = this.#combined(chosen.subarray(0, end), some.shapes());
+      return found ?? undefined;
     };
     const at = (row: number) => each[chosen[row]!]!(row);
+    if (some.areAll && !allShapes()) return { kind: "values", at };
     const fields = { names, columns, areAll: some.areAll, shapes: allShapes };
     return { kind: "values", at: Object.assign(at, { some: fields }) };
   }
-}
 
-function combined(chosen: Int32Array, { all, codes }: RecordShapes): Int32Array {
-  const both = new Int32Array(Math.min(codes.length, chosen.length));
-  for (let row = 0; row < both.length; row++) both[row] = chosen[row]! * all.length + codes[row]!;
-  return both;
+  /** Only those that rows have, or each map would multiply them. Null if they are too many. */
+  #combined(chosen: Int32Array, given: RecordShapes | undefined): RecordShapes | null {
+    if (given === undefined) return null;
+    const [spreads, all] = [this.#spreads, [] as Shape[]];
+    const known = new Int32Array(spreads.length * given.all.length);
+    const codes = new Int32Array(Math.min(given.codes.length, chosen.length));
+    for (let row = 0; row < codes.length; row++) {
+      const own = chosen[row]!;
+      const before = given.codes[row]!;
+      // A row that is not in the batch may have any code.
+      if (own >>> 0 >= spreads.length || before >>> 0 >= given.all.length) continue;
+      const pair = own * given.all.length + before;
+      known[pair] ||= all.push(spreads[own]!.resultOf(given.all[before]!));
+      if (all.length > SHAPES_MAX) return null;
+      codes[row] = known[pair]! - 1;
+    }
+    return all.length > 0 ? { all, codes } : null;
+  }
 }

@@ -23,6 +23,8 @@ export function unify(a: DataType, b: DataType): DataType {
     ...type,
     isRequired: a.isRequired && b.isRequired,
     isTentative: type.isTentative || a.isTentative || b.isTentative,
+    // What is appended to a wide decimal gets its order.
+    isGuessed: isWideDecimal(type) ? a.isGuessed && b.isGuessed : a.isGuessed || b.isGuessed,
     arrow: a.arrow === b.arrow ? a.arrow : undefined,
     geo: a.geo === b.geo ? a.geo : undefined,
   };

@@ -70,6 +70,7 @@ test("a declared day is written as one, unless a call has given it a time", asyn
 test.each([
   ["map((r) => JSON.stringify(r).length)", "39"],
   ["map((r) => Object.keys(r).join())", '"id,d"'],
+  ["map((r) => Object.assign(Object.create({ toJSON: () => 7 }), r))", "7"],
   ["mapAsync(async (r) => Object.keys(r))", '["id","d"]'],
   ["mapAsync(async (r) => structuredClone(r).d)", '"1970-01-01T00:00:00.000Z"'],
 ])("what %s makes of a record with a declared day need not be a record", async (call, line) => {
@@ -93,6 +94,26 @@ test.each([
   };
   expect(await unitsIn("rows")).toMatchObject(duration(1));
   expect(await unitsIn(changed)).toMatchObject({ bitWidth: 64, signed: true });
+});
+
+describe.each(["decimal(9,2)", "decimal(30,2)"] as const)("strings in the place of a %s", (p) => {
+  const codes = "rows.mapAsync(async (r) => { r.p = ['9', '1.10', '10', '1.1'][r.id]; return r; })";
+  const rows = [0, 1, 2, 3].map((id) => ({ id, p: "0.10" }));
+
+  test.each([
+    ['sortBy("p").select("id")', "id 3 1 2 0"],
+    ['aggregate((of) => ({ p: of.max("p") }))', "p 9"],
+    ['semiJoin(from([{ p: "1.1" }]), "p", "p").select("id")', "id 3"],
+  ])("stay strings in %s", async (call, lines) => {
+    const files = { in: await tableOf({ id: "int32", p }, rows) };
+    const { text } = await outputOf(`${codes}.${call}`, files);
+    expect(text.trim().replaceAll("\n", " ")).toBe(lines);
+  });
+
+  test("are written as strings", async () => {
+    const files = { in: await tableOf({ id: "int32", p }, rows) };
+    expect(await typesIn(codes, files)).toBe("id int32; p string");
+  });
 });
 
 describe("a field of a side", () => {

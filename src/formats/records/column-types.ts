@@ -4,8 +4,15 @@
  */
 
 import type { OutputColumnType } from "../../api/dataset/write-options.ts";
-import { type DataType, type Field, isProven, isScalar, structOf } from "../../types/data-type.ts";
-import { Decimal, decimalOf } from "../../types/decimal.ts";
+import {
+  type DataType,
+  type Field,
+  isProven,
+  isScalar,
+  isWideDecimal,
+  structOf,
+} from "../../types/data-type.ts";
+import { Decimal, decimalOf, EXACT_DIGITS } from "../../types/decimal.ts";
 import { scalarOf } from "../../types/scalars.ts";
 import { parseColumnType, typeNamed } from "../../types/type-names.ts";
 import { type Row, rowValues } from "../rows/make-row.ts";
@@ -107,7 +114,7 @@ function presentFitTest(type: DataType): (value: unknown) => boolean {
           ? /^\d/.test(text)
           : type.kind === "uuid"
             ? parse(text) !== text
-            : type.kind === "decimal" && String(decimalOf(text)) !== text;
+            : type.kind === "decimal" && !spellsDecimal(text, type);
       const isConverted = (value: unknown) =>
         typeof value === "string"
           ? isOwnText(value)
@@ -115,6 +122,12 @@ function presentFitTest(type: DataType): (value: unknown) => boolean {
       return (value) => !isConverted(value) && store(value) !== undefined;
     }
   }
+}
+
+/** A reader gives a string only if no number holds it. A program may also assign a shorter one. */
+function spellsDecimal(text: string, type: DataType): boolean {
+  if (type.isGuessed && !(isWideDecimal(type) && text.length > EXACT_DIGITS)) return false;
+  return String(decimalOf(text)) === text;
 }
 
 function isExactFloat(value: number, bits: number): boolean {

@@ -71,7 +71,8 @@ function printed(printers: ReadonlyMap<string, Conversion>): Change {
   return {
     record(row) {
       // A tentative schema does not even prove that it is a record.
-      if (typeof row !== "object" || Array.isArray(row)) return row;
+      if (typeof row !== "object" || Array.isArray(row) || typeof row.toJSON === "function")
+        return row;
       let copy: Record<string, unknown> | undefined;
       for (const [name, print] of printers) {
         if (!Object.hasOwn(row, name)) continue;

@@ -14,6 +14,7 @@ import {
   isScalar,
   isWideDecimal,
   memberOf,
+  type ScalarType,
   someType,
   UNKNOWN,
 } from "../../../../types/data-type.ts";
@@ -85,7 +86,11 @@ function joinCasts(
   if (high === undefined) return [cast];
   const own = joinCast(join, key.kind === "tuple" ? (key.items.at(-1) ?? UNKNOWN) : key, high);
   const ofLow = cast?.to === "tuple" ? cast.items.at(-1)! : cast;
-  return [cast, isWideDecimal(high) ? own : ofLow && (own ?? ofLow)];
+  return [cast, isKnownWide(high) ? own : ofLow && (own ?? ofLow)];
+}
+
+function isKnownWide(type: DataType): type is ScalarType<"decimal"> {
+  return isWideDecimal(type) && !type.isGuessed;
 }
 
 function tupleCast(items: readonly (Cast | null)[]): Cast | null {
@@ -107,6 +112,7 @@ export function strayCast(types: readonly DataType[]): Cast | null {
 }
 
 function orderCast(given: DataType, stray: Cast | null = null): Cast | null {
+  if (given.isGuessed) return stray;
   if (given.kind === "tuple") return tupleCast(given.items.map((it) => orderCast(it, stray)));
   if (given.kind === "unknown") return given.partly ? orderCast(given.partly, stray) : stray;
   if (given.kind === "struct") return given.isTentative ? stray : null;
@@ -120,7 +126,7 @@ function orderCast(given: DataType, stray: Cast | null = null): Cast | null {
 function joinCast(join: OperatorOf<"join">, left: DataType, right: DataType): Cast | null {
   if (left.kind === "tuple" && right.kind === "tuple")
     return tupleCast(left.items.map((it, at) => joinCast(join, it, right.items[at] ?? UNKNOWN)));
-  const wide = [left, right].find(isWideDecimal);
+  const wide = [left, right].find(isKnownWide);
   if (wide !== undefined) {
     const hasTexts = [left, right].some((it) => it.kind === "string" && !it.storedAs);
     return { to: "order", type: wide, keepsCodes: hasTexts && !isOrderedJoin(join.how) };
@@ -169,7 +175,7 @@ function measureCasts(
       values[first + index] = { to: "unscaled", scale: type.scale };
       return { scale: type.scale, mayWiden: isFinal };
     }
-    if (takes === "numbers" && isWideDecimal(type)) values[first + index] = orderCast(type);
+    if (takes === "numbers" && isWideDecimal(type)) values[first + index] = { to: "order", type };
     return kind === "sum" && /^(int|decimal)$/.test(type.kind) ? { mayWiden: isFinal } : {};
   });
   return { values, measures };

@@ -166,9 +166,11 @@ export function typeOf(origin: Origin, input: DataType): DataType {
 function confirmable(type: DataType): DataType {
   if (type.kind === "struct")
     return { ...type, fields: type.fields.map((it) => ({ ...it, type: confirmable(it.type) })) };
+  if (type.kind === "tuple") return { ...type, items: type.items.map(confirmable) };
   const isVague = (it: DataType) =>
     /^(time|bytes|json)$/.test(it.kind) || (it.arrow?.search(DURATION_UNIT) ?? -1) >= 0;
-  return someType(type, isVague) ? UNKNOWN : type;
+  if (someType(type, isVague)) return UNKNOWN;
+  return "item" in type ? { ...type, item: confirmable(type.item) } : { ...type, isGuessed: true };
 }
 
 /** A decimal stays one beside a number that it holds. */

@@ -189,7 +189,7 @@ describe("the parts of a dataset", () => {
   test.each([
     ["a.parquet", [[{ a: 1 }], [{ a: "x" }]], 'columns: { a: "string" }'],
     ["a.parquet", [[{ a: { b: [1, {}] } }]], "'a.b[]'"],
-    ["a.parquet", [[{ a: 2n ** 63n }]], "64 bits"],
+    ["a.parquet", [[{ a: 10n ** 76n }]], "at most 76 digits"],
     ["a.csv", [[[{}, {}]]], ".map(([a, b])"],
     ["a.txt", [[{ a: 1, b: 2 }]], "one value"],
     ["a.ndjson", [[{ a: new Date(Number.NaN) }]], "in the field 'a'"],

@@ -37,7 +37,8 @@ function adoptedType(own: DataType, table: DataType): DataType {
     const fields = table.fields
       .filter(({ name }) => types.has(name))
       .map(({ name, type }) => ({ name, type: withTableType(types.get(name)!, type) }));
-    return fields.length === types.size ? { ...own, fields } : own;
+    // A tentative struct is written only if no value has further fields.
+    return fields.length === types.size ? { ...own, fields, isOpen: undefined } : own;
   }
   return isScalar(own) && isScalar(table) && isExact(own, table) ? table : own;
 }

@@ -8,6 +8,7 @@ import { storeOf } from "../../src/files/stores/store-of.ts";
 import { storedFields } from "../../src/formats/parquet/type-conflicts.ts";
 import { storedName } from "../../src/formats/records/table-types.ts";
 import { ClusterProcesses } from "../cluster/support/cluster-processes.ts";
+import { tableOf } from "../support/typed-tables.ts";
 import { Command, sheaf } from "./support/command.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
@@ -128,6 +129,31 @@ test("columns take the types of the table, unless a value or the program objects
   );
   const { stdout } = await sheaf(folder.path, "eval", 'rows.select("at", "price")', "t/day=b");
   expect(stdout).toBe("at,price\n2026-01-02T10:00:00.000Z,2.25\n");
+});
+
+test.each([
+  "rows.mapAsync(async (r) => ({ ...r }))",
+  'rows.map(({ day, price, id }) => ({ day, price: price ?? 0, id, wide: Number("1.5") }))',
+])("a table of doubles and strings takes the decimals and UUIDs of %s", async (query) => {
+  const id = "123e4567-e89b-12d3-a456-426614174000";
+  const columns = {
+    day: "string",
+    price: "decimal(9,2)",
+    id: "uuid",
+    wide: "decimal(30,2)",
+  } as const;
+  using folder = new RunFolder({
+    "job.js": `import { from, parquet } from "sheaf";
+      const [rows, how] = [from(parquet()), { format: "parquet", partitionBy: ["day"], replace: "partitions" }];
+      export const first = rows.write({ ...how, columns: { price: "number", id: "string", wide: "number" } });
+      export const next = ${query}.write(how);`,
+    "a.parquet": await tableOf(columns, [{ day: "a", price: "0.10", id, wide: "1.50" }]),
+    "b.parquet": await tableOf(columns, [{ day: "b", price: "0.30", id, wide: "1.50" }]),
+  });
+  await write(folder, "first", "a.parquet", "-o", "t");
+  await write(folder, "next", "b.parquet", "-o", "t");
+  const { stdout } = await sheaf(folder.path, "eval", 'rows.sortBy("day")', "t");
+  expect(stdout).toBe(`price,id,wide,day\n0.1,${id},1.5,a\n0.3,${id},1.5,b\n`);
 });
 
 /** Kills its process as soon as a data file of the table has changed for the nth time. */

@@ -12,6 +12,8 @@ import { isNested } from "./record-values.ts";
 import { Shape, type Summary, statement } from "./shapes.ts";
 import { storedName, withTableType } from "./table-types.ts";
 
+const NULL: DataType = { kind: "null" };
+
 /** What all tasks have seen together. */
 export class AllShapes {
   readonly #root = new Shape();
@@ -63,15 +65,20 @@ export class AllShapes {
     const inTable = new Map(tableFields.map(({ name, type }) => [name, type]));
     return names.map((name) => {
       const [shape, table] = [this.#root.fields.get(name), inTable.get(name)];
-      const found = (empty: DataType) =>
-        types.get(name) ?? typeOf(shape, { name, format, empty }, name);
-      // Where the records have no value to tell a type, the table's holds.
-      const adopted = table && withTableType(found({ kind: "null" }), table);
-      const isAdopted = table !== undefined && storedName(adopted!) === storedName(table);
+      const planned = types.get(name);
+      const inferred = (empty: DataType) => typeOf(shape, { name, format, empty }, name);
+      const adopt = (own: DataType) => {
+        const type = withTableType(own, table);
+        return storedName(type) === storedName(table!) ? type : undefined;
+      };
+      // The table's type also outranks a tentative one, and holds where no value tells another.
+      const mayInfer = !planned || (planned.isTentative && shape?.examples.size);
+      const adopted =
+        table && ((planned && adopt(planned)) ?? (mayInfer ? adopt(inferred(NULL)) : undefined));
       return {
         name,
-        type: isAdopted ? adopted! : found(STRING),
-        isAdopted,
+        type: adopted ?? planned ?? inferred(STRING),
+        isAdopted: adopted !== undefined,
         isStated: stated.has(name),
         isVerbatim: this.#destination.verbatim?.includes(name),
       };

@@ -4,7 +4,13 @@
  * each such conversion is exact, or the writer refuses the value.
  */
 
-import { type DataType, isScalar, type ScalarType, someType } from "../../types/data-type.ts";
+import {
+  type DataType,
+  isScalar,
+  isWideDecimal,
+  type ScalarType,
+  someType,
+} from "../../types/data-type.ts";
 import { scalarOf } from "../../types/scalars.ts";
 import { typeName } from "../../types/type-names.ts";
 
@@ -44,8 +50,10 @@ function adoptedType(own: DataType, table: DataType): DataType {
 }
 
 function isExact(own: ScalarType, table: ScalarType): boolean {
-  if (table.kind === "float") return table.bits === 64 && /^(int|float)$/.test(own.kind);
-  if (table.kind === "uuid") return own.kind === "string";
+  // A double gives back the digits of a narrow decimal.
+  if (table.kind === "float")
+    return table.bits === 64 && scalarOf(own).family === "number" && !isWideDecimal(own);
+  if (scalarOf(table).family === "string") return scalarOf(own).family === "string";
   if (table.kind === "time") return own.kind === "time";
   const { family } = scalarOf(table);
   return (family === "number" || family === "date") && family === scalarOf(own).family;

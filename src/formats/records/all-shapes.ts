@@ -12,8 +12,6 @@ import { isNested } from "./record-values.ts";
 import { Shape, type Summary, statement } from "./shapes.ts";
 import { storedName, withTableType } from "./table-types.ts";
 
-const NULL: DataType = { kind: "null" };
-
 /** What all tasks have seen together. */
 export class AllShapes {
   readonly #root = new Shape();
@@ -67,14 +65,10 @@ export class AllShapes {
       const [shape, table] = [this.#root.fields.get(name), inTable.get(name)];
       const planned = types.get(name);
       const inferred = (empty: DataType) => typeOf(shape, { name, format, empty }, name);
-      const adopt = (own: DataType) => {
-        const type = withTableType(own, table);
-        return storedName(type) === storedName(table!) ? type : undefined;
-      };
+      let adopted = table && planned && asTableType(planned, table);
       // The table's type also outranks a tentative one, and holds where no value tells another.
       const mayInfer = !planned || (planned.isTentative && shape?.examples.size);
-      const adopted =
-        table && ((planned && adopt(planned)) ?? (mayInfer ? adopt(inferred(NULL)) : undefined));
+      if (table && mayInfer) adopted ??= asTableType(inferred({ kind: "null" }), table);
       return {
         name,
         type: adopted ?? planned ?? inferred(STRING),
@@ -84,6 +78,12 @@ export class AllShapes {
       };
     });
   }
+}
+
+/** Undefined if `own` cannot become the table's type. */
+function asTableType(own: DataType, table: DataType): DataType | undefined {
+  const type = withTableType(own, table);
+  return storedName(type) === storedName(table) ? type : undefined;
 }
 
 export function noSuchField(option: string, name: string, names: readonly string[]): Error {

@@ -14,11 +14,8 @@ export function truthOf(whole: Expression, typeOf: TypeOf): boolean | undefined 
   if (e.name === "!") return negated(truthOf(a, typeOf));
   if (e.name === "&&" || e.name === "||") {
     const [truths, deciding] = [e.args.map((it) => truthOf(it, typeOf)), e.name === "||"];
-    return truths.includes(deciding)
-      ? deciding
-      : truths.includes(undefined)
-        ? undefined
-        : !deciding;
+    if (truths.includes(deciding)) return deciding;
+    return truths.includes(undefined) ? undefined : !deciding;
   }
   if (!/^[=!]==?$/.test(e.name) || !differs(typeOf(a), b, e.name.length === 3)) return undefined;
   return e.name.startsWith("!");

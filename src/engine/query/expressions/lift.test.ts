@@ -206,7 +206,7 @@ test("a function with too many paths is opaque, and still shows its fields", asy
   expect([print(e), opaqueReasons(e)]).toEqual(["opaque(n)", ["is too large to inline"]]);
 });
 
-test("so is one that reads an object between the branches that change it", async () => {
+test("a function that reads an object between many changes is opaque", async () => {
   const turn = (n: number) => `if (r.n > ${n}) { o.a${n} = 1; if (o.a0) o.z = 1; }`;
   const turns = Array.from({ length: 60 }, (_, n) => turn(n)).join(" ");
   const { e } = await lifted("", `(r) => { const o = {}; ${turns} return o; }`);

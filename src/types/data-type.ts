@@ -43,7 +43,7 @@ export interface Traits {
   /** The type is not proven: it holds only if all values turn out to fit it. */
   readonly isTentative?: boolean | undefined;
   /** Set if a tentative type is only likely. A string is then not taken for a number or a date. */
-  readonly isGuessed?: boolean | undefined;
+  readonly isWeak?: boolean | undefined;
   /** The Arrow type that the file states, as JSON. It has details such as the name of a zone. */
   readonly arrow?: string | undefined;
   /** The column's entry in the metadata of GeoParquet, as JSON. */

@@ -24,7 +24,7 @@ export function unify(a: DataType, b: DataType): DataType {
     isRequired: a.isRequired && b.isRequired,
     isTentative: type.isTentative || a.isTentative || b.isTentative,
     // What is appended to a wide decimal gets its order.
-    isGuessed: isWideDecimal(type) ? a.isGuessed && b.isGuessed : a.isGuessed || b.isGuessed,
+    isWeak: isWideDecimal(type) ? a.isWeak && b.isWeak : a.isWeak || b.isWeak,
     arrow: a.arrow === b.arrow ? a.arrow : undefined,
     geo: a.geo === b.geo ? a.geo : undefined,
   };

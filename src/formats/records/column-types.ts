@@ -126,7 +126,7 @@ function presentFitTest(type: DataType): (value: unknown) => boolean {
 
 /** A reader gives a string only if no number holds it. A program may also assign a shorter one. */
 function spellsDecimal(text: string, type: DataType): boolean {
-  if (type.isGuessed && !(isWideDecimal(type) && text.length > EXACT_DIGITS)) return false;
+  if (type.isWeak && !(isWideDecimal(type) && text.length > EXACT_DIGITS)) return false;
   return String(decimalOf(text)) === text;
 }
 

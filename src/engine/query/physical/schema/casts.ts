@@ -90,7 +90,7 @@ function joinCasts(
 }
 
 function isKnownWide(type: DataType): type is ScalarType<"decimal"> {
-  return isWideDecimal(type) && !type.isGuessed;
+  return isWideDecimal(type) && !type.isWeak;
 }
 
 function tupleCast(items: readonly (Cast | null)[]): Cast | null {
@@ -112,7 +112,7 @@ export function strayCast(types: readonly DataType[]): Cast | null {
 }
 
 function orderCast(given: DataType, stray: Cast | null = null): Cast | null {
-  if (given.isGuessed) return stray;
+  if (given.isWeak) return stray;
   if (given.kind === "tuple") return tupleCast(given.items.map((it) => orderCast(it, stray)));
   if (given.kind === "unknown") return given.partly ? orderCast(given.partly, stray) : stray;
   if (given.kind === "struct") return given.isTentative ? stray : null;

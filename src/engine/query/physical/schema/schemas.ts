@@ -170,7 +170,7 @@ function confirmable(type: DataType): DataType {
   const isVague = (it: DataType) =>
     /^(time|bytes|json)$/.test(it.kind) || (it.arrow?.search(DURATION_UNIT) ?? -1) >= 0;
   if (someType(type, isVague)) return UNKNOWN;
-  return "item" in type ? { ...type, item: confirmable(type.item) } : { ...type, isGuessed: true };
+  return "item" in type ? { ...type, item: confirmable(type.item) } : { ...type, isWeak: true };
 }
 
 /** A decimal stays one beside a number that it holds. */

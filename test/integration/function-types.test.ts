@@ -2,7 +2,7 @@
 
 import { duration, tableFromIPC } from "@uwdata/flechette";
 import { describe, expect, test } from "vitest";
-import { INT64 } from "../../src/types/data-type.ts";
+import { INT64, structOf } from "../../src/types/data-type.ts";
 import { tableOf } from "../support/typed-tables.ts";
 import { outputOf, typesIn } from "./support/written-types.ts";
 
@@ -60,6 +60,12 @@ test("a sum after mapAsync adds decimals exactly", async () => {
   expect((await outputOf(sum, files)).text).toBe("p\n0.3\n");
 });
 
+test("a sum of large doubles in the place of decimals is a double", async () => {
+  const large = "rows.mapAsync(async (r) => { r.p = 1e20 / (r.id + 2); return r; })";
+  const sum = `${large}.aggregate((of) => ({ p: of.sum("p") }))`;
+  expect((await outputOf(sum, files, "ndjson")).text).toBe('{"p":58333333333333330000}\n');
+});
+
 test("a declared day is written as one, unless a call has given it a time", async () => {
   const days = 'read(parquet({ columns: { id: "int", d: "day" } }), "in")';
   const call = "async (r) => { if (r.id > 1) r.d = new Date(5); return r; }";
@@ -79,6 +85,12 @@ test.each([
 });
 
 test.each([
+  "map((r) => { for (const k in r) r[k] = change(r[k]); return r; })",
+  "map((r) => { r.t /= 1e3; r.wait /= 1e3; r.j = change(r.j); r.y = String(r.y); return r; })",
+  "map((r) => Object.assign(r, { t: r.t / 1e3, y: '', j: change(r.j), wait: r.wait / 1e3 }))",
+  "map((r) => { const o = { ...r }; for (const k in r) o[k] = change(r[k]); return o; })",
+  "flatMap((r) => { for (const k in r) r[k] = change(r[k]); return [r]; })",
+  "filter((r) => { for (const k in r) r[k] = change(r[k]); return true; })",
   "mapAsync(async (r) => { for (const k in r) r[k] = change(r[k]); return r; })",
   "map((r) => Object.fromEntries(Object.entries(r).map(([k, v]) => [k, change(v)])))",
 ])("%s gives no type that any value would fit", async (call) => {
@@ -94,6 +106,16 @@ test.each([
   };
   expect(await unitsIn("rows")).toMatchObject(duration(1));
   expect(await unitsIn(changed)).toMatchObject({ bitWidth: 64, signed: true });
+});
+
+test.each([
+  ["r.n = r.t + 1", "t time(ms); at time(ms); n int64"],
+  ["r.s.at /= 1000", "t time(ms); at int64"],
+  ["for (const k in r) if (r[k] === '') r[k] = null", "t time(ms); at time(ms)"],
+])("only what %s assigns is inferred again", async (statement, expected) => {
+  const s = structOf([{ name: "at", type: { kind: "time", unit: "ms", isUtc: false } }]);
+  const files = { in: await tableOf({ t: "time(ms)", s }, [{ t: 5000, s: { at: 5000 } }]) };
+  expect(await typesIn(`rows.map((r) => { ${statement}; return r; })`, files)).toBe(expected);
 });
 
 describe.each(["decimal(9,2)", "decimal(30,2)"] as const)("strings in the place of a %s", (p) => {

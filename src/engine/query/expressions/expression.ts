@@ -118,6 +118,9 @@ export function call(name: string, ...args: Expression[]): Expression {
   return { kind: "call", name, args };
 }
 
+/** The reason of an opaque assignment. Its arguments are the object, the key and the value. */
+export const CHANGES_OBJECT = "changes an object";
+
 /** The reason of an opaque call of a method. Its arguments begin with the receiver. */
 export function callOf(method: string): string {
   return `calls .${method}()`;

@@ -2,6 +2,7 @@
 
 import type { ArrayPattern, Node, ObjectPattern } from "@babel/types";
 import {
+  CHANGES_OBJECT,
   call,
   constant,
   type Expression,
@@ -162,7 +163,7 @@ export function bind(machine: Machine, target: Node, value: Value, frame: Frame)
       const args = [owner, key, stored];
       if (addEntry(machine, frame, target.object, args)) return;
       build.step(
-        build.opaque("changes an object", args, build.own.has(owner) ? NO_EFFECTS : ANY_EFFECTS),
+        build.opaque(CHANGES_OBJECT, args, build.own.has(owner) ? NO_EFFECTS : ANY_EFFECTS),
       );
       return;
     }

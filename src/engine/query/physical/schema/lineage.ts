@@ -39,7 +39,12 @@ export interface Lineage {
   readonly result: Origin;
   /** The values of the input that reach code which might change them in place. */
   readonly escaped: readonly Path[];
+  /** The fields that it visibly assigns, in any object. */
+  readonly assigned?: Assigned | undefined;
 }
+
+/** Undefined stands for a computed name. */
+export type Assigned = readonly (string | undefined)[];
 
 export interface FunctionLineage extends Lineage {
   /** Those of `escaped` that may change even if the result is dropped. */
@@ -75,12 +80,12 @@ export function inputsOf(operator: Operator): readonly Operator[] {
 export function lineageOf(operator: Operator, lineages: Lineages): Lineage {
   if (operator.kind === "filter") {
     const at = operator.field === undefined ? ["0"] : ["0", operator.field];
-    const { exposed = [] } = lineages.get(operator.f) ?? {};
-    return { result: input("0"), escaped: exposed.map((path) => [...at, ...path]) };
+    const { exposed = [], assigned } = lineages.get(operator.f) ?? {};
+    return { result: input("0"), escaped: exposed.map((path) => [...at, ...path]), assigned };
   }
   if (operator.kind === "flatMap") {
-    const item = lineages.get(operator.f)?.item() ?? COMPUTED;
-    return { result: below(["0"], item), escaped: [["0"]] };
+    const { item, assigned } = lineages.get(operator.f) ?? {};
+    return { result: below(["0"], item?.() ?? COMPUTED), escaped: [["0"]], assigned };
   }
   if (operator.kind === "groups" && typeof operator.each === "function") {
     const item = lineages.get(operator)?.item() ?? COMPUTED;
@@ -89,15 +94,16 @@ export function lineageOf(operator: Operator, lineages: Lineages): Lineage {
   if (operator.kind === "calls")
     return { result: below(["0"], lineages.get(operator)?.record() ?? COMPUTED), escaped: [] };
   const isMap = operator.kind === "map" && operator.pickers === undefined;
-  const escaped: Path[] = [];
+  const [escaped, assigned]: [Path[], (string | undefined)[]] = [[], []];
   const call = (by: Picker | undefined): Origin => {
     const at = ["0"];
     if (typeof by !== "function") return by === undefined ? MISSING : input(...at, by);
     const lineage = lineages.get(by);
     for (const path of lineage?.escaped ?? []) escaped.push([...at, ...path]);
+    assigned.push(...(lineage?.assigned ?? []));
     return lineage ? below(at, isMap ? lineage.record() : lineage.result) : COMPUTED;
   };
-  return { result: resultOf(operator, call), escaped };
+  return { result: resultOf(operator, call), escaped, assigned };
 }
 
 function resultOf(operator: Operator, call: (by: Picker | undefined) => Origin): Origin {

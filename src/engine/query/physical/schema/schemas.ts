@@ -24,6 +24,7 @@ import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { Path } from "../../expressions/uses.ts";
 import type { Operator, OperatorOf } from "../operators.ts";
 import {
+  type Assigned,
   inputsOf,
   type Lineage,
   type Lineages,
@@ -99,7 +100,8 @@ export class Schemas {
     const isOwn = operator.kind === "map" && operator.pickers === undefined;
     if (hasAliases || (isOwn && returnsObjectTwice(lineage.result, given)))
       this.#withAliases.add(operator.id);
-    return { ...lineage, input: escaped.reduce(afterEscape, given) };
+    const input = escaped.reduce(afterEscape, given);
+    return { ...lineage, input: afterAssigning(input, lineage.assigned ?? []) };
   }
 
   /** Their records are frozen, so no function changes a type. */
@@ -133,6 +135,23 @@ function afterEscape(type: DataType, [first, ...rest]: Path): DataType {
     return { ...type, items: type.items.map((it, index) => inner(String(index), it)) };
   if (first !== undefined && "item" in type) return { ...type, item: afterEscape(type.item, rest) };
   return tentative(type);
+}
+
+/** `r.wait /= 1000` leaves an integer, but no longer the duration that its type says. */
+function afterAssigning(type: DataType, names: Assigned, isAssigned = false): DataType {
+  if (names.length === 0) return type;
+  if (isAssigned && type.isTentative) return tentative(confirmable(type));
+  const hasAny = names.includes(undefined);
+  const inner = (of: DataType, isNamed = false) => afterAssigning(of, names, isNamed);
+  if (type.kind === "tuple") return { ...type, items: type.items.map((it) => inner(it)) };
+  if ("item" in type)
+    return { ...type, item: inner(type.isTentative ? tentative(type.item) : type.item, hasAny) };
+  if (type.kind !== "struct") return type;
+  const fields = type.fields.map((it) => ({
+    ...it,
+    type: inner(it.type, hasAny || names.includes(it.name)),
+  }));
+  return { ...type, fields };
 }
 
 export function typeOf(origin: Origin, input: DataType): DataType {

@@ -1,11 +1,17 @@
 /** A run warns of names and comparisons that TypeScript accepts, and that cannot mean what they say. */
 
-import { afterAll, expect, test } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
+import { STRING, structOf } from "../../src/types/data-type.ts";
+import { tableOf } from "../support/typed-tables.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
+const DEVICE = structOf([{ name: "make", type: STRING }]);
 const folder = new RunFolder({
   "in/a.csv": "kind,n,year,zip\na,9,2024,9\na,10,2023,010\nb,,2025,8\n",
   "b.ndjson": '{"at":"2025-03-10","ms":1,"n":"7","payer":{"name":"a"},"errors":0}\n{"at":null}\n',
+  "c.parquet": await tableOf({ device: DEVICE, seen: { kind: "list", item: DEVICE } }, [
+    { device: { make: "a" }, seen: [{ make: "b" }] },
+  ]),
 });
 afterAll(() => folder[Symbol.dispose]());
 
@@ -17,7 +23,10 @@ const warningsOfJson = (calls: string) => warningsAbout(`from(ndjson())${calls}`
 
 async function warningsAbout(dataset: string, input: string): Promise<string> {
   const job = `job-${jobs++}.js`;
-  folder.write(job, `import { csv, from, ndjson } from "sheaf"; export default ${dataset};`);
+  folder.write(
+    job,
+    `import { csv, from, ndjson, parquet } from "sheaf"; export default ${dataset};`,
+  );
   const { events } = await folder.run({ job, inline: true, inputs: [folder.at(input)] });
   return events.flatMap((it) => (it.type === "warning" ? it.message : [])).join("\n");
 }
@@ -58,6 +67,28 @@ test.each([
   '.concat(from([{ Kind: "a" }])).groupBy(({ Kind }) => ({ Kind })).count()',
 ])("a field that is optional or added gets none in %s", async (calls) => {
   expect(await warningsOf("", calls)).toBe("");
+});
+
+describe.each(["", '{ columns: { device: "json", seen: "json" } }'])("parquet(%s)", (options) => {
+  const warningsIn = (calls: string) =>
+    warningsAbout(`from(parquet(${options}))${calls}`, "c.parquet");
+
+  test.each([
+    [".groupBy((r) => ({ by: r.device.maker })).count()", "device.maker"],
+    [".map((r) => r.device).filter(({ maker }) => maker === 'a')", "device.maker"],
+    [".map((r) => r.seen.map((it) => it.maker))", "seen[].maker"],
+    [".filter((r) => r.seen.some(({ maker }) => maker === 'b'))", "seen[].maker"],
+  ])("warns of a field that a struct lacks in %s", async (calls, path) => {
+    expect(await warningsIn(calls)).toContain(
+      `'c.parquet' has no field '${path}', so it is undefined. Did you mean 'make'?`,
+    );
+  });
+
+  test("does not warn of optional fields, or of those of strings and lists", async () => {
+    const all =
+      "r.device.os ?? 1, r.device.make.length, r.seen.length, r.seen.map((it) => it.os ?? 1)";
+    expect(await warningsIn(`.map((r) => [${all}])`)).toBe("");
+  });
 });
 
 test("a strict comparison with null gets a warning, unless undefined is tested too", async () => {

@@ -17,12 +17,14 @@ import {
   type DataType,
   type Field,
   memberOf,
+  someType,
   structOf,
   UNKNOWN,
 } from "../../../types/data-type.ts";
 import { typeName } from "../../../types/type-names.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { liftAll } from "../../query/expressions/lift.ts";
+import type { FieldUse } from "../../query/expressions/uses.ts";
 import { nodesOf as expressionNodesOf, isStrictNullTest } from "../../query/expressions/walk.ts";
 import type { Cardinality } from "../../query/logical/cardinality.ts";
 import {
@@ -120,17 +122,26 @@ async function warningsOf(
     const table = it.kind === "source" ? tables.get(sources[it.source]!.site) : undefined;
     if (table?.source.format.guarantee === "data") return all.length > 0;
     const [others, use] = [table && otherFieldsOf(table.source.format), used[it.id]!];
-    if (others === undefined || table?.schema.kind !== "struct") return false;
-    const names = new Set(table.schema.fields.map(({ name }) => name));
-    const mayLack =
-      typeof use === "object" ? [...use.keys()].some((name) => !names.has(name)) : nodes.length > 1;
-    return mayLack || (others === "texts" && hasOrder);
+    if (table?.schema.kind !== "struct" || nodes.length === 1) return false;
+    const isChecked = others === undefined && !table.schema.fields.some((f) => hasStruct(f.type));
+    return (!isChecked && mayLack(table.schema, use)) || (others === "texts" && hasOrder);
   });
   const mayWarn = mayMisread || all.some(isStrictNullTest);
   if (!mayWarn || nodes.length > OPTIMIZED_NODES_MAX) return [];
   const { planWarnings } = await import("../report/plan-warnings.ts");
   const expressions = await liftAll(functionsOf(nodes), { remember: remembered, bundle });
   return await planWarnings(nodes, expressions, tables);
+}
+
+function hasStruct(type: DataType): boolean {
+  return someType(type, ({ kind }) => kind === "struct");
+}
+
+/** Whether a value with this use may be asked for a field that its type lacks. */
+function mayLack(type: DataType, use: FieldUse): boolean {
+  if (type.kind !== "struct" || typeof use !== "object") return hasStruct(type);
+  const types = new Map(type.fields.map((it) => [it.name, it.type]));
+  return [...use].some(([name, inner]) => !types.has(name) || mayLack(types.get(name)!, inner));
 }
 
 async function bindOptimized(

@@ -1,15 +1,16 @@
 /**
  * Warnings about columns that a program has not declared, so that TypeScript cannot check them: a
- * table lacks one, or its numbers are strings, of which "10" comes before "9".
+ * table lacks one or a field of it, or its numbers are strings, of which "10" comes before "9".
  */
 
 import type { Site } from "../../../api/dataset/nodes.ts";
 import { otherFieldsOf } from "../../../api/scan.ts";
 import { show } from "../../../base/wording/show.ts";
+import { memberOf } from "../../../types/data-type.ts";
 import { effectsOf } from "../../query/expressions/effects.ts";
 import type { Expression } from "../../query/expressions/expression.ts";
 import type { Path } from "../../query/expressions/uses.ts";
-import { has, nodesOf, pathOf } from "../../query/expressions/walk.ts";
+import { field, has, nodesOf, pathOf, transform } from "../../query/expressions/walk.ts";
 import { inputsOf, orderKeysOf, type PlanNode, pickersOf } from "../../query/logical/plan.ts";
 import type { Properties } from "../../query/logical/properties.ts";
 import { routesOf } from "../../query/logical/routes.ts";
@@ -26,7 +27,8 @@ const SAMPLES_MAX = 8;
 
 interface Column {
   readonly table: Table;
-  readonly name: string;
+  /** Its name, and those of a field in it. "0" is any item of a list. */
+  readonly path: Path;
   /** Of the first call that reads it. */
   readonly site: Site;
 }
@@ -38,52 +40,74 @@ export async function columnWarnings(
 ): Promise<[Site, string][]> {
   const [lacking, ordered] = [new Map<string, Column>(), new Map<string, Column>()];
   const columnOf = (node: PlanNode, port: number, value: Expression): Column | undefined => {
-    const [scan, name] = undeclaredColumn(inputsOf(node)[port]!, value, properties) ?? [];
-    return scan && { table: tables.get(scan)!, name: name!, site: node.site };
+    const [scan, path] = undeclaredColumn(inputsOf(node)[port]!, value, properties) ?? [];
+    return scan && { table: tables.get(scan)!, path: path!, site: node.site };
   };
   for (const node of nodes.toReversed()) {
     for (const port of inputsOf(node).keys())
       for (const value of functionsAt(node, port, properties).flatMap(requiredFields)) {
         const it = columnOf(node, port, value);
-        if (it && namesOf(it.table)?.includes(it.name) === false) lacking.set(it.name, it);
+        if (it && namesBeside(it)?.includes(it.path.at(-1)!) === false)
+          lacking.set(String(it.path), it);
       }
     for (const by of orderKeysOf(node)) {
       const it = columnOf(node, 0, properties.picked(by, inputsOf(node)[0]!));
-      if (it && otherFieldsOf(it.table.source.format) === "texts") ordered.set(it.name, it);
+      if (it?.path.length === 1 && otherFieldsOf(it.table.source.format) === "texts")
+        ordered.set(it.path[0]!, it);
     }
   }
   const warnings: [Site, string][] = [];
   for (const column of [...lacking.values(), ...ordered.values()].slice(0, SAMPLES_MAX)) {
-    const { table, name, site } = column;
-    const wanted = new Map([[name, "values"] as const]);
+    const { table, path, site } = column;
+    const wanted = new Map([[path[0]!, "values"] as const]);
     const { sample } = await tableStatistics(table.source.format, table.files, wanted);
-    const cells = sample.flatMap((it) => (it as Record<string, string>)[name] ?? []);
+    const cells = valuesAt(sample, path).filter((it) => it !== null) as string[];
     const message =
-      lacking.get(name) === column ? lackWarning(column, cells) : orderWarning(column, cells);
+      lacking.get(String(path)) === column
+        ? lackWarning(column, cells)
+        : orderWarning(column, cells);
     if (message) warnings.push([site, message]);
   }
   return warnings;
 }
 
 /** Later files may have it. */
-function lackWarning({ table, name }: Column, cells: readonly string[]): string | undefined {
+function lackWarning(column: Column, cells: readonly string[]): string | undefined {
   if (cells.length > 0) return undefined;
+  const { table, path } = column;
   const file = table.files.find(({ sizeBytes }) => sizeBytes > 0)?.name;
-  const advice = fieldAdvice(name, namesOf(table)!);
-  return `The file ${show(file)} has no column ${show(name)}, so it is undefined. ${advice}`;
+  const what = `${path.length === 1 ? "column" : "field"} ${showPath(path)}`;
+  const advice = fieldAdvice(path.at(-1)!, namesBeside(column)!);
+  return `The file ${show(file)} has no ${what}, so it is undefined. ${advice}`;
 }
 
-function orderWarning({ name }: Column, cells: readonly string[]): string | undefined {
+export function showPath(path: Path): string {
+  return show(path.join(".").replace(/\.0(?=\.|$)/g, "[]"));
+}
+
+export function valuesAt(sample: readonly unknown[], path: Path): unknown[] {
+  const inner = (value: unknown, name: string) => {
+    if (typeof value !== "object" || value === null) return [];
+    return name === "0" && Array.isArray(value) ? value : [Reflect.get(value, name)];
+  };
+  const found = path.reduce((all, name) => all.flatMap((it) => inner(it, name)), sample);
+  return found.filter((it) => it !== undefined);
+}
+
+function orderWarning({ path }: Column, cells: readonly string[]): string | undefined {
   const pair = misorderedIn(cells);
   if (pair === undefined) return undefined;
   return (
-    `The column ${show(name)} is read as text, so ${show(pair[0])} is less than ${show(pair[1])}. ` +
+    `The column ${showPath(path)} is read as text, so ${show(pair[0])} is less than ${show(pair[1])}. ` +
     'Declare it in csv({ columns }): as "number" to compare numbers, or as "string".'
   );
 }
 
-function namesOf({ schema }: Table): string[] | undefined {
-  return schema.kind === "struct" ? schema.fields.map(({ name }) => name) : undefined;
+/** The fields of the table or the struct that should have it. */
+function namesBeside({ table, path }: Column): string[] | undefined {
+  const owner = path.slice(0, -1).reduce(memberOf, table.schema);
+  if (owner.kind !== "struct" || path.at(-1)! in Object.prototype) return undefined;
+  return owner.fields.map(({ name }) => name);
 }
 
 /** A task itself warns of a field that is given by its name. */
@@ -97,9 +121,12 @@ export function mayChangeFields(root: Expression): boolean {
   return has(root, "opaque") && effectsOf(root).changes;
 }
 
-/** The fields that it reads without a default. */
-export function requiredFields(root: Expression): Expression[] {
-  if (mayChangeFields(root)) return [];
+/** The fields that it reads without a default. The first item of a list stands for all. */
+export function requiredFields(given: Expression): Expression[] {
+  if (mayChangeFields(given)) return [];
+  const root = transform(given, (e) =>
+    e.kind === "variable" && e.name === "item" ? field(e.args[0]!, "0") : e,
+  );
   const optional = new Set([...coveredBy(root), ...nodesOf(root).flatMap(optionalPaths)]);
   return nodesOf(root).filter((e) => pathOf(e)?.length && !optional.has(String(pathOf(e))));
 }
@@ -134,11 +161,13 @@ function undeclaredColumn(
   node: PlanNode,
   value: Expression,
   properties: Properties,
-): [scan: Site, name: string] | undefined {
-  const [scan, [name, inner] = []] = scannedPath(node, value, properties) ?? [];
+): [scan: Site, path: Path] | undefined {
+  const [scan, path = []] = scannedPath(node, value, properties) ?? [];
   const guarantee = scan?.format.guarantee;
-  if (typeof guarantee !== "object" || !guarantee.others) return undefined;
-  return !inner && !(name! in guarantee.columns) ? [scan!.site, name!] : undefined;
+  if (typeof guarantee !== "object") return undefined;
+  // A struct is declared as "json", which says nothing about its fields.
+  const isUndeclared = path.length > 1 || (guarantee.others && !(path[0]! in guarantee.columns));
+  return isUndeclared ? [scan!.site, path] : undefined;
 }
 
 /** If all are numbers or empty: two whose order as texts is not theirs. */

@@ -15,7 +15,14 @@ import { inputsOf, type PlanNode } from "../../query/logical/plan.ts";
 import type { Properties } from "../../query/logical/properties.ts";
 import type { Table } from "../dataset/optimize-plan.ts";
 import { firstRecordsOf } from "../dataset/table-statistics.ts";
-import { functionsAt, mayChangeFields, requiredFields, scannedPath } from "./column-warnings.ts";
+import {
+  functionsAt,
+  mayChangeFields,
+  requiredFields,
+  scannedPath,
+  showPath,
+  valuesAt,
+} from "./column-warnings.ts";
 
 const SAMPLE_RECORDS = 100;
 const SHORT_NAME_CHARS_MAX = 4;
@@ -80,12 +87,6 @@ function numericFields(root: Expression): Expression[] {
     .filter((e) => pathOf(e)?.length && !tested.includes(String(pathOf(e))));
 }
 
-function valuesAt(sample: readonly unknown[], path: Path): unknown[] {
-  const inner = (value: unknown, name: string) =>
-    typeof value === "object" && value !== null ? Reflect.get(value, name) : undefined;
-  return sample.map((record) => path.reduce(inner, record)).filter((it) => it !== undefined);
-}
-
 /** A field may be rare. So it warns only if the records have a similar one that nothing reads. */
 function nameWarning({ path }: Read, all: readonly Read[], sample: readonly unknown[]) {
   const [outer, name] = [path.slice(0, -1), path.at(-1)!];
@@ -98,7 +99,7 @@ function nameWarning({ path }: Read, all: readonly Read[], sample: readonly unkn
   );
   if (meant === undefined || all.some((it) => String(it.path) === String([...outer, meant])))
     return undefined;
-  return `The first records have no field ${show(path.join("."))}, so it is undefined. Did you mean ${show(meant)}?`;
+  return `The first records have no field ${showPath(path)}, so it is undefined. Did you mean ${show(meant)}?`;
 }
 
 /** Short names such as "id" and "ip" are similar by chance, unless they have the same letters. */
@@ -112,7 +113,7 @@ function textWarning({ path }: Read, sample: readonly unknown[]) {
   const isNoNumber = (it: unknown) => typeof it === "string" && Number.isNaN(Number(it));
   if (values.length === 0 || !values.every(isNoNumber)) return undefined;
   return (
-    `The field ${show(path.join("."))} is text such as ${show(values[0], EXAMPLE_CHARS_MAX)}, which is NaN as a number. ` +
+    `The field ${showPath(path)} is text such as ${show(values[0], EXAMPLE_CHARS_MAX)}, which is NaN as a number. ` +
     'Convert it, as with new Date(), or declare it in ndjson({ columns }), as with "date".'
   );
 }

@@ -1,14 +1,25 @@
 /** A run warns of names and comparisons that TypeScript accepts, and that cannot mean what they say. */
 
 import { afterAll, describe, expect, test } from "vitest";
-import { STRING, structOf } from "../../src/types/data-type.ts";
+import { INT64, STRING, structOf } from "../../src/types/data-type.ts";
 import { tableOf } from "../support/typed-tables.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const DEVICE = structOf([{ name: "make", type: STRING }]);
+const AGED = structOf([
+  { name: "age", type: INT64 },
+  { name: "all", type: { kind: "list", item: INT64 } },
+]);
 const folder = new RunFolder({
   "in/a.csv": "kind,n,year,zip\na,9,2024,9\na,10,2023,010\nb,,2025,8\n",
   "b.ndjson": '{"at":"2025-03-10","ms":1,"n":"7","payer":{"name":"a"},"errors":0}\n{"at":null}\n',
+  "typed.parquet": await tableOf({ id: "int64", on: "day", ok: "boolean", of: AGED }, [
+    { id: 1, on: new Date(0), ok: true, of: { age: 21n, all: [2n] } },
+  ]),
+  "parts/m=9/ok=true/a.parquet": await tableOf({ t: "int32" }, [{ t: 7 }]),
+  "parts/m=10/ok=false/a.parquet": await tableOf({ t: "string" }, [{ t: "7" }]),
+  "later/a.csv": "id,ok\n1,0\n",
+  "later/b.csv": "id,ok,note\n2,1,a\n",
   "c.parquet": await tableOf({ device: DEVICE, seen: { kind: "list", item: DEVICE } }, [
     { device: { make: "a" }, seen: [{ make: "b" }] },
   ]),
@@ -49,6 +60,8 @@ test.each([
   ".groupBy(({ Kind }) => ({ Kind })).count()",
   '.filter((r) => r.Kind === "a")',
   ".map((r) => (r.Kind ? 1 : 0))",
+  '.map((r) => ({ ...r, one: 1 })).filter((r) => r.Kind === "a")',
+  ".map(({ zip, ...r }) => ({ ...r, one: 1 })).aggregate((of) => ({ n: of.sum((r) => r.Kind) }))",
   '.map((r) => r).join(from([{ id: "a" }]), (r) => r.Kind, "id")',
   '.join(from([{ id: "a" }]), "kind", "id").map(([r]) => [r.Kind])',
 ])("a column that the file lacks gets a warning in %s", async (calls) => {
@@ -105,7 +118,7 @@ test.each([
     "no field 'payor', so it is undefined. Did you mean 'payer'?",
   ],
   [
-    ".map((r) => [r.payer?.nmae])",
+    ".map((r) => ({ ...r, one: 1 })).map((r) => [r.payer?.nmae])",
     "no field 'payer.nmae', so it is undefined. Did you mean 'name'?",
   ],
   [
@@ -125,4 +138,63 @@ test.each([
   '.filter((r) => typeof r.at === "number" && r.at > 5)',
 ])("rare fields, numbers and converted texts of JSON get none in %s", async (calls) => {
   expect(await warningsOfJson(calls)).toBe("");
+});
+
+test.each([
+  ['.select("n").map((r) => [r.kind])', "The records have no field 'kind' here"],
+  ['.groupBy("kind").count().filter((r) => r.cuont > 1)', "Did you mean 'count'?"],
+  [
+    '.join(from([{ id: "a" }]), "kind", "id").map(([a, b]) => ({ ...a, ...b })).map((r) => [r.Kind])',
+    "no field 'Kind' here, so it is undefined. Did you mean 'kind'?",
+  ],
+  ['.join(from([{ id: "a" }]), "kind", "id").filter((r) => r.kind === "a")', "Destructure it"],
+  [".filter((r) => r.year === 2024)", "'year'. A string never equals the number 2024."],
+  [".map((r) => r.year + 1)", "'year' is read as text, so '2024' + 1 is '20241'"],
+])("%s gets a warning", async (calls, warning) => {
+  expect(await warningsOf("", calls)).toContain(warning);
+});
+
+test("a column that only a later file has gets none, and a flag that is text gets one", async () => {
+  expect(await warningsAbout("from(csv()).map((r) => [r.note, r.id > 1])", "later")).toBe("");
+  expect(await warningsAbout("from(csv()).filter((r) => r.id && !r.ok)", "later")).toContain(
+    `The column 'ok' is read as text, so '0' counts as true. Declare it in csv({ columns }): as "boolean", or as "string" to keep the text.`,
+  );
+});
+
+test.each([
+  ['r.on >= "1970-01-01"', "'on'. A date cannot be compared with the string '1970-01-01'."],
+  ['r.on === new Date("1970-01-01")', "'on'. Two dates are two objects"],
+  ['r.id !== "1"', "'id'. A number never equals the string '1'."],
+  ["r.id === 1n", "'id'. A number never equals the bigint 1n."],
+  ["r.ok === 1", "'ok'. A boolean never equals the number 1."],
+  ["r.of.age === 21", "'of.age'. A bigint never equals the number 21. Write 21n"],
+  ["[21, 22].includes(r.of.age)", "'of.age'. A bigint never equals the number 21."],
+  ["r.of.all.some((it) => it === 2)", "'of.all[]'. A bigint never equals the number 2."],
+  ["r.of.all.includes(2)", "'of.all[]'. A bigint never equals the number 2."],
+  ["r.of.all.age > 2", "An array has no field 'age'"],
+])("%s on Parquet gets a warning", async (test, warning) => {
+  const dataset = `from(parquet()).filter((r) => ${test})`;
+  expect(await warningsAbout(dataset, "typed.parquet")).toContain(warning);
+});
+
+test.each([
+  'r.id === 1 || r.id === "1"',
+  'r.id == "1" && r.of.age == 21 && r.of.age > 20 && r.of.all.includes(2n)',
+  "r.id !== 2n ** 60n && r.ok && r.on >= new Date(0)",
+  'typeof r.id === "string" && r.id === "1"',
+])("%s on Parquet gets none", async (test) => {
+  expect(await warningsAbout(`from(parquet()).filter((r) => ${test})`, "typed.parquet")).toBe("");
+});
+
+test.each([
+  [
+    ".filter((r) => r.ok)",
+    "'ok' is read as text, so 'false' counts as true. Declare it in parquet(",
+  ],
+  [".filter((r) => r.m === 9)", "A string never equals the number 9."],
+  [".filter((r) => r.m > new Date(0))", "A string cannot be compared with a date."],
+  ['.sortBy("m")', "'m' is read as text, so '10' is less than '9'"],
+  ['.groupBy("t").count()', "The files store 't' with different types, as in '7' and 7"],
+])("%s on a partitioned table gets a warning", async (calls, warning) => {
+  expect(await warningsAbout(`from(parquet())${calls}`, "parts")).toContain(warning);
 });

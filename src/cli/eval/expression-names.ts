@@ -9,6 +9,7 @@
 import type { CallExpression, Function as FunctionNode, Identifier, Node } from "@babel/types";
 import { childrenOf } from "../../base/syntax.ts";
 import { isFunction } from "../../engine/bundle/program/syntax.ts";
+import { comparisonMistake } from "../../engine/plan/report/warnings/comparisons.ts";
 import { treeOf } from "../../engine/query/expressions/syntax/function-code.ts";
 import { type Variable, Variables } from "../../engine/query/expressions/syntax/variables.ts";
 import type { PeekedColumn } from "../peek/peeked-file.ts";
@@ -21,7 +22,7 @@ import {
   type RecordShape,
   type Shape,
 } from "./shapes.ts";
-import { comparisonMistake, fieldMistake, reconciled, zoneWarning } from "./value-mistakes.ts";
+import { fieldMistake, reconciled, zoneWarning } from "./value-mistakes.ts";
 
 export interface UnknownNames {
   readonly variables: Set<string>;
@@ -165,7 +166,10 @@ class Finder implements UnknownNames {
     if (!shape || !("kind" in shape) || shape.isSample) return;
     if (other.type === "StringLiteral" || (operator === "+" && shape.kind === "date"))
       this.#asText(shape, operator === "+");
-    this.#note(comparisonMistake(shape, operator, other));
+    if (other.type === "BigIntLiteral")
+      this.#note(comparisonMistake(shape.kind, operator, BigInt(other.value)));
+    else if (other.type === "StringLiteral" || other.type === "NumericLiteral")
+      this.#note(comparisonMistake(shape.kind, operator, other.value));
   }
 
   /** The name of a folder, or a word such as NO, stays a string if it is used as one. */

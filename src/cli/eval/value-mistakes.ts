@@ -1,6 +1,5 @@
 /** Mistakes with values that JavaScript does not notice: it gives `undefined` or `false`. */
 
-import type { Node } from "@babel/types";
 import { show } from "../../base/wording/show.ts";
 import { typeNamed } from "../../types/type-names.ts";
 import type { PeekedColumn } from "../peek/peeked-file.ts";
@@ -46,32 +45,4 @@ export function fieldMistake({ kind }: ValueShape, name: string): string | undef
     `The rows of a text file are its lines, and a line has no field ${show(name)}. ` +
     'Parse it first, as in rows.map((line) => ({ first: line.split(" ")[0] })).'
   );
-}
-
-/** A comparison of a cell with a literal that means such a value, but has another type. */
-export function comparisonMistake(
-  { kind }: ValueShape,
-  operator: string,
-  literal: Node,
-): string | undefined {
-  const isStrict = /^[=!]==$/.test(operator);
-  if (literal.type === "NumericLiteral" && kind === "string" && isStrict) {
-    const { value } = literal;
-    return `A string never equals the number ${value}. Write "${value}" in quotes, or use Number().`;
-  }
-  if (literal.type === "NumericLiteral" && kind === "bigint" && isStrict)
-    return `A bigint never equals the number ${literal.value}. Write ${literal.value}n, or use Number().`;
-  if (literal.type === "BigIntLiteral" && kind === "number" && isStrict)
-    return `A number never equals the bigint ${literal.value}n. Write ${literal.value}.`;
-  if (literal.type !== "StringLiteral") return undefined;
-  const text = literal.value;
-  if (kind === "boolean" && isStrict)
-    return `A boolean never equals the string ${show(text)}. Write true or false.`;
-  if (kind === "number" && isStrict && String(Number(text)) === text && text !== "NaN")
-    return `A number never equals the string ${show(text)}. Write ${text} without quotes.`;
-  if (kind !== "date" || !/^([<>]=?|[=!]==?)$/.test(operator) || !/^\d/.test(text))
-    return undefined;
-  const date = `new Date(${JSON.stringify(text)})`;
-  const advice = /^[<>]/.test(operator) ? date : `${date}, and compare the getTime() of both`;
-  return `A date cannot be compared with the string ${show(text)}. Write ${advice}.`;
 }

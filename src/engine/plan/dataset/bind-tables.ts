@@ -24,7 +24,6 @@ import {
 import { typeName } from "../../../types/type-names.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { liftAll } from "../../query/expressions/lift.ts";
-import type { FieldUse } from "../../query/expressions/uses.ts";
 import { nodesOf as expressionNodesOf, isStrictNullTest } from "../../query/expressions/walk.ts";
 import type { Cardinality } from "../../query/logical/cardinality.ts";
 import {
@@ -35,7 +34,6 @@ import {
   type LogicalPlan,
   inputsOf as nodeInputs,
   nodesOf,
-  orderKeysOf,
   type PlanNode,
 } from "../../query/logical/plan.ts";
 import { type EncodedPlan, encodePlan } from "../../query/logical/serialize.ts";
@@ -110,38 +108,22 @@ export async function bindTables(
   return { ...bound, warnings: await warningsOf(written, bound) };
 }
 
-/** Most programs start without the code that looks for warnings. */
-async function warningsOf(
-  { plan, graph, bundle }: WrittenProgram,
-  { graph: { operators, sources, used }, tables }: BoundGraph,
-) {
+/** A program that declares all columns has the type checker, and starts sooner without these. */
+async function warningsOf({ plan, graph, bundle }: WrittenProgram, { tables }: BoundGraph) {
   const all = [...graph.expressions.values()].flatMap(expressionNodesOf);
   const nodes = nodesOf(plan);
-  const hasOrder = nodes.some((it) => orderKeysOf(it).length > 0);
-  const mayMisread = operators.some((it) => {
-    const table = it.kind === "source" ? tables.get(sources[it.source]!.site) : undefined;
-    if (table?.source.format.guarantee === "data") return all.length > 0;
-    const [others, use] = [table && otherFieldsOf(table.source.format), used[it.id]!];
-    if (table?.schema.kind !== "struct" || nodes.length === 1) return false;
-    const isChecked = others === undefined && !table.schema.fields.some((f) => hasStruct(f.type));
-    return (!isChecked && mayLack(table.schema, use)) || (others === "texts" && hasOrder);
+  const mayMisread = [...tables.values()].some(({ source: { format }, schema }) => {
+    if (format.guarantee === "data") return all.length > 0;
+    const hasStructs = spreadFields(schema).some(({ type }) =>
+      someType(type, (it) => it.kind === "struct"),
+    );
+    return nodes.length > 1 && (otherFieldsOf(format) !== undefined || hasStructs);
   });
   const mayWarn = mayMisread || all.some(isStrictNullTest);
   if (!mayWarn || nodes.length > OPTIMIZED_NODES_MAX) return [];
-  const { planWarnings } = await import("../report/plan-warnings.ts");
+  const { planWarnings } = await import("../report/warnings/plan-warnings.ts");
   const expressions = await liftAll(functionsOf(nodes), { remember: remembered, bundle });
   return await planWarnings(nodes, expressions, tables);
-}
-
-function hasStruct(type: DataType): boolean {
-  return someType(type, ({ kind }) => kind === "struct");
-}
-
-/** Whether a value with this use may be asked for a field that its type lacks. */
-function mayLack(type: DataType, use: FieldUse): boolean {
-  if (type.kind !== "struct" || typeof use !== "object") return hasStruct(type);
-  const types = new Map(type.fields.map((it) => [it.name, it.type]));
-  return [...use].some(([name, inner]) => !types.has(name) || mayLack(types.get(name)!, inner));
 }
 
 async function bindOptimized(

@@ -3,26 +3,26 @@
  * and a text that the type calls a `Date`.
  */
 
-import type { Site } from "../../../api/dataset/nodes.ts";
-import { show } from "../../../base/wording/show.ts";
-import { nearest } from "../../../base/wording/suggest.ts";
-import type { Expression } from "../../query/expressions/expression.ts";
-import { infer } from "../../query/expressions/typing.ts";
-import type { Path } from "../../query/expressions/uses.ts";
-import { DATA } from "../../query/expressions/value-type.ts";
-import { nodesOf, pathOf } from "../../query/expressions/walk.ts";
-import { inputsOf, type PlanNode } from "../../query/logical/plan.ts";
-import type { Properties } from "../../query/logical/properties.ts";
-import type { Table } from "../dataset/optimize-plan.ts";
-import { firstRecordsOf } from "../dataset/table-statistics.ts";
+import type { Site } from "../../../../api/dataset/nodes.ts";
+import { show } from "../../../../base/wording/show.ts";
+import { nearest } from "../../../../base/wording/suggest.ts";
+import type { Expression } from "../../../query/expressions/expression.ts";
+import { infer } from "../../../query/expressions/typing.ts";
+import type { Path } from "../../../query/expressions/uses.ts";
+import { DATA } from "../../../query/expressions/value-type.ts";
+import { nodesOf, pathOf } from "../../../query/expressions/walk.ts";
+import { inputsOf, type PlanNode } from "../../../query/logical/plan.ts";
+import type { Properties } from "../../../query/logical/properties.ts";
+import type { Table } from "../../dataset/optimize-plan.ts";
+import { firstRecordsOf } from "../../dataset/table-statistics.ts";
 import {
   functionsAt,
-  mayChangeFields,
   requiredFields,
   scannedPath,
   showPath,
+  testedPaths,
   valuesAt,
-} from "./column-warnings.ts";
+} from "./field-reads.ts";
 
 const SAMPLE_RECORDS = 100;
 const SHORT_NAME_CHARS_MAX = 4;
@@ -73,9 +73,8 @@ function readsByScan(nodes: readonly PlanNode[], properties: Properties): Map<Si
 
 /** Those in arithmetic, or compared with a number or a date, unless `typeof` tests them. */
 function numericFields(root: Expression): Expression[] {
-  if (mayChangeFields(root)) return [];
   const operators = nodesOf(root).filter((e) => e.kind === "operator");
-  const tested = operators.flatMap((e) => (e.name === "typeof" ? String(pathOf(e.args[0]!)) : []));
+  const tested = testedPaths(root);
   const { types } = infer(root, DATA);
   const isNumber = (e: Expression) => /^(number|date)$/.test(types.get(e)?.kind ?? "");
   const converts = ({ name, args }: (typeof operators)[number]) =>

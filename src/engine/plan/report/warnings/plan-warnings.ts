@@ -1,16 +1,19 @@
 /** The warnings about a program as it is written. */
 
-import type { Site } from "../../../api/dataset/nodes.ts";
-import { type DataType, memberOf } from "../../../types/data-type.ts";
-import type { Expression } from "../../query/expressions/expression.ts";
-import { DATA, type ValueType } from "../../query/expressions/value-type.ts";
-import type { PlanNode } from "../../query/logical/plan.ts";
-import { Properties } from "../../query/logical/properties.ts";
-import { recordTypeOf } from "../../query/physical/schema/record-type.ts";
-import type { Table } from "../dataset/optimize-plan.ts";
+import type { Site } from "../../../../api/dataset/nodes.ts";
+import { type DataType, memberOf } from "../../../../types/data-type.ts";
+import type { Expression } from "../../../query/expressions/expression.ts";
+import { DATA, type ValueType } from "../../../query/expressions/value-type.ts";
+import type { PlanNode } from "../../../query/logical/plan.ts";
+import { Properties } from "../../../query/logical/properties.ts";
+import { recordTypeOf } from "../../../query/physical/schema/record-type.ts";
+import type { Table } from "../../dataset/optimize-plan.ts";
 import { columnWarnings } from "./column-warnings.ts";
 import { jsonWarnings } from "./json-warnings.ts";
+import { likelyTypeOf } from "./likely-types.ts";
 import { nullWarnings } from "./null-warnings.ts";
+import { Samples } from "./samples.ts";
+import { typeWarnings } from "./type-warnings.ts";
 
 export async function planWarnings(
   nodes: readonly PlanNode[],
@@ -21,9 +24,12 @@ export async function planWarnings(
     const { schema } = tables.get(site)!;
     return withoutNulls(recordTypeOf(format, schema), schema);
   });
+  const likely = new Properties(expressions, ({ site }) => likelyTypeOf(tables.get(site)!));
+  const samples = new Samples(tables);
   return [
     ...nullWarnings(nodes, properties),
-    ...(await columnWarnings(nodes, properties, tables)),
+    ...(await typeWarnings(nodes, { properties, likely, samples })),
+    ...(await columnWarnings(nodes, properties, samples)),
     ...(await jsonWarnings(nodes, properties, tables)),
   ];
 }

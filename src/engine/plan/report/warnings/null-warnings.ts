@@ -3,19 +3,19 @@
  * and after an outer join. TypeScript accepts that test, and it never finds a missing value.
  */
 
-import type { Site } from "../../../api/dataset/nodes.ts";
-import type { Expression } from "../../query/expressions/expression.ts";
-import { infer } from "../../query/expressions/typing.ts";
-import { formOf, mayBeNull, type ValueType } from "../../query/expressions/value-type.ts";
+import type { Site } from "../../../../api/dataset/nodes.ts";
+import type { Expression } from "../../../query/expressions/expression.ts";
+import { infer } from "../../../query/expressions/typing.ts";
+import { formOf, mayBeNull, type ValueType } from "../../../query/expressions/value-type.ts";
 import {
   childrenOf,
   isMissing,
   isStrictNullTest,
   nodesOf,
   pathOf,
-} from "../../query/expressions/walk.ts";
-import { inputsOf, type PlanNode } from "../../query/logical/plan.ts";
-import type { Properties } from "../../query/logical/properties.ts";
+} from "../../../query/expressions/walk.ts";
+import { inputsOf, type PlanNode } from "../../../query/logical/plan.ts";
+import type { Properties } from "../../../query/logical/properties.ts";
 
 export function nullWarnings(nodes: readonly PlanNode[], properties: Properties): [Site, string][] {
   const filters = nodes.filter((it) => it.kind === "filter");

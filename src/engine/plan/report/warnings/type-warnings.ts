@@ -1,0 +1,113 @@
+/**
+ * Warnings that follow from the likely types of records: a function reads a field that they lack,
+ * or compares one with a constant that it can never equal.
+ */
+
+import type { Site } from "../../../../api/dataset/nodes.ts";
+import { show } from "../../../../base/wording/show.ts";
+import type { Expression } from "../../../query/expressions/expression.ts";
+import { interpret } from "../../../query/expressions/interpret.ts";
+import type { Path } from "../../../query/expressions/uses.ts";
+import { fieldType, formOf, type ValueType } from "../../../query/expressions/value-type.ts";
+import { isCallOf, isVarying, nodesOf, pathOf } from "../../../query/expressions/walk.ts";
+import { inputsOf, type PlanNode } from "../../../query/logical/plan.ts";
+import type { Properties } from "../../../query/logical/properties.ts";
+import { fieldAdvice } from "../../../query/physical/schema/field-names.ts";
+import { comparisonMistake } from "./comparisons.ts";
+import { functionsAt, requiredFields, scannedPath, showPath, testedPaths } from "./field-reads.ts";
+import type { Samples } from "./samples.ts";
+
+export interface Reading {
+  /** Its types are proven, and the expressions that it simplifies keep all comparisons. */
+  readonly properties: Properties;
+  readonly likely: Properties;
+  readonly samples: Samples;
+}
+
+export async function typeWarnings(
+  nodes: readonly PlanNode[],
+  reading: Reading,
+): Promise<[Site, string][]> {
+  const warnings = new Map<string, Site>();
+  for (const node of nodes.toReversed())
+    for (const [port, input] of inputsOf(node).entries())
+      for (const e of functionsAt(node, port, reading.properties)) {
+        const messages = comparisonWarnings(e, reading.likely.typeOf(input));
+        for (const it of requiredFields(e)) messages.push(await lackWarning(input, it, reading));
+        for (const it of messages) if (it) warnings.set(it, node.site);
+      }
+  return Array.from(warnings, ([message, site]) => [site, message]);
+}
+
+async function lackWarning(
+  input: PlanNode,
+  value: Expression,
+  { properties, likely, samples }: Reading,
+): Promise<string | undefined> {
+  const path = pathOf(value)!;
+  const [owner, name] = [path.slice(0, -1).reduce(fieldType, likely.typeOf(input)), path.at(-1)!];
+  if (formOf(owner) === "array" && !/^\d+$/.test(name) && !(name in Array.prototype)) {
+    const advice =
+      owner.kind === "tuple"
+        ? "Destructure it, as in ([left, right]) => ..."
+        : "Read it from its items.";
+    return `An array has no field ${show(name)}, so ${showPath(path)} is undefined. ${advice}`;
+  }
+  if (owner.kind !== "object" || owner.isOpen || owner.fields.has(name) || name in {})
+    return undefined;
+  if (await samples.mayHave(name)) return undefined;
+  const advice = fieldAdvice(name, [...owner.fields.keys()]);
+  const [scan, inTable] = scannedPath(input, value, properties) ?? [];
+  if (!scan || !inTable)
+    return `The records have no field ${showPath(path)} here, so it is undefined. ${advice}`;
+  const file = samples.tableOf(scan).files.find(({ sizeBytes }) => sizeBytes > 0)?.name;
+  const what = `${inTable.length === 1 ? "column" : "field"} ${showPath(inTable)}`;
+  return `The file ${show(file)} has no ${what}, so it is undefined. ${advice}`;
+}
+
+interface Comparison {
+  readonly path: Path;
+  readonly operator: string;
+  readonly value: unknown;
+}
+
+/** A field is left alone if one of its comparisons can hold, as in `id === 7 || id === "7"`. */
+function comparisonWarnings(root: Expression, record: ValueType): (string | undefined)[] {
+  const all = nodesOf(root).flatMap(comparisonsIn);
+  const mistakeIn = ({ path, operator, value }: Comparison) =>
+    comparisonMistake(path.reduce(fieldType, record).kind, operator, value);
+  const sound = all.filter((it) => it.value != null && it.value !== "" && !mistakeIn(it));
+  const spared = new Set([...testedPaths(root), ...sound.map(({ path }) => String(path))]);
+  const wrong = all.filter((it) => mistakeIn(it) && !spared.has(String(it.path)));
+  return wrong
+    .filter((it, at) => wrong.findIndex(({ path }) => String(path) === String(it.path)) === at)
+    .map((it) => `Check the comparison of ${showPath(it.path)}. ${mistakeIn(it)}`);
+}
+
+function comparisonsIn(e: Expression): Comparison[] {
+  if (e.kind === "operator" && /^([=!]==?|[<>]=?)$/.test(e.name))
+    return e.args.flatMap((it, at) => compared(it, e.name, valuesOf(e.args[1 - at]!)));
+  if (!isCallOf(e, "includes") && !isCallOf(e, "has")) return [];
+  const [[all], [list, item]] = [valuesOf(e.args[0]!), e.args];
+  if (Array.isArray(all) || all instanceof Set) return compared(item!, "===", [...all]);
+  const items: Expression = { kind: "field", of: list!, name: "0" };
+  return item
+    ? compared(
+        items,
+        "===",
+        valuesOf(item).filter((it) => typeof it === "number"),
+      )
+    : [];
+}
+
+function compared(e: Expression, operator: string, values: readonly unknown[]): Comparison[] {
+  const path = pathOf(e);
+  return path?.length ? values.slice(0, 16).map((value) => ({ path, operator, value })) : [];
+}
+
+/** That of a constant, or of a date that is made of one. A varying one may be a secret. */
+function valuesOf(e: Expression): unknown[] {
+  if (e.kind === "constant") return isVarying(e) ? [] : [e.value];
+  const isFixed = (it: Expression) => it.kind === "constant" && !isVarying(it);
+  return isCallOf(e, "new Date") && e.args.every(isFixed) ? [interpret(e)] : [];
+}

@@ -9,7 +9,6 @@
 import type { CallExpression, Function as FunctionNode, Identifier, Node } from "@babel/types";
 import { childrenOf } from "../../base/syntax.ts";
 import { isFunction } from "../../engine/bundle/program/syntax.ts";
-import { comparisonMistake } from "../../engine/plan/report/warnings/comparisons.ts";
 import { treeOf } from "../../engine/query/expressions/syntax/function-code.ts";
 import { type Variable, Variables } from "../../engine/query/expressions/syntax/variables.ts";
 import type { PeekedColumn } from "../peek/peeked-file.ts";
@@ -22,7 +21,7 @@ import {
   type RecordShape,
   type Shape,
 } from "./shapes.ts";
-import { fieldMistake, reconciled, zoneWarning } from "./value-mistakes.ts";
+import { fieldMistake, literalMistake, reconciled, zoneWarning } from "./value-mistakes.ts";
 
 export interface UnknownNames {
   readonly variables: Set<string>;
@@ -166,10 +165,7 @@ class Finder implements UnknownNames {
     if (!shape || !("kind" in shape) || shape.isSample) return;
     if (other.type === "StringLiteral" || (operator === "+" && shape.kind === "date"))
       this.#asText(shape, operator === "+");
-    if (other.type === "BigIntLiteral")
-      this.#note(comparisonMistake(shape.kind, operator, BigInt(other.value)));
-    else if (other.type === "StringLiteral" || other.type === "NumericLiteral")
-      this.#note(comparisonMistake(shape.kind, operator, other.value));
+    this.#note(literalMistake(shape, operator, other));
   }
 
   /** The name of a folder, or a word such as NO, stays a string if it is used as one. */

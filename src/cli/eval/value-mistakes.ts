@@ -1,6 +1,8 @@
 /** Mistakes with values that JavaScript does not notice: it gives `undefined` or `false`. */
 
+import type { Node } from "@babel/types";
 import { show } from "../../base/wording/show.ts";
+import { comparisonMistake } from "../../engine/plan/report/warnings/comparisons.ts";
 import { typeNamed } from "../../types/type-names.ts";
 import type { PeekedColumn } from "../peek/peeked-file.ts";
 
@@ -45,4 +47,16 @@ export function fieldMistake({ kind }: ValueShape, name: string): string | undef
     `The rows of a text file are its lines, and a line has no field ${show(name)}. ` +
     'Parse it first, as in rows.map((line) => ({ first: line.split(" ")[0] })).'
   );
+}
+
+/** A comparison of a cell with a literal that means such a value, but has another type. */
+export function literalMistake(
+  { kind }: ValueShape,
+  operator: string,
+  literal: Node,
+): string | undefined {
+  if (literal.type === "BigIntLiteral")
+    return comparisonMistake(kind, operator, BigInt(literal.value));
+  const isKnown = literal.type === "StringLiteral" || literal.type === "NumericLiteral";
+  return isKnown ? comparisonMistake(kind, operator, literal.value) : undefined;
 }

@@ -35,6 +35,7 @@ import {
   inputsOf as nodeInputs,
   nodesOf,
   type PlanNode,
+  replacedKeyOf,
 } from "../../query/logical/plan.ts";
 import { type EncodedPlan, encodePlan } from "../../query/logical/serialize.ts";
 import { addWriters, type WholeGraph } from "../../query/physical/add-writers.ts";
@@ -119,7 +120,7 @@ async function warningsOf({ plan, graph, bundle }: WrittenProgram, { tables }: B
     );
     return nodes.length > 1 && (otherFieldsOf(format) !== undefined || hasStructs);
   });
-  const mayWarn = mayMisread || all.some(isStrictNullTest);
+  const mayWarn = mayMisread || all.some(isStrictNullTest) || nodes.some(replacedKeyOf);
   if (!mayWarn || nodes.length > OPTIMIZED_NODES_MAX) return [];
   const { planWarnings } = await import("../report/warnings/plan-warnings.ts");
   const expressions = await liftAll(functionsOf(nodes), { remember: remembered, bundle });

@@ -128,3 +128,10 @@ export function orderKeysOf(node: PlanNode): Picker[] {
     ...measures.flatMap(({ kind, by, key }) => (/^(min|max)$/.test(kind) ? by : key) ?? []),
   ];
 }
+
+/** A key of an aggregate that is lost, because a measure of something else has its name. */
+export function replacedKeyOf(node: PlanNode): string | undefined {
+  if (node.kind !== "aggregate" || typeof node.key?.by !== "object") return undefined;
+  const keys = node.key.by;
+  return node.measures.find(({ name, by }) => keys.includes(name) && by !== name)?.name;
+}

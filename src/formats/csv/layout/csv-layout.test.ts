@@ -153,6 +153,12 @@ test.each([
   });
 });
 
+test("csv() takes a similar name for no slip if the job reads that column too", async () => {
+  const columns = { address1: "string", address2: "string?" };
+  const { rows } = await readCsv("address1,n\nMain St,1\n", { columns });
+  expect(rows).toEqual([{ address1: "Main St" }]);
+});
+
 describe("csv() refuses, with the reason and what to do", () => {
   test.each([
     [

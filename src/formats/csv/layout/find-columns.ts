@@ -78,7 +78,7 @@ export function findColumns(
     }
     const field = isByOrder
       ? nextField++
-      : fieldOf(file, column, free[index]!, hasHeader, distinct);
+      : fieldOf(file, column, free[index]!, { hasHeader, distinct, wanted });
     return { ...column, field };
   });
 }
@@ -122,12 +122,17 @@ export async function checkOrder(
   );
 }
 
+interface Table {
+  readonly hasHeader: boolean;
+  readonly distinct: readonly string[];
+  readonly wanted: readonly WantedColumn[];
+}
+
 function fieldOf(
   file: TableFile,
   { column, kind, isOptional }: WantedColumn,
   names: readonly string[],
-  hasHeader: boolean,
-  distinct: readonly string[],
+  { hasHeader, distinct, wanted }: Table,
 ): number {
   const { length } = names;
   if (typeof column === "number") {
@@ -151,7 +156,10 @@ function fieldOf(
   if (distinct.includes(column)) return distinct.indexOf(column);
   // numpy and VCF write their headers as comments.
   if (columnIndexes(column, [names[0]?.replace(/^#/, "") ?? ""]).length > 0) return 0;
-  if (isOptional && nearest(column, names) === undefined) return -1;
+  // A similar name is no typo if the job reads that column too.
+  const taken = new Set(wanted.flatMap((it) => columnIndexes(String(it.column), names)));
+  const others = names.filter((_, index) => !taken.has(index));
+  if (isOptional && nearest(column, others) === undefined) return -1;
   throw noSuchColumn(file, column, names);
 }
 

@@ -1,10 +1,11 @@
 /** The warnings about a program as it is written. */
 
 import type { Site } from "../../../../api/dataset/nodes.ts";
+import { show } from "../../../../base/wording/show.ts";
 import { type DataType, memberOf } from "../../../../types/data-type.ts";
 import type { Expression } from "../../../query/expressions/expression.ts";
 import { DATA, type ValueType } from "../../../query/expressions/value-type.ts";
-import type { PlanNode } from "../../../query/logical/plan.ts";
+import { type PlanNode, replacedKeyOf } from "../../../query/logical/plan.ts";
 import { Properties } from "../../../query/logical/properties.ts";
 import { recordTypeOf } from "../../../query/physical/schema/record-type.ts";
 import type { Table } from "../../dataset/optimize-plan.ts";
@@ -27,11 +28,20 @@ export async function planWarnings(
   const likely = new Properties(expressions, ({ site }) => likelyTypeOf(tables.get(site)!));
   const samples = new Samples(tables);
   return [
+    ...nodes.flatMap(keyWarnings),
     ...nullWarnings(nodes, properties),
     ...(await typeWarnings(nodes, { properties, likely, samples })),
     ...(await columnWarnings(nodes, properties, samples)),
     ...(await jsonWarnings(nodes, properties, tables)),
   ];
+}
+
+function keyWarnings(node: PlanNode): [Site, string][] {
+  const name = replacedKeyOf(node);
+  if (name === undefined) return [];
+  const advice =
+    "Give the measure another name, as in aggregate((of) => ({ groups: of.count() })).";
+  return [[node.site, `The measure ${show(name)} replaces the key of that name. ${advice}`]];
 }
 
 /** Only a column of JSON has nulls. In one of CSV that is not declared, an empty cell is "". */

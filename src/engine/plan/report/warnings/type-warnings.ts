@@ -1,15 +1,21 @@
 /**
  * Warnings that follow from the likely types of records: a function reads a field that they lack,
- * or compares one with a constant that it can never equal.
+ * compares one with a constant that it can never equal, or returns no condition.
  */
 
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import { show } from "../../../../base/wording/show.ts";
-import type { Expression } from "../../../query/expressions/expression.ts";
+import { type Expression, resultOf } from "../../../query/expressions/expression.ts";
 import { interpret } from "../../../query/expressions/interpret.ts";
 import type { Path } from "../../../query/expressions/uses.ts";
 import { fieldType, formOf, type ValueType } from "../../../query/expressions/value-type.ts";
-import { isCallOf, isVarying, nodesOf, pathOf } from "../../../query/expressions/walk.ts";
+import {
+  isCallOf,
+  isConstant,
+  isVarying,
+  nodesOf,
+  pathOf,
+} from "../../../query/expressions/walk.ts";
 import { inputsOf, type PlanNode } from "../../../query/logical/plan.ts";
 import type { Properties } from "../../../query/logical/properties.ts";
 import { fieldAdvice } from "../../../query/physical/schema/field-names.ts";
@@ -34,6 +40,8 @@ export async function typeWarnings(
       for (const e of functionsAt(node, port, reading.properties)) {
         const messages = comparisonWarnings(e, reading.likely.typeOf(input));
         for (const it of requiredFields(e)) messages.push(await lackWarning(input, it, reading));
+        if (node.kind === "filter" && isConstant(resultOf(e), undefined))
+          messages.push("The function of filter() returns nothing, so it drops every record.");
         for (const it of messages) if (it) warnings.set(it, node.site);
       }
   return Array.from(warnings, ([message, site]) => [site, message]);

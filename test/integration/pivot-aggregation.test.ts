@@ -49,6 +49,21 @@ test("each measure gives the same cells, and an unlisted value its warning", asy
   expect([found.length, found[at]]).toEqual([written.length, written[at]]);
 });
 
+test("the cells of many values are collected in one measure, and keep their type", async () => {
+  const values = '[2, "none", 0, ...Array.from({ length: 9 }, (_, at) => at + 3)]';
+  const kinds = '["b", "a", ...Array.from({ length: 9 }, (_, at) => "k" + at)]';
+  await writeJob(
+    `"size", ${values}, (of) => of.count()`,
+    `"kind", ${kinds}, (of) => of.sum("price")`,
+    `"kind", ${kinds}, (of) => of.list("size")`,
+  );
+  const { stdout } = await sheaf(folder.path, "explain", "job.ts", "in");
+  expect(stdout.match(/aggregate pivot\(/g)).toHaveLength(3);
+  const [found, written] = [await linesOf(true), await linesOf(false)];
+  const at = written.findIndex((it, i) => it !== found[i]);
+  expect([found.length, found[at]]).toEqual([written.length, written[at]]);
+});
+
 test("a listed value of another type is refused", async () => {
   await writeJob('"size", ["1"], (of) => of.count()');
   await expect(linesOf(true)).rejects.toThrow("pivot() lists '1', but 'size' has 1.");

@@ -35,7 +35,8 @@ export type MeasureKind =
   | "list"
   | "minBy"
   | "maxBy"
-  | "fold";
+  | "fold"
+  | "pivot";
 
 export interface FoldNode {
   readonly start: () => unknown;
@@ -67,7 +68,7 @@ export interface MeasureNode {
   readonly share?: number;
   /** Set by the optimizer: the result is the list of these quantiles. */
   readonly shares?: readonly number[];
-  /** For `sum`: without any value, the result is missing instead of 0. */
+  /** For `sum` and "pivot": without any value, the result is missing instead of 0. */
   readonly isNullable?: boolean;
   /** For `minBy` and `maxBy`: what is compared. */
   readonly key?: Picker;
@@ -79,6 +80,8 @@ export interface MeasureNode {
   readonly fold?: FoldNode;
   /** In the second aggregate of a pivot: the listed value whose cell it takes. */
   readonly pivoted?: unknown;
+  /** Set by the optimizer, for "pivot": the result is the list of the cells of these values. */
+  readonly columns?: readonly string[];
   /** In a window; without it, the whole group. A duration is in milliseconds. */
   readonly frame?: Frame;
   readonly distance?: number;

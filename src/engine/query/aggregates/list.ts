@@ -23,7 +23,7 @@ export const list: AggregateFunction = {
   accumulator: ({ site }, context) => new List(site, context),
 };
 
-class List implements Accumulator {
+export class List implements Accumulator {
   hasMore = false;
   readonly #site: Site;
   readonly #context: AggregateContext;

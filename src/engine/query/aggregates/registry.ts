@@ -10,6 +10,7 @@ import { fold } from "./fold.ts";
 import { list } from "./list.ts";
 import { max, min } from "./min-max.ts";
 import { maxBy, minBy } from "./min-max-by.ts";
+import { pivot } from "./pivot.ts";
 import { quantile } from "./quantile.ts";
 import { standardDeviation } from "./standard-deviation.ts";
 import { sum } from "./sum.ts";
@@ -26,6 +27,7 @@ export const AGGREGATES: Readonly<Record<MeasureKind, AggregateFunction>> = {
   min,
   maxBy,
   minBy,
+  pivot,
   quantile,
   standardDeviation,
   sum,

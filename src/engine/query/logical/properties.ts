@@ -186,10 +186,11 @@ export class Properties {
     const [{ key, measures, parent }, input] = [node, this.#passed(node)];
     const keys = typeOf(this.keyOf(key?.by ?? [], parent), input);
     if (keys.kind !== "object" || hasHiddenCode(node)) return DATA;
-    const results = measures.map(({ name, kind, by, shares }): [string, ValueType] => {
+    const results = measures.map(({ name, kind, by, shares, columns }): [string, ValueType] => {
       if (shares) return [name, { kind: "tuple", items: shares.map(() => nullable(NUMBER)) }];
       if (kind === "count" || kind === "countDistinct") return [name, { kind: "number" }];
       const of = by === undefined ? ANY : typeOf(this.picked(by, parent), input);
+      if (columns) return [name, { kind: "tuple", items: columns.map(() => nullable(of)) }];
       if (/^(min|max|minBy|maxBy|first|last)$/.test(kind))
         return [name, { ...of, isNullable: true }];
       const isNumber =

@@ -7,7 +7,7 @@ import type { Site } from "../../../../api/dataset/nodes.ts";
 import { otherFieldsOf } from "../../../../api/scan.ts";
 import { show } from "../../../../base/wording/show.ts";
 import { partitionTexts } from "../../../../formats/rows/partition-values.ts";
-import { memberOf } from "../../../../types/data-type.ts";
+import { memberOf, someType } from "../../../../types/data-type.ts";
 import { type Expression, resultOf } from "../../../query/expressions/expression.ts";
 import type { Path } from "../../../query/expressions/uses.ts";
 import { nodesOf, pathOf } from "../../../query/expressions/walk.ts";
@@ -47,6 +47,7 @@ export async function columnWarnings(
   samples: Samples,
 ): Promise<[Site, string][]> {
   const warnings = new Map<string, Site>();
+  if (!nodes.some((it) => it.kind === "files" && mayMislead(samples.tableOf(it)))) return [];
   for (const node of nodes.toReversed())
     for (const [port, input] of inputsOf(node).entries())
       for (const [value, use] of usesAt(node, port, properties)) {
@@ -59,6 +60,13 @@ export async function columnWarnings(
         if (message) warnings.set(message, node.site);
       }
   return Array.from(warnings, ([message, site]) => [site, message]);
+}
+
+/** Whether it has cells of text, or files that may disagree. */
+function mayMislead({ source, files, schema }: Table): boolean {
+  const hasTexts =
+    otherFieldsOf(source.format) === "texts" || files.some((it) => partitionTexts(it).size > 0);
+  return hasTexts || (files.length > 1 && someType(schema, ({ kind }) => kind === "unknown"));
 }
 
 /** The values that a node reads, and once more those with a use that strings do not suit. */

@@ -42,6 +42,7 @@ export async function jsonWarnings(
   tables: ReadonlyMap<Site, Table>,
 ): Promise<[Site, string][]> {
   const warnings = new Map<string, Site>();
+  if (!nodes.some((it) => it.kind === "files" && it.format.guarantee === "data")) return [];
   for (const [scan, reads] of readsByScan(nodes, properties)) {
     const { source, files } = tables.get(scan)!;
     const sample = await firstRecordsOf(source.format, files, SAMPLE_RECORDS);

@@ -56,6 +56,7 @@ function missedIn(
   const strict = nodesOf(root)
     .filter(isStrictNullTest)
     .flatMap((e) => childrenOf(e).find(pathOf) ?? []);
+  if (strict.length === 0) return undefined;
   const { types } = infer(root, record);
   return strict.find((it) => {
     const type = types.get(it);

@@ -43,7 +43,9 @@ export function finalInBatches(
 ): ReduceBatch {
   const keys = new ColumnDecoder();
   const results = measures.map(({ fold }) => new (fold ? SmallResults : ResultColumn)(true));
-  const ofShares = measures.map(({ shares }) => shares?.map(() => new ResultColumn(true)));
+  const ofItems = measures.map((it) =>
+    (it.shares ?? it.columns)?.map(() => new ResultColumn(true)),
+  );
   const choices = measures.map((it) => {
     const { chooses, kernel, takes } = AGGREGATES[it.kind];
     return chooses || (kernel && takes === "keys") ? new MergedChoices(it) : undefined;
@@ -95,7 +97,7 @@ export function finalInBatches(
       if (column !== undefined) return column;
       mergeAll(accumulator, states, keys.cursors, own, result);
       const rows = rowRange(0, count);
-      const [merged, items] = [result.take(rows), ofShares[index]];
+      const [merged, items] = [result.take(rows), ofItems[index]];
       return items ? tuplesOf(merged, rows, items) : merged;
     });
     if (descending.length > 0) noteFastPath("sorted groups", count);

@@ -114,7 +114,7 @@ export class ValueLog {
 
   /** For the batch that `RowBytes` has entered. Undefined if the accumulator must take it. */
   of(measure: MeasureKind, column: Column, encoder: RecordEncoder): LoggedColumn | undefined {
-    if (measure === "list") return this.#ofItems(column, encoder);
+    if (AGGREGATES[measure].takes === "values") return this.#ofItems(column, encoder);
     if (measure === "quantile")
       return column.kind === "number" ? this.#ofWords("doubles", column.values) : undefined;
     if (column.kind === "number" || column.kind === "date")

@@ -5,11 +5,11 @@
 
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
-import { grown } from "../../../../base/bytes/key-table.ts";
 import { sizeInWords } from "../../../../base/wording/size.ts";
 import { type Accumulator, numberOf } from "../../aggregates/aggregate.ts";
 import { writeKey } from "../encoding/keys.ts";
 import { refusedAt } from "../flow-task.ts";
+import { RankedNumbers } from "./ranked-numbers.ts";
 
 /** What a frame needs of an aggregate. It has only the group 0. */
 export type FrameState = Pick<Accumulator, "start" | "add" | "remove" | "finish" | "snapshot">;
@@ -59,59 +59,34 @@ function distinctValues({ site }: MeasureNode, checkSize: (bytes: number) => voi
 }
 
 function sortedValues(measure: MeasureNode, checkSize: (bytes: number) => void): FrameState {
-  let values = new Float64Array(16);
-  /** The values before `sorted` are in order. NaN comes after all others, and is only counted. */
-  let [sorted, count, nans] = [0, 0, 0];
-  const placeOf = (value: number): number => {
-    let [low, high] = [0, sorted];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (values[middle]! < value) low = middle + 1;
-      else high = middle;
-    }
-    return low;
-  };
-  const sort = (): void => {
-    if (count - sorted > sorted / 64 + 1) {
-      values.subarray(0, count).sort();
-      sorted = count;
-    }
-    for (; sorted < count; sorted++) {
-      const value = values[sorted]!;
-      const at = placeOf(value);
-      values.copyWithin(at + 1, at, sorted)[at] = value;
-    }
-  };
+  const values = new RankedNumbers();
+  /** NaN comes after all others, and is only counted. */
+  let nans = 0;
   return {
     start() {
-      sorted = count = nans = 0;
+      values.clear();
+      nans = 0;
     },
     add(_, value) {
       const number = numberOf(value, measure);
       if (Number.isNaN(number)) nans++;
       else if (number !== undefined) {
-        checkSize(values.BYTES_PER_ELEMENT * count);
-        values = grown(values, count + 1);
+        checkSize(Float64Array.BYTES_PER_ELEMENT * values.count);
         // 0 and -0 are one value.
-        values[count++] = number + 0;
+        values.add(number + 0);
       }
     },
     remove(value) {
       const number = numberOf(value, measure);
       if (Number.isNaN(number)) nans--;
-      else if (number !== undefined) {
-        sort();
-        const at = placeOf(number);
-        values.copyWithin(at, at + 1, count);
-        sorted = --count;
-      }
+      else if (number !== undefined) values.remove(number);
       return true;
     },
     finish() {
+      const { count } = values;
       if (count + nans === 0) return undefined;
-      sort();
       const at = measure.share! * (count + nans - 1);
-      const ranked = (rank: number) => (rank < count ? values[rank]! : Number.NaN);
+      const ranked = (rank: number) => (rank < count ? values.at(rank) : Number.NaN);
       const [low, high] = [ranked(Math.floor(at)), ranked(Math.ceil(at))];
       return low === high ? high : low + (high - low) * (at % 1);
     },

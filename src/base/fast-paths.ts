@@ -104,6 +104,7 @@ export type FastPath =
   | "listed fields"
   | "listed rows"
   | "window columns"
+  | "uuid bytes"
   | "wide decimals"
   | "window rows"
   | "window sends"

@@ -33,7 +33,7 @@ export function jsonOf(stored: Buffer): unknown {
 
 export const UUID_CHARS = 36;
 /** Where each group of four digits stands in the text of a UUID. */
-const GROUP_PLACES = Uint8Array.of(0, 4, 9, 14, 19, 24, 28, 32);
+export const GROUP_PLACES: Uint8Array = Uint8Array.of(0, 4, 9, 14, 19, 24, 28, 32);
 
 export function uuidOf(stored: Buffer): string {
   return spellUuids(stored).toString("latin1");

@@ -208,6 +208,24 @@ export class TextCells extends Cells {
     this.#end = at;
   }
 
+  /** Adds rows of values with four words each. `levels` has 0 for each row that is null. */
+  addQuads(words: Int32Array, levels: Uint8Array, rows: Int32Array): void {
+    this.reserve(rows.length, 16 * rows.length);
+    const view = this.#view;
+    let at = this.#end;
+    for (let i = 0; i < rows.length; i++) {
+      const row = rows[i]!;
+      this.levels[this.rows + i] = levels[row]!;
+      if (levels[row] === 0) continue;
+      view.setInt32(at, 16, true);
+      for (let word = 0; word < 4; word++) view.setInt32(at + 4 * word + 4, words[4 * row + word]!);
+      at += LENGTH_BYTES + 16;
+    }
+    this.rows += rows.length;
+    this.count += (at - this.#end) / (LENGTH_BYTES + 16);
+    this.#end = at;
+  }
+
   override clear(): void {
     super.clear();
     this.#end = 0;

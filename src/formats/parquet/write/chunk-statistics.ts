@@ -76,21 +76,24 @@ function logicalBounds(
 /** The offsets of the least and the greatest of big-endian integers of one width. */
 function signedBounds(values: Buffer): number[] {
   const [view, stride] = [viewOf(values), LENGTH_BYTES + values.readInt32LE()];
-  const compare = (a: number, b: number): number => {
-    let order = view.getInt32(a + LENGTH_BYTES) - view.getInt32(b + LENGTH_BYTES);
-    // The last word may overlap the one before, whose bytes are equal.
-    for (let i = LENGTH_BYTES + 4; order === 0 && i < stride; i += 4) {
-      const at = Math.min(i, stride - 4);
-      order = view.getUint32(a + at) - view.getUint32(b + at);
-    }
-    return order;
-  };
   let [least, greatest] = [0, 0];
   for (let at = stride; at < values.length; at += stride) {
-    if (compare(at, least) < 0) least = at;
-    else if (compare(at, greatest) > 0) greatest = at;
+    if (compareSigned(view, stride, at, least) < 0) least = at;
+    else if (compareSigned(view, stride, at, greatest) > 0) greatest = at;
   }
   return [least, greatest];
+}
+
+function compareSigned(view: DataView, stride: number, a: number, b: number): number {
+  // The last word may overlap the one before, whose bytes are equal.
+  for (let i = LENGTH_BYTES; i < stride; i += 4) {
+    const at = Math.min(i, stride - 4);
+    const one = view.getInt32(a + at);
+    const other = view.getInt32(b + at);
+    if (one === other) continue;
+    return (i === LENGTH_BYTES ? one < other : one >>> 0 < other >>> 0) ? -1 : 1;
+  }
+  return 0;
 }
 
 function findPlainly(end: number, cellAt: (at: number) => Bound): Bound[] | undefined {

@@ -10,6 +10,7 @@ import { ByteWriter as ParquetBytes } from "hyparquet-writer";
 import { serializeTCompactProtocol } from "hyparquet-writer/src/thrift.js";
 import { unconvertStatistics } from "hyparquet-writer/src/unconvert.js";
 import { assert } from "../../../base/assert.ts";
+import { viewOf } from "../../../base/bytes/byte-views.ts";
 import type { ByteWriter } from "../../../base/bytes/bytes.ts";
 import { copyBytes } from "../../../base/bytes/copy-bytes.ts";
 import { kernelOf, type PageMemory, Room } from "../../../kernels/page-memory.ts";
@@ -175,9 +176,12 @@ export class ChunkWriter {
   #withoutLengths(values: Buffer): Buffer {
     const bytes = this.#values.bytes(values.length);
     const width = values.length === 0 ? 0 : values.readInt32LE();
+    const [from, to] = [viewOf(values), viewOf(bytes)];
     let end = 0;
-    for (let at = LENGTH_BYTES; at < values.length; at += LENGTH_BYTES + width)
-      end = copyBytes(values, at, at + width, bytes, end);
+    for (let at = LENGTH_BYTES; at < values.length; at += LENGTH_BYTES + width, end += width) {
+      if (width % 4 !== 0) copyBytes(values, at, at + width, bytes, end);
+      else for (let i = 0; i < width; i += 4) to.setInt32(end + i, from.getInt32(at + i));
+    }
     return bytes.subarray(0, end);
   }
 

@@ -23,6 +23,7 @@ import { typeName } from "../../../types/type-names.ts";
 import { leafOf } from "../parquet-types.ts";
 import type { Feeding } from "./cell-groups.ts";
 import { type ColumnCells, NumberCells, TextCells } from "./cells.ts";
+import { uuidFeeding } from "./uuid-feeding.ts";
 
 /** For numbers that become whole cells: the factor, and how far from zero they may be. */
 const WHOLES: Readonly<Record<string, readonly [factor: number, most: number]>> = {
@@ -92,6 +93,7 @@ export class ColumnFeed {
     if (!(cells instanceof TextCells)) return this.#oneByOne(source, all);
     if (plain.kind === "text" && this.#type.kind === "string")
       return this.#texts(cells, plain, all);
+    if (plain.kind === "text" && this.#type.kind === "uuid") return uuidFeeding(cells, plain, all);
     return this.#wideDecimals(cells, plain, all) ?? this.#oneByOne(source, all);
   }
 

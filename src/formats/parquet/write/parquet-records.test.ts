@@ -170,6 +170,23 @@ test("batches and kernels give the bytes of records, which hold the values and t
   expect(taken).toBeGreaterThan(200);
 });
 
+test("UUIDs are written from the bytes of their text, in either case", () => {
+  let written = 0;
+  onFastPath("uuid bytes", (rows) => (written += rows));
+  const uuids = fc.oneof(
+    fc.uuid(),
+    fc.uuid().map((it) => it.toUpperCase()),
+    fc.constant(undefined),
+  );
+  fc.assert(
+    fc.property(fc.array(uuids, { minLength: 1, size: "medium" }), (values) => {
+      sameInEveryWay([{ type: { kind: "uuid" }, values }], values.length, 37);
+    }),
+    { numRuns: 40 },
+  );
+  expect(written).toBeGreaterThan(100);
+});
+
 test("decimals of over 18 digits are written from their columns, with their bounds", () => {
   let written = 0;
   onFastPath("wide decimals", (rows) => (written += rows));

@@ -20,12 +20,16 @@ import { InProcessSlot } from "./in-process-slot.ts";
 /** With less input, or for a shorter run, starting threads costs more than they save. */
 const LARGE_BYTES = 8 * MIB;
 const LONG_MS = 2000;
+/** A run that has taken less CPU time has spent most of it on starting its threads. */
+const QUICK_CPU_MS = 1000;
 const SITES_MAX = 1000;
 
 /** What this process knows about the jobs that one line of the program defines. */
 interface SiteFacts {
   /** Undefined before the first run. */
   lastMs?: number;
+  /** Set if the last run was quick: the size of its input. A query may read little of that. */
+  quickBytes?: number | undefined;
   isAdvised?: boolean;
 }
 
@@ -39,6 +43,8 @@ export class LiveRun {
   readonly #warn: (message: string) => void;
   readonly #site: SiteFacts;
   readonly #said = new Set<string>();
+  readonly #cpuBefore = process.cpuUsage();
+  #inputBytes = 0;
 
   /** Without `hasParts`, nobody sees which partition a key goes to. */
   constructor(
@@ -73,8 +79,9 @@ export class LiveRun {
     const isLong = (this.#site.lastMs ?? (expectsQuick ? 0 : LONG_MS)) >= LONG_MS;
     this.#site.lastMs ??= 0;
     const isAsked = slots > 1 || (cache ?? audit ?? taskTimeoutMs) !== undefined;
-    if (files.length === 0 && (inline || !(isAsked || isLong || inputBytes >= LARGE_BYTES)))
-      return undefined;
+    const isLarge = inputBytes >= Math.max(LARGE_BYTES, 2 * (this.#site.quickBytes ?? 0));
+    this.#inputBytes = inputBytes;
+    if (files.length === 0 && (inline || !(isAsked || isLong || isLarge))) return undefined;
     startThreads();
     const copy = await this.#copy("equivalent");
     if ("bundle" in copy) return copy;
@@ -118,7 +125,9 @@ export class LiveRun {
   }
 
   ended(elapsedMs: number): void {
+    const { user, system } = process.cpuUsage(this.#cpuBefore);
     this.#site.lastMs = elapsedMs;
+    this.#site.quickBytes = (user + system) / 1000 < QUICK_CPU_MS ? this.#inputBytes : undefined;
   }
 
   async #copy(guarantee: Guarantee): Promise<LoadedJob | Obstacle> {

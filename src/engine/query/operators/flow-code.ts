@@ -29,6 +29,8 @@ export type PlaceOf = (site: Site) => string;
 
 /** The latest graph of each dataset that this thread has loaded. */
 const graphs = new WeakMap<object, { revision: number; graph: Promise<WholeGraph | undefined> }>();
+/** The latest step of each. To check it again for each task would be quadratic in its inputs. */
+const steps = new WeakMap<object, { text: string; graph: object; code: StepCode }>();
 /** Their plans as they are written, so that `withParams` builds only once. */
 const plans = new WeakMap<object, Promise<LogicalPlan>>();
 
@@ -71,18 +73,24 @@ export async function codeOfWork(
   placeOf: PlaceOf,
   bundle?: BundleText,
 ): Promise<StepCode> {
+  const latest = steps.get(exported);
+  if (latest?.text === text && latest.graph === graphs.get(exported)?.graph) return latest.code;
   const work = parseWork(text);
   const { revision = 0 } = work;
   if (graphs.get(exported)?.revision !== revision) {
     const graph = writtenPlan(exported, params).then((plan) => graphOf(plan, work, bundle));
     graphs.set(exported, { revision, graph });
   }
-  const graph = await graphs.get(exported)!.graph;
+  const promised = graphs.get(exported)!.graph;
+  const graph = await promised;
   const isSame =
     graph !== undefined &&
     hashOf(graph) === work.graph &&
     projectionsHash(graph, exchangedBy(work)) === work.projections;
-  if (isSame && adoptArrays(graph, work)) return flowCode(graph, work, placeOf);
+  if (isSame && adoptArrays(graph, work)) {
+    steps.set(exported, { text, graph: promised, code: flowCode(graph, work, placeOf) });
+    return steps.get(exported)!.code;
+  }
   throw jobInvalid(
     "The job's module does not define the same dataset in every thread. What it defines may " +
       "depend on params, but not on the time, on chance or on the machine.",

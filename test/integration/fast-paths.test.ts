@@ -44,6 +44,21 @@ const QUERIES: Query[] = [
   ],
   [
     "listed fields",
+    "a record whose fields are deleted and assigned in a loop over its own names",
+    (rows) =>
+      rows
+        .map((it): Record<string, unknown> => ({ id: it.id, _a: it.shop, price: it.price, _b: 1 }))
+        .map((it) => {
+          const before = Object.values(it);
+          for (const name of Object.keys(it)) if (name.startsWith("_")) delete it[name];
+          it.names = Object.keys(it).join();
+          it.shop = before[1];
+          return it;
+        })
+        .sortBy((it) => Number(it.id)),
+  ],
+  [
+    "listed fields",
     "records and pairs, whose names change between the inputs",
     (rows) => {
       const narrow = rows.map((it) => ({ id: it.id, 7: ` ${it.shop} `, price: it.price }));

@@ -24,6 +24,7 @@ export function isDraft(variable: Variable, variables: Variables): boolean {
       return parent.id.type === "ObjectPattern" && !isChangedIn(parent);
     if (parent.type === "SpreadElement") return around.type === "ObjectExpression";
     if (targetOf(parent) === mention) return isResult(parent) && !isChangedIn(parent);
+    if (listsFields(parent, variables)) return true;
     const isReceiver = ("callee" in around && around.callee === parent) || "tag" in around;
     const isOwner =
       parent.type.endsWith("MemberExpression") && "object" in parent && parent.object === mention;
@@ -38,4 +39,12 @@ export function isDraft(variable: Variable, variables: Variables): boolean {
 function targetOf(node: Node): Node | undefined {
   if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression") return undefined;
   return memberName(node.callee, node.callee.object) === "assign" ? node.arguments[0] : undefined;
+}
+
+/** Whether it is a call such as `Object.keys(...)`. One of another `Object` is opaque. */
+function listsFields(node: Node, { named }: Variables): boolean {
+  if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression") return false;
+  const { object } = node.callee;
+  const isGlobal = object.type === "Identifier" && object.name === "Object" && !named.get(object);
+  return isGlobal && /^(keys|values|entries)$/.test(memberName(node.callee, object) ?? "");
 }

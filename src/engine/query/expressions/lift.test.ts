@@ -271,6 +271,17 @@ test.each([
   [SPACE.replace("S2.big =", "S2.f = () => S2.MIN++; S2.big ="), "S.big(r)"],
   ["var z = { n: 0 }, S = structuredClone({ a: z, b: z }); var f = () => S.a.n++;", "S.b.n"],
   ['var T = { "@": [] }; var f = () => T["@"].push(1);', "T[r.s].length"],
+  ["var z = { n: 0 }, T = [1].map(() => z); var f = () => z.n++;", "T[r.n].n"],
+  ["var z = { n: 0 }, T = [1].map(() => ({ z })); var f = () => z.n++;", "T[r.n].z.n"],
+  ["var A = [{ n: 0 }], T = Array.from(A, (it) => it); var f = () => A[0].n++;", "T[r.n].n"],
+  ["var T = [1].map(() => ({ n: 0 })); var f = () => T[0].n++;", "T[r.n].n"],
+  ["var z = { n: 0 }, T = []; T.push(z); var f = () => z.n++;", "T[r.n].n"],
+  ["var A = [{ n: 0 }], T = []; T.push(...A); var f = () => A[0].n++;", "T[r.n].n"],
+  ["var z = { n: 0 }, T = new Map(); T.set(1, { z }); var f = () => z.n++;", "T.get(r.n).z.n"],
+  [
+    "var z, L = { map: (g) => [(z = g())] }, T = L.map(() => ({ n: 0 })); var f = () => z.n++;",
+    "T[r.n].n",
+  ],
   ["var G = /x/; G.n = 0; var f = () => ++G.n;", "G.n"],
   ["var S = { n: 0, add() { super.n = 1; } }; var f = () => S.add();", "S.n"],
   [
@@ -377,5 +388,14 @@ test("the callback of a replace in a constant is folded", async () => {
     '(r) => r["unit_price".replace(/_(.)/g, (_, c) => c.toUpperCase())]',
   );
   expect(print(e)).toContain("unitPrice");
+  expect(opaqueReasons(e)).toEqual([]);
+});
+
+test.each([
+  "var T = Array.from({ length: 3 }, (_, id) => ({ id }));",
+  'var T = "1,2".split(",").map((it) => { const id = Number(it); return { id, text: it.trim() }; });',
+  "var T = []; for (let id = 0; id < 3; id++) T.push({ id, tags: [id] });",
+])("with %s, the records of a table are constants", async (module) => {
+  const { e } = await lifted(module, "(r) => T.find((it) => it.id === r.n)?.id");
   expect(opaqueReasons(e)).toEqual([]);
 });

@@ -88,3 +88,7 @@ export class CallGraph {
     return owner ? `${owner}.${memberName(node, node.object)}` : "";
   }
 }
+
+export function hasSpread(call: Call): boolean {
+  return call.arguments.some(({ type }) => type === "SpreadElement");
+}

@@ -24,7 +24,7 @@ import {
 } from "../front-end/changeable.ts";
 import { givesPrimitive, ITERATES, MUTATES, REARRANGES } from "../standard.ts";
 
-import { type Call, CallGraph } from "./call-graph.ts";
+import { type Call, CallGraph, hasSpread } from "./call-graph.ts";
 import { isCall, isWritten, memberName, nameOf, treeOf } from "./function-code.ts";
 import {
   hasThis,
@@ -35,16 +35,11 @@ import {
   selvesIn,
   setsUp,
 } from "./own-objects.ts";
+import { COPIES, DETACHES, GIVES_ELEMENT, KEEPS_ELEMENTS } from "./sharing-calls.ts";
 import type { Variable, Variables } from "./variables.ts";
 
 const ONLY_LOOKS =
   /^((Unary|Binary)Expression|(ForIn|Switch|Expression)Statement|ExportSpecifier)$/;
-/** These keep nothing of their arguments, and their result is new throughout. */
-const DETACHES = /^(Date|RegExp|structuredClone|Object\.keys|console\.\w+)$/;
-/** These make a new container for the parts of their argument. */
-const COPIES = /^(Set|Map|Array\.from|Object\.(values|entries|fromEntries))$/;
-const KEEPS_ELEMENTS = /^(slice|filter|toSorted|toReversed)$/;
-const GIVES_ELEMENT = /^(get|at|find|findLast)$/;
 
 export class Escapes {
   readonly #variables: Variables;
@@ -175,7 +170,11 @@ export class Escapes {
     if (!isCall(around) || around.callee !== member) return inside(name, this.#used(member));
     // It may also be a method of the program's, which the real value shows.
     if (givesPrimitive(name)) return NONE;
-    if (MUTATES.test(name) && this.#isBeingBuilt(node)) return [...PARTS, ...this.#used(around)];
+    if (MUTATES.test(name) && this.#isBeingBuilt(node)) {
+      const added = /^(push|set)$/.test(name) ? around.arguments : undefined;
+      const ofItems = added?.flatMap((it) => this.#made(it)) ?? [[]];
+      return [...inside(ANY_KEY, ofItems), ...this.#used(around)];
+    }
     if (REARRANGES.test(name)) return PARTS;
     const given = GIVES_ELEMENT.test(name)
       ? this.#used(around)
@@ -308,6 +307,7 @@ export class Escapes {
     // A clone has an object in as many places as the original.
     if (name === "structuredClone") return PARTS;
     if (DETACHES.test(name) || (name === "JSON.parse" && !second)) return NONE;
+    if (name === "Array.from" && second) return inside(ANY_KEY, this.#givenBy(second));
     if (COPIES.test(name)) return second ? PARTS : ifAny(first ? this.#made(first) : NONE);
     if (name === "Object.freeze" && first) return this.#made(first);
     if ("object" in callee && isCall(call)) {
@@ -322,11 +322,19 @@ export class Escapes {
       )
         return ALL;
       if (method === "sort" || method === "reverse") return [...PARTS, ...owner];
+      // The `map` of an unknown object may keep what its callback gives.
+      if (method === "map" && first && owner.every(({ length }) => length > 0))
+        return inside(ANY_KEY, this.#givenBy(first));
       return /^(split|map|flatMap|concat)$/.test(method) || KEEPS_ELEMENTS.test(method)
         ? PARTS
         : ALL;
     }
     if (!isCall(call)) return this.#ofInstance(this.#variables.fixedValueOf(callee));
+    return this.#givenBy(callee);
+  }
+
+  /** What others may change of the results of a function. */
+  #givenBy(callee: Node): Paths {
     const f = this.#calls.functionOf(callee);
     if (!f || f.generator) return ALL;
     return once(this.#origins, f, () => {
@@ -338,8 +346,4 @@ export class Escapes {
       );
     });
   }
-}
-
-function hasSpread(call: Call): boolean {
-  return call.arguments.some(({ type }) => type === "SpreadElement");
 }

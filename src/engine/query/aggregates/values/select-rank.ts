@@ -10,7 +10,10 @@ const FEW_VALUES = 8;
 export function selectRank(values: Float64Array, count: number, rank: number): number {
   let [low, end] = [0, count];
   for (let rounds = 0; end - low > FEW_VALUES && rounds < 64; rounds++) {
-    const [a, b, c] = [values[low]!, values[(low + end) >> 1]!, values[end - 1]!];
+    // The ends and the middle would be bad pivots in the sorted runs that top-k appends.
+    const a = values[placeOf(0.236_068, rounds, low, end)]!;
+    const b = values[placeOf(0.414_214, rounds, low, end)]!;
+    const c = values[placeOf(0.732_051, rounds, low, end)]!;
     const pivot = Math.max(Math.min(a, b), Math.min(Math.max(a, b), c));
     const border = moveLessFirst(values, low, end, pivot);
     if (rank < border) end = border;
@@ -28,6 +31,12 @@ export function selectRank(values: Float64Array, count: number, rank: number): n
     values[to] = value;
   }
   return values[rank]!;
+}
+
+/** A place in the range that differs from round to round. */
+function placeOf(step: number, round: number, low: number, end: number): number {
+  const share = step * (round + 1);
+  return low + Math.floor((share - Math.floor(share)) * (end - low));
 }
 
 /** Returns where the others begin. A branch here would be mispredicted half of the time. */

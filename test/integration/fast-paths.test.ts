@@ -305,6 +305,16 @@ const QUERIES: Query[] = [
     },
   ],
   [
+    "side columns",
+    "a side whose keys are made of two fields",
+    (rows) =>
+      rows
+        .using({ all: rows.select("id", "shop", "price").asMap((it) => `${it.id}|${it.shop}`) })
+        .map((it, { all }) => ({ id: it.id, price: all.get(`${it.id - 997}|${it.shop}`)?.price }))
+        .groupBy((it) => ({ last: it.id % 100 }))
+        .aggregate((of) => ({ price: of.sum("price") })),
+  ],
+  [
     "indexed lists",
     "searches of sides, whose keys repeat, are missing or NaN",
     (rows) => {

@@ -5,8 +5,8 @@
  * What always holds: keys that a `Map` would refuse fail the side while it is loaded.
  */
 
-import { BATCH_ROWS_USUAL, type Column, rowRange } from "../../../api/batch.ts";
-import type { SideNode } from "../../../api/dataset/nodes.ts";
+import { BATCH_ROWS_USUAL, type Column, rowRange, valueAt } from "../../../api/batch.ts";
+import type { Picker, SideNode, UserFunction } from "../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../api/defined-in.ts";
 import { SheafError } from "../../../base/error.ts";
 import { noteFastPath } from "../../../base/fast-paths.ts";
@@ -14,6 +14,7 @@ import { show } from "../../../base/wording/show.ts";
 import { getterOf } from "../physical/graph-builder.ts";
 import { columnNamed, knownFieldsOf } from "./batches/columns.ts";
 import { presentRows } from "./batches/missing-rows.ts";
+import { ResultColumn } from "./batches/result-column.ts";
 import { freezeAll, freezeEntries, type OpenValues } from "./frozen-values.ts";
 import { joinKeys } from "./join/join-keys.ts";
 import { KeyIndex } from "./join/key-index.ts";
@@ -36,12 +37,13 @@ export class MapSide {
   #held: Vector | ReadonlyMap<unknown, unknown>;
   #index: SideIndex | undefined;
 
-  /** `field` is set if the key is known to be that field of a record. */
-  constructor(node: MapNode, field: string | undefined, records: Vector, open: OpenValues) {
+  /** `key` is set if it is known to be a field of a record, or a function without any effect. */
+  constructor(node: MapNode, key: Picker | undefined, records: Vector, open: OpenValues) {
     this.size = records.length;
     this.#node = node;
     this.#open = open;
-    if (field !== undefined) this.#index = indexOf(records, (it) => fieldOf(it, field));
+    if (typeof key === "string") this.#index = indexOf(records, (it) => fieldOf(it, key));
+    else if (key !== undefined) this.#index = indexOf(records, computedBy(key));
     this.#held = this.#index ? records : this.#mapOf(records);
   }
 
@@ -93,15 +95,23 @@ function fieldOf(records: Column, name: string): Column | undefined {
   return fields && !fields.present && !fields.isList ? columnNamed(fields, name) : undefined;
 }
 
+function computedBy(keyOf: UserFunction): (records: Column, rows: Int32Array) => Column {
+  const keys = new ResultColumn(false);
+  return (records, rows) => {
+    for (const row of rows) keys.put(row, keyOf(valueAt(records, row)));
+    return keys.take(rows);
+  };
+}
+
 /** Undefined unless each value has another string as its key, or each another number. */
 function indexOf(
   all: Vector,
-  keysOf: (values: Column) => Column | undefined,
+  keysOf: (values: Column, rows: Int32Array) => Column | undefined,
 ): SideIndex | undefined {
   const index = new KeyIndex(new Budget(all.length));
   let keyKind: SideIndex["keyKind"] | undefined;
   for (const [values, rows] of slicesOf(all)) {
-    const keys = keysOf(values);
+    const keys = keysOf(values, rows);
     if (keys?.kind !== "text" && keys?.kind !== "number") return undefined;
     keyKind ??= keys.kind;
     if (keys.kind !== keyKind || presentRows(keys, rows).length < rows.length) return undefined;

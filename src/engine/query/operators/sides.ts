@@ -15,6 +15,7 @@ import { downloadOnce } from "../../../files/commit/download-once.ts";
 import type { RunRegion } from "../../../files/commit/region.ts";
 import { RunReader } from "../../shuffle/run-file/run-reader.ts";
 import { FinalSharedFailure, rootCauseOf, SharedFailure } from "../../task/record-failure.ts";
+import { isMovable } from "../expressions/tree.ts";
 import { pathOf } from "../expressions/walk.ts";
 import type { NamedSide, Operator } from "../physical/operators.ts";
 import { asColumn } from "./batches/columns.ts";
@@ -237,11 +238,13 @@ async function loadMap(
 ): Promise<MapSide> {
   const [{ by }, { expressions, isOptimized }] = [node, task.graph];
   const path = typeof by === "string" ? [by] : pathOf(expressions.get(by)!);
-  const field = path?.length === 1 && isOptimized !== false ? path[0] : undefined;
+  const isRepeatable = typeof by === "function" && isMovable(expressions.get(by)!);
+  const known = path?.length === 1 ? path[0] : isRepeatable ? by : undefined;
+  const key = isOptimized === false ? undefined : known;
   const records = new Vector(new Budget(sideRecords(task, stored)));
   await readSideBatches(task, stored, (batch) => records.append(asColumn(batch), batch.rows));
   try {
-    return new MapSide(node, field, records, open);
+    return new MapSide(node, key, records, open);
   } catch (error) {
     throw new FinalSharedFailure(error);
   }

@@ -60,11 +60,22 @@ export function intoBranches(linked: Linked, from: Operator, all: readonly Branc
   };
 }
 
+/** By the id of an operator. Each one of a chain asks about all later ones. */
+const knownFunctions = new WeakMap<Linked, Map<number, readonly object[]>>();
+
 /** The user's functions that get an operator's records later in the task. */
-function functionsAfter(linked: Linked, { id }: Operator): object[] {
-  return linked.links.flatMap(([from, to]) =>
-    from === id ? functionsFrom(linked, linked.task.graph.operators[to]!) : [],
-  );
+function functionsAfter(linked: Linked, { id }: Operator): readonly object[] {
+  const known = knownFunctions.get(linked) ?? new Map<number, readonly object[]>();
+  knownFunctions.set(linked, known);
+  const { operators } = linked.task.graph;
+  if (!known.has(id)) {
+    const readers = linked.links.filter(([from]) => from === id).map(([, to]) => operators[to]!);
+    known.set(
+      id,
+      readers.flatMap((it) => functionsFrom(linked, it)),
+    );
+  }
+  return known.get(id)!;
 }
 
 /**

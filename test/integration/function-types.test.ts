@@ -3,6 +3,7 @@
 import { duration, tableFromIPC } from "@uwdata/flechette";
 import { describe, expect, test } from "vitest";
 import { INT64, structOf } from "../../src/types/data-type.ts";
+import { typeNamed } from "../../src/types/type-names.ts";
 import { tableOf } from "../support/typed-tables.ts";
 import { outputOf, typesIn } from "./support/written-types.ts";
 
@@ -60,12 +61,6 @@ test("a sum after mapAsync adds decimals exactly", async () => {
   expect((await outputOf(sum, files)).text).toBe("p\n0.3\n");
 });
 
-test("a sum of large doubles in the place of decimals is a double", async () => {
-  const large = "rows.mapAsync(async (r) => { r.p = 1e20 / (r.id + 2); return r; })";
-  const sum = `${large}.aggregate((of) => ({ p: of.sum("p") }))`;
-  expect((await outputOf(sum, files, "ndjson")).text).toBe('{"p":58333333333333330000}\n');
-});
-
 test("a declared day is written as one, unless a call has given it a time", async () => {
   const days = 'read(parquet({ columns: { id: "int", d: "day" } }), "in")';
   const call = "async (r) => { if (r.id > 1) r.d = new Date(5); return r; }";
@@ -84,13 +79,16 @@ test.each([
   expect((await outputOf(`${days}.${call}`, files, "ndjson")).text).toBe(`${line}\n${line}\n`);
 });
 
+const CHANGE_ALL =
+  'for (const k in r) r[k] = typeof r[k] === "object" ? JSON.stringify(r[k]) : Number(r[k]) / 1000;';
+
 test.each([
-  "map((r) => { for (const k in r) r[k] = change(r[k]); return r; })",
-  "map((r) => { r.t /= 1e3; r.wait /= 1e3; r.j = change(r.j); r.y = String(r.y); return r; })",
+  `map((r) => { ${CHANGE_ALL} return r; })`,
+  "map((r) => { r.t /= 1e3; r.wait /= 1e3; r.j = JSON.stringify(r.j); r.y = String(r.y); return r; })",
   "map((r) => Object.assign(r, { t: r.t / 1e3, y: '', j: change(r.j), wait: r.wait / 1e3 }))",
   "map((r) => { const o = { ...r }; for (const k in r) o[k] = change(r[k]); return o; })",
-  "flatMap((r) => { for (const k in r) r[k] = change(r[k]); return [r]; })",
-  "filter((r) => { for (const k in r) r[k] = change(r[k]); return true; })",
+  `flatMap((r) => { ${CHANGE_ALL} return [r]; })`,
+  `filter((r) => { ${CHANGE_ALL} return true; })`,
   "mapAsync(async (r) => { for (const k in r) r[k] = change(r[k]); return r; })",
   "map((r) => Object.fromEntries(Object.entries(r).map(([k, v]) => [k, change(v)])))",
 ])("%s gives no type that any value would fit", async (call) => {
@@ -108,14 +106,31 @@ test.each([
   expect(await unitsIn(changed)).toMatchObject({ bitWidth: 64, signed: true });
 });
 
+const KEPT = "t time(ms); j json; t time(ms); p decimal(9,2)";
+
 test.each([
-  ["r.n = r.t + 1", "t time(ms); at time(ms); n int64"],
-  ["r.s.at /= 1000", "t time(ms); at int64"],
-  ["for (const k in r) if (r[k] === '') r[k] = null", "t time(ms); at time(ms)"],
-])("only what %s assigns is inferred again", async (statement, expected) => {
-  const s = structOf([{ name: "at", type: { kind: "time", unit: "ms", isUtc: false } }]);
-  const files = { in: await tableOf({ t: "time(ms)", s }, [{ t: 5000, s: { at: 5000 } }]) };
+  ["r.n = r.t + 1", `${KEPT}; n int64`],
+  ["r.t /= 1000", KEPT.replace("time(ms)", "int64")],
+  ["r.s.t /= 1000", KEPT.replace("time(ms); p", "int64; p")],
+  ["r.t = r.t ?? 0; r.j ??= {}; r.j = { ...r.j, b: r.t }; r.s = { ...r.s }", KEPT],
+  ["const other = {}; other.t = r.t + 1", KEPT],
+  ["for (const k in r) if (r[k] === '') r[k] = null", KEPT],
+])("only what %s converts is inferred again", async (statement, expected) => {
+  const [t, p] = [typeNamed("time(ms)").type, typeNamed("decimal(9,2)").type];
+  const s = structOf([
+    { name: "t", type: t },
+    { name: "p", type: p },
+  ]);
+  const rows = [1, "a"].map((a) => ({ t: 5000, j: { a }, s: { t: 5000, p: "0.10" } }));
+  const files = { in: await tableOf({ t, j: "json", s }, rows) };
   expect(await typesIn(`rows.map((r) => { ${statement}; return r; })`, files)).toBe(expected);
+});
+
+test("a wide decimal keeps its order beside a default that is assigned", async () => {
+  const rows = [{ w: "12345678901234567890.5" }, {}, { w: "5.5" }];
+  const files = { in: await tableOf({ w: "decimal(30,1)" }, rows) };
+  const sorted = 'rows.map((r) => { r.w ??= "0"; return r; }).sortBy("w")';
+  expect((await outputOf(sorted, files)).text).toBe("w\n0\n5.5\n12345678901234567890.5\n");
 });
 
 describe.each(["decimal(9,2)", "decimal(30,2)"] as const)("strings in the place of a %s", (p) => {

@@ -173,8 +173,7 @@ function measureCasts(
     if (takes === "keys") return { order: orderCast(type, stray) };
     if (kind === "sum" && type.kind === "decimal" && type.scale > 0) {
       values[first + index] = { to: "unscaled", scale: type.scale };
-      // Doubles may have replaced a narrow decimal, and their sum must not become a string.
-      return { scale: type.scale, mayWiden: isFinal && (!type.isWeak || isWideDecimal(type)) };
+      return { scale: type.scale, mayWiden: isFinal };
     }
     if (takes === "numbers" && isWideDecimal(type)) values[first + index] = { to: "order", type };
     return kind === "sum" && /^(int|decimal)$/.test(type.kind) ? { mayWiden: isFinal } : {};

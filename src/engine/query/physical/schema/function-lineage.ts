@@ -1,15 +1,15 @@
 /** The lineage of an expression. It follows paths, literals, spreads, lookups, `?:` and `??`. */
 
 import { effectsOf } from "../../expressions/effects.ts";
-import { CHANGES_OBJECT, callOf, type Expression, resultOf } from "../../expressions/expression.ts";
+import { callOf, type Expression, resultOf } from "../../expressions/expression.ts";
 import { inputUse } from "../../expressions/field-uses.ts";
 import { addedBy, partsOf } from "../../expressions/loops.ts";
 import { type FieldUse, NO_USES, type Path } from "../../expressions/uses.ts";
 import { field, has, isMissing, makesList, nodesOf, pathOf } from "../../expressions/walk.ts";
 import type { Graph } from "../operators.ts";
 import { resultsOfCall } from "./call-results.ts";
+import { conversionsIn } from "./conversions.ts";
 import {
-  type Assigned,
   COMPUTED,
   type FunctionLineage,
   input,
@@ -103,22 +103,8 @@ function functionLineage(root: Expression): FunctionLineage {
     return yields.length > 0 ? guess(oneOf(yields)) : originOfItems(root);
   };
   const result = originOf(root);
-  const assigned = nodesOf(root).flatMap(assignedBy);
-  return { result, escaped, exposed, assigned, record: () => recordOf(root, result), item };
-}
-
-/** A field that is deleted or set to null keeps its meaning. */
-function assignedBy(e: Expression): Assigned {
-  if (e.kind !== "opaque") return [];
-  if (e.reason === "calls Object.assign()")
-    return e.args.slice(1).flatMap((it) => {
-      const literal = it.kind === "opaque" && it.isAlias ? it.args[0]! : it;
-      return literal.kind === "object" ? literal.parts.flatMap(({ name }) => name ?? []) : [];
-    });
-  const [owner, key, value] = e.args;
-  if (e.reason !== CHANGES_OBJECT || isMissing(value!)) return [];
-  if (key!.kind === "constant" && typeof key!.value === "string") return [key!.value];
-  return has(owner!, "input") ? [undefined] : [];
+  const conversions = conversionsIn(root);
+  return { result, escaped, exposed, conversions, record: () => recordOf(root, result), item };
 }
 
 /** The values of `?:` or `??`, also in `(a ?? b).name`. */

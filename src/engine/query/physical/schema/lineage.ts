@@ -39,12 +39,16 @@ export interface Lineage {
   readonly result: Origin;
   /** The values of the input that reach code which might change them in place. */
   readonly escaped: readonly Path[];
-  /** The fields that it visibly assigns, in any object. */
-  readonly assigned?: Assigned | undefined;
+  readonly conversions?: readonly Conversion[] | undefined;
 }
 
-/** Undefined stands for a computed name. */
-export type Assigned = readonly (string | undefined)[];
+/** An assignment that replaces a value of the input by a computed one, as `r.wait /= 1000` does. */
+export interface Conversion {
+  /** Undefined stands for a computed name or index. */
+  readonly path: readonly (string | undefined)[];
+  /** Set if the new value may be the text of JSON. */
+  readonly stringifies: boolean;
+}
 
 export interface FunctionLineage extends Lineage {
   /** Those of `escaped` that may change even if the result is dropped. */
@@ -80,12 +84,14 @@ export function inputsOf(operator: Operator): readonly Operator[] {
 export function lineageOf(operator: Operator, lineages: Lineages): Lineage {
   if (operator.kind === "filter") {
     const at = operator.field === undefined ? ["0"] : ["0", operator.field];
-    const { exposed = [], assigned } = lineages.get(operator.f) ?? {};
-    return { result: input("0"), escaped: exposed.map((path) => [...at, ...path]), assigned };
+    const lineage = lineages.get(operator.f);
+    const escaped = lineage?.exposed.map((path) => [...at, ...path]) ?? [];
+    return { result: input("0"), escaped, conversions: conversionsAt(at, lineage) };
   }
   if (operator.kind === "flatMap") {
-    const { item, assigned } = lineages.get(operator.f) ?? {};
-    return { result: below(["0"], item?.() ?? COMPUTED), escaped: [["0"]], assigned };
+    const lineage = lineages.get(operator.f);
+    const result = below(["0"], lineage?.item() ?? COMPUTED);
+    return { result, escaped: [["0"]], conversions: conversionsAt(["0"], lineage) };
   }
   if (operator.kind === "groups" && typeof operator.each === "function") {
     const item = lineages.get(operator)?.item() ?? COMPUTED;
@@ -94,16 +100,20 @@ export function lineageOf(operator: Operator, lineages: Lineages): Lineage {
   if (operator.kind === "calls")
     return { result: below(["0"], lineages.get(operator)?.record() ?? COMPUTED), escaped: [] };
   const isMap = operator.kind === "map" && operator.pickers === undefined;
-  const [escaped, assigned]: [Path[], (string | undefined)[]] = [[], []];
+  const [escaped, conversions]: [Path[], Conversion[]] = [[], []];
   const call = (by: Picker | undefined): Origin => {
     const at = ["0"];
     if (typeof by !== "function") return by === undefined ? MISSING : input(...at, by);
     const lineage = lineages.get(by);
     for (const path of lineage?.escaped ?? []) escaped.push([...at, ...path]);
-    assigned.push(...(lineage?.assigned ?? []));
+    conversions.push(...conversionsAt(at, lineage));
     return lineage ? below(at, isMap ? lineage.record() : lineage.result) : COMPUTED;
   };
-  return { result: resultOf(operator, call), escaped, assigned };
+  return { result: resultOf(operator, call), escaped, conversions };
+}
+
+function conversionsAt(at: Path, lineage: Lineage | undefined): Conversion[] {
+  return lineage?.conversions?.map((it) => ({ ...it, path: [...at, ...it.path] })) ?? [];
 }
 
 function resultOf(operator: Operator, call: (by: Picker | undefined) => Origin): Origin {

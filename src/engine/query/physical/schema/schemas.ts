@@ -23,8 +23,8 @@ import { unify } from "../../../../types/unify.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import type { Path } from "../../expressions/uses.ts";
 import type { Operator, OperatorOf } from "../operators.ts";
+import { afterConversion } from "./conversions.ts";
 import {
-  type Assigned,
   inputsOf,
   type Lineage,
   type Lineages,
@@ -101,7 +101,7 @@ export class Schemas {
     if (hasAliases || (isOwn && returnsObjectTwice(lineage.result, given)))
       this.#withAliases.add(operator.id);
     const input = escaped.reduce(afterEscape, given);
-    return { ...lineage, input: afterAssigning(input, lineage.assigned ?? []) };
+    return { ...lineage, input: lineage.conversions?.reduce(afterConversion, input) ?? input };
   }
 
   /** Their records are frozen, so no function changes a type. */
@@ -135,23 +135,6 @@ function afterEscape(type: DataType, [first, ...rest]: Path): DataType {
     return { ...type, items: type.items.map((it, index) => inner(String(index), it)) };
   if (first !== undefined && "item" in type) return { ...type, item: afterEscape(type.item, rest) };
   return tentative(type);
-}
-
-/** `r.wait /= 1000` leaves an integer, but no longer the duration that its type says. */
-function afterAssigning(type: DataType, names: Assigned, isAssigned = false): DataType {
-  if (names.length === 0) return type;
-  if (isAssigned && type.isTentative) return tentative(confirmable(type));
-  const hasAny = names.includes(undefined);
-  const inner = (of: DataType, isNamed = false) => afterAssigning(of, names, isNamed);
-  if (type.kind === "tuple") return { ...type, items: type.items.map((it) => inner(it)) };
-  if ("item" in type)
-    return { ...type, item: inner(type.isTentative ? tentative(type.item) : type.item, hasAny) };
-  if (type.kind !== "struct") return type;
-  const fields = type.fields.map((it) => ({
-    ...it,
-    type: inner(it.type, hasAny || names.includes(it.name)),
-  }));
-  return { ...type, fields };
 }
 
 export function typeOf(origin: Origin, input: DataType): DataType {

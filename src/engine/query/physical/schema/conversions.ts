@@ -1,0 +1,94 @@
+/**
+ * Finds the fields that a function converts in place. A writer checks that values fit their types,
+ * but `r.wait /= 1000` leaves an integer, which fits a duration of any unit.
+ */
+
+import {
+  type DataType,
+  DURATION_UNIT,
+  INT64,
+  tentative,
+  UNKNOWN,
+} from "../../../../types/data-type.ts";
+import { CHANGES_OBJECT, type Expression, resultOf } from "../../expressions/expression.ts";
+import { has, isCallOf, nodesOf, pathOf } from "../../expressions/walk.ts";
+import type { Conversion } from "./lineage.ts";
+
+export function conversionsIn(root: Expression): Conversion[] {
+  return nodesOf(root)
+    .flatMap(assignmentsOf)
+    .flatMap(([owner, name, value]) => {
+      const path = placeOf(owner);
+      if (path === undefined || keepsMeaning(value, name)) return [];
+      return { path: [...path, name], stringifies: nodesOf(value).some(isStringify) };
+    });
+}
+
+type Assignment = [owner: Expression, name: string | undefined, value: Expression];
+
+function assignmentsOf(e: Expression): Assignment[] {
+  if (e.kind !== "opaque") return [];
+  const [owner, key, value] = e.args;
+  if (e.reason === CHANGES_OBJECT)
+    return [[owner!, key!.kind === "constant" ? String(key!.value) : undefined, value!]];
+  if (e.reason !== "calls Object.assign()") return [];
+  const literals = e.args.slice(1).map(withoutAlias);
+  const parts = literals.flatMap((it) => (it.kind === "object" ? it.parts : []));
+  return parts.flatMap((it): Assignment[] => (it.name ? [[owner!, it.name, it.value]] : []));
+}
+
+function withoutAlias(whole: Expression): Expression {
+  const e = resultOf(whole);
+  return e.kind === "opaque" && e.isAlias ? e.args[0]! : e;
+}
+
+/** The part of the input that an object is, or is a copy of. */
+function placeOf(owner: Expression): Conversion["path"] | undefined {
+  const e = withoutAlias(owner);
+  if (e.kind === "object")
+    return e.parts[0] && !e.parts[0].name ? placeOf(e.parts[0].value) : undefined;
+  const isItem = (e.kind === "variable" || e.kind === "operator") && /^(item|\[])$/.test(e.name);
+  const outer = e.kind === "field" ? e.of : isItem ? e.args[0]! : undefined;
+  const path = outer && placeOf(outer);
+  return path ? [...path, e.kind === "field" ? e.name : undefined] : pathOf(e);
+}
+
+/** Whether it is a constant, a field of that name, or a choice among such. */
+function keepsMeaning(whole: Expression, name: string | undefined): boolean {
+  const e = withoutAlias(whole);
+  if (e.kind === "operator" && /^(\?:|\?\?|\|\|)$/.test(e.name))
+    return e.args.slice(-2).every((it) => keepsMeaning(it, name));
+  return e.kind === "field" ? e.name === name : !has(e, "input", "variable", "opaque");
+}
+
+function isStringify(e: Expression): boolean {
+  return isCallOf(e, "JSON.stringify") || (e.kind === "opaque" && e.reason.includes("stringify"));
+}
+
+/** The type of the input without the meaning that the conversion may have changed. */
+export function afterConversion(type: DataType, { path, stringifies }: Conversion): DataType {
+  const [name, ...rest] = path;
+  if (path.length === 0 && type.kind !== "list") return converted(type, stringifies);
+  const inner = (own: string, of: DataType) =>
+    name === undefined || name === own ? afterConversion(of, { path: rest, stringifies }) : of;
+  if (type.kind === "tuple")
+    return { ...type, items: type.items.map((it, at) => inner(`${at}`, it)) };
+  // A column's Arrow type also describes the durations within it.
+  const arrow = hasDuration(type) ? undefined : type.arrow;
+  if ("item" in type) return { ...type, arrow, item: inner(name!, type.item) };
+  if (type.kind !== "struct") return type;
+  return {
+    ...type,
+    arrow,
+    fields: type.fields.map((it) => ({ ...it, type: inner(it.name, it.type) })),
+  };
+}
+
+function converted(type: DataType, stringifies: boolean): DataType {
+  if (type.kind === "time" || (type.kind === "int" && hasDuration(type))) return tentative(INT64);
+  return type.kind === "bytes" || (type.kind === "json" && stringifies) ? UNKNOWN : type;
+}
+
+function hasDuration({ arrow }: DataType): boolean {
+  return arrow !== undefined && arrow.search(DURATION_UNIT) >= 0;
+}

@@ -4,7 +4,7 @@
  */
 
 import type { MeasureNode } from "../../../api/dataset/nodes.ts";
-import type { AggregateContext, AggregateFunction } from "./aggregate.ts";
+import type { AggregateContext, AggregateFunction, StateReader } from "./aggregate.ts";
 import { List } from "./list.ts";
 
 export const pivot: AggregateFunction = {
@@ -18,6 +18,7 @@ class Cells extends List {
   readonly #indices: ReadonlyMap<string, number>;
   /** The result of a group without cells. */
   readonly #empty: readonly unknown[];
+  #cells: unknown[] = [];
 
   constructor({ site, columns = [], isNullable }: MeasureNode, context: AggregateContext) {
     super(site, context);
@@ -25,12 +26,20 @@ class Cells extends List {
     this.#empty = columns.map(() => (isNullable ? undefined : 0));
   }
 
-  override finish(): unknown[] {
-    const cells = [...this.#empty];
-    for (const [cell, value] of super.finish() as unknown[][]) {
+  override start(group: number): void {
+    super.start(group);
+    if (group === 0) this.#cells = [...this.#empty];
+  }
+
+  override merge(from: StateReader): void {
+    for (let left = from.number(); left > 0; left--) {
+      const [cell, value] = from.value() as unknown[];
       const index = value == null ? undefined : this.#indices.get(String(value));
-      if (index !== undefined) cells[index] = cell;
+      if (index !== undefined) this.#cells[index] = cell;
     }
-    return cells;
+  }
+
+  override finish(): unknown[] {
+    return this.#cells;
   }
 }

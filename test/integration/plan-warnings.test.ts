@@ -200,3 +200,22 @@ test.each([
 ])("%s on a partitioned table gets a warning", async (calls, warning) => {
   expect(await warningsAbout(`from(parquet())${calls}`, "parts")).toContain(warning);
 });
+
+test.each([
+  ".map((r) => r.id.match(/(?<n>\\d)/)).map((m) => [m.groups.n, m.index])",
+  ".map((r) => (r.ok ? Number(r.ok) : null))",
+  '.filter((r) => r.ok && r.ok === "1")',
+  '.map((r) => { if (!r.ok) throw new Error("empty"); return r.id; })',
+  ".filter((r) => r.id.includes(2))",
+  ".map((r) => [r.id, +r.ok]).filter((pair) => pair.includes(1))",
+  ".map((r) => ({ all: [{ a: r.id }, { b: 2 }] })).map((r) => r.all.filter((it) => it.b === 2))",
+  '.filter((r) => r.id === "none" && r.id > new Date(1n))',
+  '.groupBy("id").aggregate((of) => ({ id: of.first((r) => r.id) }))',
+])("%s means what it says, and gets none", async (calls) => {
+  expect(await warningsAbout(`from(csv())${calls}`, "later")).toBe("");
+});
+
+test("a column of several types gets none where it is converted", async () => {
+  const calls = '.map((r) => [String(r.t)]).concat(from([["7"]]))';
+  expect(await warningsAbout(`from(parquet())${calls}`, "parts")).toBe("");
+});

@@ -133,5 +133,6 @@ export function orderKeysOf(node: PlanNode): Picker[] {
 export function replacedKeyOf(node: PlanNode): string | undefined {
   if (node.kind !== "aggregate" || typeof node.key?.by !== "object") return undefined;
   const keys = node.key.by;
-  return node.measures.find(({ name, by }) => keys.includes(name) && by !== name)?.name;
+  const others = node.measures.filter(({ kind }) => !/^(first|last|min|max)$/.test(kind));
+  return others.find(({ name }) => keys.includes(name))?.name;
 }

@@ -10,12 +10,20 @@ import { partitionTexts } from "../../../../formats/rows/partition-values.ts";
 import { memberOf, someType } from "../../../../types/data-type.ts";
 import { type Expression, resultOf } from "../../../query/expressions/expression.ts";
 import type { Path } from "../../../query/expressions/uses.ts";
-import { nodesOf, pathOf } from "../../../query/expressions/walk.ts";
+import { childrenOf, has, nodesOf, pathOf } from "../../../query/expressions/walk.ts";
 import { inputsOf, orderKeysOf, type PlanNode } from "../../../query/logical/plan.ts";
 import type { Properties } from "../../../query/logical/properties.ts";
 import type { Table } from "../../dataset/optimize-plan.ts";
-import { functionsAt, scannedPath, showPath, valuesAt } from "./field-reads.ts";
+import {
+  functionsAt,
+  scannedPath,
+  showPath,
+  testedPaths,
+  typeAt,
+  valuesAt,
+} from "./field-reads.ts";
 import type { Samples } from "./samples.ts";
+import type { Reading } from "./type-warnings.ts";
 
 /** With a leading zero, it is a code. */
 const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?$/;
@@ -40,17 +48,23 @@ const MISTAKES = {
 };
 
 type Use = keyof typeof MISTAKES;
+type Used = [value: Expression, use?: Use];
 
 export async function columnWarnings(
   nodes: readonly PlanNode[],
-  properties: Properties,
-  samples: Samples,
+  { properties, likely, samples }: Reading,
 ): Promise<[Site, string][]> {
+  const tables = nodes.flatMap((it) => (it.kind === "files" ? samples.tableOf(it) : []));
+  const [hasTexts, hasMixed] = [tables.some(hasTextCells), tables.some(mayBeMixed)];
   const warnings = new Map<string, Site>();
-  if (!nodes.some((it) => it.kind === "files" && mayMislead(samples.tableOf(it)))) return [];
   for (const node of nodes.toReversed())
-    for (const [port, input] of inputsOf(node).entries())
-      for (const [value, use] of usesAt(node, port, properties)) {
+    for (const [port, input] of inputsOf(node).entries()) {
+      const isText = ([e]: Used) => typeAt(likely.typeOf(input), pathOf(e) ?? []).kind === "string";
+      const uses = [
+        ...(hasTexts ? textUsesAt(node, port, properties).filter(isText) : []),
+        ...(hasMixed ? properties.evaluatedBy(node, port).flatMap(unconverted) : []),
+      ];
+      for (const [value, use] of uses) {
         const [scan, path] = scannedPath(input, value, properties) ?? [];
         const table = scan && samples.tableOf(scan);
         if (!table || !path || !isUndeclared(table, path[0]!)) continue;
@@ -59,37 +73,62 @@ export async function columnWarnings(
           : await mixedWarning(table, path, samples);
         if (message) warnings.set(message, node.site);
       }
+    }
   return Array.from(warnings, ([message, site]) => [site, message]);
 }
 
-/** Whether it has cells of text, or files that may disagree. */
-function mayMislead({ source, files, schema }: Table): boolean {
-  const hasTexts =
-    otherFieldsOf(source.format) === "texts" || files.some((it) => partitionTexts(it).size > 0);
-  return hasTexts || (files.length > 1 && someType(schema, ({ kind }) => kind === "unknown"));
+function hasTextCells({ source, files }: Table): boolean {
+  return (
+    otherFieldsOf(source.format) === "texts" || files.some((it) => partitionTexts(it).size > 0)
+  );
 }
 
-/** The values that a node reads, and once more those with a use that strings do not suit. */
-function usesAt(node: PlanNode, port: number, properties: Properties): [Expression, Use?][] {
-  const input = inputsOf(node)[port]!;
-  const [all, roots] = [properties.evaluatedBy(node, port), functionsAt(node, port, properties)];
-  const operators = roots.flatMap(nodesOf).filter((e) => e.kind === "operator");
-  const conditions = operators.flatMap(({ name, args }) =>
-    /^(!|\?:|&&)$/.test(name) ? args[0]! : [],
-  );
-  const tested = [...conditions, ...(node.kind === "filter" ? roots : [])].flatMap(operandsOf);
+function mayBeMixed({ source, files, schema }: Table): boolean {
+  const hasUnknown = someType(schema, ({ kind }) => kind === "unknown");
+  return otherFieldsOf(source.format) === "stored" && files.length > 1 && hasUnknown;
+}
+
+/** The fields that it reads without testing or converting their type. */
+function unconverted(root: Expression): Used[] {
+  const converts = (e: Expression) =>
+    "name" in e && /^(String|Number|BigInt|toString|`)$/.test(e.name);
+  const converted = nodesOf(root).filter(converts).flatMap(childrenOf);
+  const spared = new Set([...testedPaths(root), ...converted.map((it) => String(pathOf(it)))]);
+  const fields = nodesOf(root).filter((e) => pathOf(e)?.length && !spared.has(String(pathOf(e))));
+  return fields.map((e) => [e]);
+}
+
+/** The values that a node uses in a way that does not suit strings. */
+function textUsesAt(node: PlanNode, port: number, properties: Properties): Used[] {
+  const [input, roots] = [inputsOf(node)[port]!, functionsAt(node, port, properties)];
   const isNumber = (e: Expression) => e.kind === "constant" && typeof e.value === "number";
-  const added = operators.flatMap(({ name, args }) =>
-    name === "+" && args.some(isNumber) ? args : [],
-  );
-  const ordered = port === 0 ? orderKeysOf(node).map((by) => properties.picked(by, input)) : [];
-  const as =
-    (use: Use) =>
-    (e: Expression): [Expression, Use] => [e, use];
-  const read = all
+  const added = roots
     .flatMap(nodesOf)
-    .flatMap((e): [Expression][] => (pathOf(e)?.length ? [[e]] : []));
-  return [...read, ...ordered.map(as("order")), ...added.map(as("sum")), ...tested.map(as("test"))];
+    .flatMap((e) =>
+      e.kind === "operator" && e.name === "+" && e.args.some(isNumber) ? e.args : [],
+    );
+  const ordered = port === 0 ? orderKeysOf(node).map((by) => properties.picked(by, input)) : [];
+  const tested = roots.flatMap((it) => onlyTested(it, node.kind === "filter"));
+  return [
+    ...ordered.map((e): Used => [e, "order"]),
+    ...added.map((e): Used => [e, "sum"]),
+    ...tested.map((e): Used => [e, "test"]),
+  ];
+}
+
+/** A function that also reads the value, or that throws, tests whether the cell is empty. */
+function onlyTested(root: Expression, isCondition: boolean): Expression[] {
+  if (has(root, "throw")) return [];
+  const conditions = isCondition ? [root] : [];
+  const read: Expression[] = [];
+  for (const e of nodesOf(root)) {
+    const name = e.kind === "operator" ? e.name : "";
+    if (/^(!|\?:|&&)$/.test(name)) conditions.push(childrenOf(e)[0]!);
+    if (e.kind !== "sequence" && !/^(!|&&|\|\|)$/.test(name))
+      read.push(...childrenOf(e).slice(Number(name === "?:")));
+  }
+  const paths = new Set(read.map((it) => String(pathOf(it))));
+  return conditions.flatMap(operandsOf).filter((it) => !paths.has(String(pathOf(it))));
 }
 
 function operandsOf(condition: Expression): Expression[] {
@@ -119,12 +158,11 @@ async function textWarning(table: Table, [name, inner]: Path, use: Use, samples:
 }
 
 async function mixedWarning(table: Table, path: Path, samples: Samples) {
-  const { source, files, schema } = table;
+  const { schema } = table;
   const isUnknown = path.reduce(memberOf, schema).kind === "unknown";
   const owner = path.slice(0, -1).reduce(memberOf, schema);
   const isThere = owner.kind === "struct" && owner.fields.some(({ name }) => name === path.at(-1));
-  if (otherFieldsOf(source.format) !== "stored" || files.length < 2 || !isUnknown || !isThere)
-    return undefined;
+  if (!mayBeMixed(table) || !isUnknown || !isThere) return undefined;
   const values = valuesAt((await samples.valuesOf(table, path[0]!)) ?? [], path.slice(1));
   const kindOf = (it: unknown) => (typeof it === "bigint" ? "number" : typeof it);
   const [first, ...others] = values.filter((it) => it !== null);

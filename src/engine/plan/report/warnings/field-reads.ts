@@ -1,9 +1,11 @@
 /** The fields that the functions of a plan read, and the tables that they come from. */
 
+import { EACH_ITEM } from "../../../../api/batch.ts";
 import { show } from "../../../../base/wording/show.ts";
 import { effectsOf } from "../../../query/expressions/effects.ts";
 import type { Expression } from "../../../query/expressions/expression.ts";
 import type { Path } from "../../../query/expressions/uses.ts";
+import { DATA, fieldType, type ValueType } from "../../../query/expressions/value-type.ts";
 import {
   field,
   has,
@@ -18,14 +20,14 @@ import { routesOf } from "../../../query/logical/routes.ts";
 import { coveredBy } from "./null-warnings.ts";
 
 /**
- * What the functions of a node compute, with the first item of a list in the place of each. It
+ * What the functions of a node compute, with the field `EACH_ITEM` for the items of a list. It
  * leaves out those whose opaque code may add or replace fields before it reads them. A task itself
  * warns of a field that is given by its name.
  */
 export function functionsAt(node: PlanNode, port: number, properties: Properties): Expression[] {
   const pickers = pickersOf(node, port);
   const withItems = (e: Expression) =>
-    e.kind === "variable" && e.name === "item" ? field(e.args[0]!, "0") : e;
+    e.kind === "variable" && e.name === "item" ? field(e.args[0]!, EACH_ITEM) : e;
   return properties
     .evaluatedBy(node, port)
     .filter((_, at) => typeof pickers[at] === "function")
@@ -58,6 +60,12 @@ export function testedPaths(root: Expression): string[] {
   );
 }
 
+/** The items of a literal may all differ, and those of a string are not what `includes` finds. */
+export function typeAt(record: ValueType, path: Path): ValueType {
+  const itemOf = (list: ValueType) => (list.kind === "data" && list.element) || DATA;
+  return path.reduce((of, name) => (name === EACH_ITEM ? itemOf(of) : fieldType(of, name)), record);
+}
+
 /** The scan whose records have a value of this node's, and its path there. */
 export function scannedPath(
   node: PlanNode,
@@ -81,14 +89,14 @@ function pastSpread(e: Expression): Expression {
 }
 
 export function showPath(path: Path): string {
-  return show(path.join(".").replace(/\.0(?=\.|$)/g, "[]"));
+  return show(path.join(".").replaceAll(`.${EACH_ITEM}`, "[]"));
 }
 
-/** Those that are not undefined. "0" stands for all items of a list. */
+/** Those that are not undefined. */
 export function valuesAt(sample: readonly unknown[], path: Path): unknown[] {
   const inner = (value: unknown, name: string) => {
     if (typeof value !== "object" || value === null) return [];
-    return name === "0" && Array.isArray(value) ? value : [Reflect.get(value, name)];
+    return name === EACH_ITEM && Array.isArray(value) ? value : [Reflect.get(value, name)];
   };
   const found = path.reduce((all, name) => all.flatMap((it) => inner(it, name)), sample);
   return found.filter((it) => it !== undefined);

@@ -26,12 +26,12 @@ export async function planWarnings(
     return withoutNulls(recordTypeOf(format, schema), schema);
   });
   const likely = new Properties(expressions, ({ site }) => likelyTypeOf(tables.get(site)!));
-  const samples = new Samples(tables);
+  const reading = { properties, likely, samples: new Samples(tables) };
   return [
     ...nodes.flatMap(keyWarnings),
     ...nullWarnings(nodes, properties),
-    ...(await typeWarnings(nodes, { properties, likely, samples })),
-    ...(await columnWarnings(nodes, properties, samples)),
+    ...(await typeWarnings(nodes, reading)),
+    ...(await columnWarnings(nodes, reading)),
     ...(await jsonWarnings(nodes, properties, tables)),
   ];
 }

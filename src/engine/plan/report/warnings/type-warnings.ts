@@ -3,12 +3,13 @@
  * compares one with a constant that it can never equal, or returns no condition.
  */
 
+import { EACH_ITEM } from "../../../../api/batch.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import { show } from "../../../../base/wording/show.ts";
 import { type Expression, resultOf } from "../../../query/expressions/expression.ts";
 import { interpret } from "../../../query/expressions/interpret.ts";
 import type { Path } from "../../../query/expressions/uses.ts";
-import { fieldType, formOf, type ValueType } from "../../../query/expressions/value-type.ts";
+import { formOf, type ValueType } from "../../../query/expressions/value-type.ts";
 import {
   isCallOf,
   isConstant,
@@ -20,8 +21,18 @@ import { inputsOf, type PlanNode } from "../../../query/logical/plan.ts";
 import type { Properties } from "../../../query/logical/properties.ts";
 import { fieldAdvice } from "../../../query/physical/schema/field-names.ts";
 import { comparisonMistake } from "./comparisons.ts";
-import { functionsAt, requiredFields, scannedPath, showPath, testedPaths } from "./field-reads.ts";
+import {
+  functionsAt,
+  requiredFields,
+  scannedPath,
+  showPath,
+  testedPaths,
+  typeAt,
+} from "./field-reads.ts";
 import type { Samples } from "./samples.ts";
+
+/** An index, or a field of a match. */
+const ARRAY_FIELD = /^(\d+|groups|index|input|indices)$/;
 
 export interface Reading {
   /** Its types are proven, and the expressions that it simplifies keep all comparisons. */
@@ -53,8 +64,9 @@ async function lackWarning(
   { properties, likely, samples }: Reading,
 ): Promise<string | undefined> {
   const path = pathOf(value)!;
-  const [owner, name] = [path.slice(0, -1).reduce(fieldType, likely.typeOf(input)), path.at(-1)!];
-  if (formOf(owner) === "array" && !/^\d+$/.test(name) && !(name in Array.prototype)) {
+  const [owner, name] = [typeAt(likely.typeOf(input), path.slice(0, -1)), path.at(-1)!];
+  if (name === EACH_ITEM) return undefined;
+  if (formOf(owner) === "array" && !ARRAY_FIELD.test(name) && !(name in Array.prototype)) {
     const advice =
       owner.kind === "tuple"
         ? "Destructure it, as in ([left, right]) => ..."
@@ -63,7 +75,7 @@ async function lackWarning(
   }
   if (owner.kind !== "object" || owner.isOpen || owner.fields.has(name) || name in {})
     return undefined;
-  if (await samples.mayHave(name)) return undefined;
+  if (owner.fields.size === 0 || (await samples.mayHave(name))) return undefined;
   const advice = fieldAdvice(name, [...owner.fields.keys()]);
   const [scan, inTable] = scannedPath(input, value, properties) ?? [];
   if (!scan || !inTable)
@@ -83,7 +95,7 @@ interface Comparison {
 function comparisonWarnings(root: Expression, record: ValueType): (string | undefined)[] {
   const all = nodesOf(root).flatMap(comparisonsIn);
   const mistakeIn = ({ path, operator, value }: Comparison) =>
-    comparisonMistake(path.reduce(fieldType, record).kind, operator, value);
+    comparisonMistake(typeAt(record, path).kind, operator, value);
   const sound = all.filter((it) => it.value != null && it.value !== "" && !mistakeIn(it));
   const spared = new Set([...testedPaths(root), ...sound.map(({ path }) => String(path))]);
   const wrong = all.filter((it) => mistakeIn(it) && !spared.has(String(it.path)));
@@ -98,7 +110,7 @@ function comparisonsIn(e: Expression): Comparison[] {
   if (!isCallOf(e, "includes") && !isCallOf(e, "has")) return [];
   const [[all], [list, item]] = [valuesOf(e.args[0]!), e.args];
   if (Array.isArray(all) || all instanceof Set) return compared(item!, "===", [...all]);
-  const items: Expression = { kind: "field", of: list!, name: "0" };
+  const items: Expression = { kind: "field", of: list!, name: EACH_ITEM };
   return item
     ? compared(
         items,
@@ -116,6 +128,7 @@ function compared(e: Expression, operator: string, values: readonly unknown[]): 
 /** That of a constant, or of a date that is made of one. A varying one may be a secret. */
 function valuesOf(e: Expression): unknown[] {
   if (e.kind === "constant") return isVarying(e) ? [] : [e.value];
-  const isFixed = (it: Expression) => it.kind === "constant" && !isVarying(it);
+  const isFixed = (it: Expression) =>
+    it.kind === "constant" && !it.source && /^(string|number)$/.test(typeof it.value);
   return isCallOf(e, "new Date") && e.args.every(isFixed) ? [interpret(e)] : [];
 }

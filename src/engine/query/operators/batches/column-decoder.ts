@@ -40,7 +40,7 @@ import {
 } from "./decoding-loops.ts";
 
 /** Further values are decoded one by one. */
-const COLUMNS_MAX = 1024;
+const COLUMNS_MAX = 512;
 /** Each level of lists passes over the bytes of the deeper ones once more. */
 const DEPTH_MAX = 2;
 /** Such lists are pairs and rows of `Picked`. Longer ones, and those in a field, are data. */

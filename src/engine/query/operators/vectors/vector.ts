@@ -24,7 +24,7 @@ import { TextStore } from "./text-store.ts";
 
 /** Each value counts as this, and a string also with its bytes. */
 const VALUE_BYTES = 8;
-const FIELDS_MAX = 1024;
+const FIELDS_MAX = 512;
 /**
  * Such arrays are pairs, keys and rows of `Picked`. Longer ones, and those in a field, are lists.
  */

@@ -1,5 +1,5 @@
 /**
- * Numbers, none of them NaN, that are asked for by rank while more are added. They lie in one array:
+ * Numbers, none of them NaN, that are asked for by rank while more are added. One array has them:
  *
  *     [a long sorted run][a short sorted run][the latest ones, unsorted]
  *

@@ -10,7 +10,7 @@ afterEach(() => vi.restoreAllMocks());
 async function wantsThreads(mib: number, cpuMs: number): Promise<boolean> {
   vi.spyOn(process, "cpuUsage").mockReturnValue({ user: 1000 * cpuMs, system: 0 });
   const context = { files: undefined as never, warn: () => undefined, hasParts: false };
-  const run = new LiveRun(liveJob(from([1]), "."), {}, context);
+  const run = new LiveRun(liveJob(from([1]), "."), { output: "out" }, context);
   const started = run.copyForThreads(mib * MIB, true, () => {
     throw new Error("threads");
   });

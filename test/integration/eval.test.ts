@@ -38,6 +38,21 @@ describe("sheaf eval", () => {
   });
 
   test.each([
+    ["versions", ["1.2.10", "2.1.10", "1.12.10"], "1.12.10,1.2.10,2.1.10"],
+    ["days", ["01.02.10", "02.01.10"], "2010-01-02T00:00:00.000Z,2010-02-01T00:00:00.000Z"],
+    [
+      "nanoseconds",
+      ["2024-01-01T10:00:00.123456789Z", "2024-01-01T11:00:00.123456788+01:00"],
+      "2024-01-01T10:00:00.123456788Z,2024-01-01T10:00:00.123456789Z",
+    ],
+  ])("infers a type that keeps %s as they are meant", async (_, cells, expected) => {
+    using folder = new RunFolder({ "a.csv": `id,v\n${cells.map((it) => `1,${it}\n`).join("")}` });
+    const line = "rows.map((row) => row.v).distinct().sortBy((v) => v)";
+    const { stdout } = await sheaf(folder.path, "eval", line, "a.csv");
+    expect(stdout.trim().split("\n").slice(1).join()).toBe(expected);
+  });
+
+  test.each([
     [["k=x", "k=__HIVE_DEFAULT_PARTITION__"], "-,x"],
     [["k=07", "k=__HIVE_DEFAULT_PARTITION__"], "-,07"],
     [["k=10", "k=9", "k=__HIVE_DEFAULT_PARTITION__"], "-,10,9"],

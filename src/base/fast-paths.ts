@@ -30,6 +30,7 @@ export type FastPath =
   | "foreign operands"
   | "fused filters"
   | "hash shuffle"
+  | "held rows"
   | "ignored nulls"
   | "indexed lists"
   | "joined items"

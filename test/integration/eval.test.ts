@@ -57,6 +57,8 @@ describe("sheaf eval", () => {
     [["k=07", "k=__HIVE_DEFAULT_PARTITION__"], "-,07"],
     [["k=10", "k=9", "k=__HIVE_DEFAULT_PARTITION__"], "-,10,9"],
     [["k=1", "k=1.5"], "1,1.5"],
+    [["k=3.1", "k=3.10"], "3.1,3.10"],
+    [["k=1.50", "k=2.25"], "1.5,2.25"],
     [["k=2026-01-31", "k=later"], "2026-01-31,later"],
   ])("gives a column of the folders %j a type that fits them all", async (names, expected) => {
     using folder = new RunFolder(
@@ -65,6 +67,16 @@ describe("sheaf eval", () => {
     const line = 'rows.map(({ k }) => ({ k: String(k ?? "-") })).sortBy("k")';
     const { stdout, stderr } = await sheaf(folder.path, "eval", line, "in");
     expect(stdout.trim().split("\n").slice(1).join(), stderr).toBe(expected);
+  });
+
+  test.each([
+    ["3.9,3.10,3.1", true],
+    ["3.90,3.10,3.15", false],
+    ["3.9,3.10,3.05", false],
+  ])("says whether the numbers %s may be versions: %s", async (cells, mayBe) => {
+    using folder = new RunFolder({ "a.csv": `v,n\n${cells.replaceAll(",", ",1\n")},1\n` });
+    const { stderr } = await sheaf(folder.path, "eval", 'rows.groupBy("v").count()', "a.csv");
+    expect(stderr.includes("so 3.10 equals 3.1"), stderr).toBe(mayBe);
   });
 
   test("keeps codes that begin with a zero apart from numbers, and says so", async () => {

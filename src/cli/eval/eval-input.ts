@@ -9,7 +9,7 @@ import { areDistinct, columnIndexes } from "../../formats/rows/columns.ts";
 import { partitionTexts } from "../../formats/rows/partition-values.ts";
 import { type DataType, isScalar } from "../../types/data-type.ts";
 import { scalarOf } from "../../types/scalars.ts";
-import { columnsCall, isAmbiguous, ROWS_TRIED } from "../peek/column-kinds.ts";
+import { columnsCall, isAmbiguous, possibleVersion, ROWS_TRIED } from "../peek/column-kinds.ts";
 import { withLaterColumns } from "../peek/later-columns.ts";
 import { partitionColumns, withAllFolders } from "../peek/partition-columns.ts";
 import { filesToPeek, type NamedFindings, peekFile, SAMPLE_ROWS_MAX } from "../peek/peek-file.ts";
@@ -133,7 +133,7 @@ export async function evalInput(
   if (isGuess && isFinal && widened.some(({ kind }) => kind !== "string?")) notes.push(FINAL_GUESS);
   return {
     ...{ format, question, notes, bigints: given.bigints },
-    notesOnUse: columns.flatMap((column) => strayNote(column, rows)),
+    notesOnUse: columns.flatMap((it) => [...strayNote(it, rows), ...versionNote(it, rows)]),
     guessedFiles: isGuess ? files.map(({ path }) => path) : undefined,
     ...declaring(widened, (each) => ({
       call: csvCall(each, isGuess, options),
@@ -229,6 +229,15 @@ function strayNote({ name, kind }: PeekedColumn, rows: readonly Record<string, s
     : [];
   if (strays.length === 0 || strays.length > cells.length / 2) return [];
   const note = `The column ${show(name)} is read as text, because ${show(strays[0])} is not a number.`;
+  return [[name, note] as const];
+}
+
+function versionNote({ name, kind }: PeekedColumn, rows: readonly Record<string, string>[]) {
+  const cell = kind.startsWith("number") && possibleVersion(rows.map((row) => row[name] ?? ""));
+  if (!cell) return [];
+  const note =
+    `The column ${show(name)} is read as numbers, so ${cell} equals ${Number(cell)}. ` +
+    'If these are versions, save the query with --print-job and read the column as "string".';
   return [[name, note] as const];
 }
 

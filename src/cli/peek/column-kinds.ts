@@ -95,6 +95,13 @@ export function possibleCode(cells: readonly string[]): string | undefined {
   return !isPair && distinct.every((it) => /^[a-z]{1,2}$/.test(it)) ? words[0] : undefined;
 }
 
+/** A cell such as 3.10 beside 3.9. Numbers that end in zeros have fractions of one length. */
+export function possibleVersion(cells: readonly string[]): string | undefined {
+  const hasShort = cells.some((it) => /^\d+\.\d$/.test(it));
+  const mayBeVersions = hasShort && !cells.some((it) => /^-|\.0\d/.test(it));
+  return mayBeVersions ? cells.find((it) => /^\d+\.\d+0$/.test(it)) : undefined;
+}
+
 function isClearText(cell: string): boolean {
   const word = cell.trim().toLowerCase();
   if (!/^\p{L}/u.test(word) || word.startsWith("inf")) return false;

@@ -3,6 +3,7 @@
 import type { InputFile } from "../../api/input.ts";
 import { partitionTexts } from "../../formats/rows/partition-values.ts";
 import { type TypeName, typeNamed } from "../../types/type-names.ts";
+import { possibleVersion } from "./column-kinds.ts";
 import type { PeekedColumn } from "./peeked-file.ts";
 
 const GUESSES: readonly TypeName[] = ["int", "bigint", "number", "boolean", "day", "date"];
@@ -41,7 +42,9 @@ export function withAllFolders(
     const seen = kind.replace("?", "") as TypeName;
     const texts = folders.flatMap((it) => it.get(name) ?? []).filter((it) => !/^(NULL)?$/.test(it));
     const fits =
-      first !== undefined && texts.every((it) => typeNamed(seen).parse(it) !== undefined);
+      first !== undefined &&
+      texts.every((it) => typeNamed(seen).parse(it) !== undefined) &&
+      possibleVersion(texts) === undefined;
     return { ...column, kind: !fits ? ofAll.kind : ofAll.kind.endsWith("?") ? `${seen}?` : kind };
   });
 }

@@ -16,6 +16,15 @@ class PlanModel extends DatasetModel {
     if (node.kind === "join" && node.as) return await super.records({ ...node, as: undefined });
     if (node.kind === "aggregate" && node.measures.some(({ end }) => end))
       return await super.records(withSort(node));
+    const pivot = node.kind === "aggregate" && node.measures.find(({ columns }) => columns);
+    if (pivot) {
+      const { name, by, key, columns, isNullable } = pivot;
+      const pairs = { name, kind: "list", by: (it) => [String(it[key]), it[by]], site: node.site };
+      const groups = await this.records({ ...node, measures: [pairs] });
+      const cellsOf = (found) =>
+        columns.map((it) => (found.has(it) ? found.get(it) : isNullable ? undefined : 0));
+      return groups.map((it) => ({ ...it, [name]: cellsOf(new Map(it[name])) }));
+    }
     const listing = node.kind === "aggregate" && node.measures.find(({ shares }) => shares);
     if (listing) {
       const all: Record<string, unknown>[][] = [];

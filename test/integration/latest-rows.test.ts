@@ -1,7 +1,7 @@
 /** A top-k of a log, in which each batch beats the one before, gives what the array model does. */
 
 import fc from "fast-check";
-import { from, parquet, run } from "sheaf";
+import { type Dataset, from, parquet, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { IN_THIS_THREAD, onFastPath } from "../support/fast-paths.ts";
@@ -30,7 +30,9 @@ beforeAll(async () => {
 });
 afterAll(() => folder[Symbol.dispose]());
 
-const QUERIES = {
+type Log = Dataset<(typeof log)[number]>;
+
+const QUERIES: Record<string, (rows: Log) => unknown> = {
   "times with ties and gaps": (rows) =>
     rows
       .map((it) => ({ ...it, at: it.delay ? new Date((it.id + it.delay) >> 3) : undefined }))
@@ -47,7 +49,8 @@ const QUERIES = {
       .sortBy((it) => Math.abs((it.id >> 2) - 9000)),
 };
 
-test.each(Object.entries(QUERIES))("%s", async (_, sorted) => {
+test.each(Object.entries(QUERIES))("%s", async (_, given) => {
+  const sorted = given as (rows: Log) => Log;
   for (const count of [...fc.sample(fc.integer({ min: 1, max: 2000 }), 2), 9999]) {
     held = 0;
     const found = await sorted(table).take(count).toArray(OPTIONS);

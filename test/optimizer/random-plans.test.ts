@@ -18,11 +18,12 @@ class PlanModel extends DatasetModel {
       return await super.records(withSort(node));
     const pivot = node.kind === "aggregate" && node.measures.find(({ columns }) => columns);
     if (pivot) {
-      const { name, by, key, columns, isNullable } = pivot;
-      const pairs = { name, kind: "list", by: (it) => [String(it[key]), it[by]], site: node.site };
-      const groups = await this.records({ ...node, measures: [pairs] });
-      const cellsOf = (found) =>
+      const { name, by, key, columns = [], isNullable, site } = pivot;
+      const pairOf = (it: Record<string, unknown>) => [String(it[key as string]), it[by as string]];
+      const measures = [{ name, kind: "list", by: pairOf, site }];
+      const cellsOf = (found: Map<string, unknown>) =>
         columns.map((it) => (found.has(it) ? found.get(it) : isNullable ? undefined : 0));
+      const groups = (await this.records({ ...node, measures } as never)) as Record<string, []>[];
       return groups.map((it) => ({ ...it, [name]: cellsOf(new Map(it[name])) }));
     }
     const listing = node.kind === "aggregate" && node.measures.find(({ shares }) => shares);

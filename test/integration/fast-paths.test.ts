@@ -757,6 +757,19 @@ test("a 64-bit integer is a bigint in a struct as in a list, however small it is
   expect(await from(parquet(), { path }).toArray(OPTIONS)).toEqual(all);
 });
 
+test("a list that the caller changes between two runs is indexed again", async () => {
+  using folder = new RunFolder({ "a.csv": `id\n${sales.map(({ id }) => id).join("\n")}\n` });
+  const rows = from(csv({ columns: { id: "int" } }), { path: folder.at("a.csv") });
+  const seen = Array.from({ length: 70 }, (_, id) => ({ id }));
+  let indexed = 0;
+  onFastPath("indexed lists", () => indexed++);
+  for (; seen.length < 73; seen.push({ id: seen.length })) {
+    const found = rows.filter(({ id }) => seen.some((it) => it.id === id));
+    expect(await found.toArray(OPTIONS)).toEqual(seen);
+  }
+  expect(indexed).toBeGreaterThan(2);
+});
+
 test("a sample has the same rows from batches as from single records", async () => {
   written ??= parquetOfSales();
   using folder = new RunFolder({ "a.parquet": await written });

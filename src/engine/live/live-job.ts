@@ -10,6 +10,7 @@ import { show } from "../../base/wording/show.ts";
 import { jobName } from "../bundle/job-name.ts";
 import { asDefinition, type LoadedJob } from "../bundle/load-bundle.ts";
 import { loadedModules } from "../query/expressions/loaded-modules.ts";
+import { forgetIndices } from "../query/expressions/quick/matching.ts";
 
 export interface LiveJob extends LoadedJob {
   readonly value: object;
@@ -44,6 +45,7 @@ export function liveJob(
   const names = { entry, entryName: jobName(entry), cwd };
   const bundle = { ...names, isLive: true, code: "", map: "", hash: "", warnings: [] };
   loadedModules.set(bundle, { functions: () => functionsOf(value) });
+  forgetIndices();
   return { ...definition, value, params, bundle };
 }
 

@@ -1,4 +1,4 @@
-/** Indices of lists that never change, for `compiled/rewrites/indexed-searches.ts`. */
+/** Indices of lists that no run changes, for `compiled/rewrites/indexed-searches.ts`. */
 
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { isObject } from "../expression.ts";
@@ -10,7 +10,12 @@ const NONE: readonly unknown[] = [];
 type Index = Map<unknown, unknown[]>;
 
 /** By list and by name. Undefined for a list with an item whose field cannot be read. */
-const indices = new WeakMap<object, Map<string | undefined, Index | undefined>>();
+let indices = new WeakMap<object, Map<string | undefined, Index | undefined>>();
+
+/** The program that starts runs may change a list between two of them. */
+export function forgetIndices(): void {
+  indices = new WeakMap();
+}
 
 /** In their order: at least the items that are `key`, or have it in the field `name`. */
 export function matching(list: unknown, key: unknown, name?: string): unknown {

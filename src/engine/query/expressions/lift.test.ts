@@ -399,3 +399,15 @@ test.each([
   const { e } = await lifted(module, "(r) => T.find((it) => it.id === r.n)?.id");
   expect(opaqueReasons(e)).toEqual([]);
 });
+
+test.each([
+  "for (const it of T) it.key = KEY;",
+  "for (const it of T) { const same = it; same.key = KEY; }",
+  "T.forEach((it) => { it.key = KEY; });",
+  "for (const [, it] of T.entries()) it.key = KEY;",
+  "const first = T.find((it) => it.key); first.key = KEY;",
+])("a table that the module fills with %s may vary", async (statement) => {
+  const module = `var KEY = process.env.NO_SUCH ?? "secret", T = [{ key: "a" }]; ${statement}`;
+  const { e } = await lifted(module, "(r) => r.s === T[0].key");
+  expect(print(e)).not.toContain("secret");
+});

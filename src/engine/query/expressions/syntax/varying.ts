@@ -76,8 +76,8 @@ function isStable(id: Identifier, parent: Node): boolean {
   return STABLE_GLOBALS.has(id.name) && !/^(now|random)$/.test(memberName(parent, id) ?? "");
 }
 
-/** The code that gives a variable its value, or fills its object. */
-function sourcesOf({ id, mentions }: Variable, variables: Variables): Node[] {
+/** The code that gives a variable its value, or fills its object, also through an alias. */
+function sourcesOf(variable: Variable, variables: Variables): Node[] {
   const { parents } = variables;
   const mayChange = (mention: Node): boolean => {
     const parent = parents.get(mention)!;
@@ -88,7 +88,27 @@ function sourcesOf({ id, mentions }: Variable, variables: Variables): Node[] {
     const isArgument = isCall(parent) && parent.callee !== mention;
     return isArgument && parents.get(parent)!.type === "ExpressionStatement";
   };
-  return [id, ...mentions.filter(mayChange)].flatMap((it) => codeAround(it, variables));
+  const [all, changes] = [new Set([variable]), [variable.id]];
+  for (const each of all)
+    for (const mention of each.mentions) {
+      const rebindsAlias = each !== variable && each.writes.includes(mention);
+      if (!rebindsAlias && mayChange(mention)) changes.push(mention);
+      for (const alias of aliasesOf(mention, variables)) all.add(alias);
+    }
+  return changes.flatMap((it) => codeAround(it, variables));
+}
+
+/** The variables that may get a part of its value, as `it` in `for (const it of table)`. */
+function aliasesOf(mention: Node, { parents, named }: Variables): Variable[] {
+  const patterns: Node[] = [];
+  for (let node = mention; !/Declarat|Function|Method|Statement$/.test(node.type); ) {
+    const parent = parents.get(node)!;
+    if ("property" in parent && parent.property === node) break;
+    if (parent.type === "VariableDeclarator" && parent.init === node) patterns.push(parent.id);
+    if (parent.type === "ForOfStatement" && parent.right === node) patterns.push(parent.left);
+    node = parent;
+  }
+  return patterns.flatMap((it) => treeOf(it).variables).flatMap((id) => named.get(id) ?? []);
 }
 
 /** For a parameter, these are the calls of its function, or the call that gets the function. */

@@ -112,6 +112,8 @@ test.each([
   ["r.n = r.t + 1", `${KEPT}; n int64`],
   ["r.t /= 1000", KEPT.replace("time(ms)", "int64")],
   ["r.s.t /= 1000", KEPT.replace("time(ms); p", "int64; p")],
+  ["r.s = { ...r.s, t: r.s.t / 1000 }", KEPT.replace("time(ms); p", "int64; p")],
+  ["const s = r.s ?? {}; s.t /= 1000", KEPT.replace("time(ms); p", "int64; p")],
   ["r.t = r.t ?? 0; r.j ??= {}; r.j = { ...r.j, b: r.t }; r.s = { ...r.s }", KEPT],
   ["const other = {}; other.t = r.t + 1", KEPT],
   ["for (const k in r) if (r[k] === '') r[k] = null", KEPT],

@@ -19,9 +19,18 @@ export function conversionsIn(root: Expression): Conversion[] {
     .flatMap(assignmentsOf)
     .flatMap(([owner, name, value]) => {
       const path = placeOf(owner);
-      if (path === undefined || keepsMeaning(value, name)) return [];
-      return { path: [...path, name], stringifies: nodesOf(value).some(isStringify) };
+      return path === undefined ? [] : conversionsAt([...path, name], value);
     });
+}
+
+function conversionsAt(path: Conversion["path"], value: Expression): Conversion[] {
+  if (keepsMeaning(value, path.at(-1))) return [];
+  const e = withoutAlias(value);
+  const fields = e.kind === "object" ? e.parts.filter(({ name }) => name !== undefined) : [];
+  return [
+    { path, stringifies: nodesOf(value).some(isStringify) },
+    ...fields.flatMap((it) => conversionsAt([...path, it.name], it.value)),
+  ];
 }
 
 type Assignment = [owner: Expression, name: string | undefined, value: Expression];
@@ -47,6 +56,7 @@ function placeOf(owner: Expression): Conversion["path"] | undefined {
   const e = withoutAlias(owner);
   if (e.kind === "object")
     return e.parts[0] && !e.parts[0].name ? placeOf(e.parts[0].value) : undefined;
+  if (e.kind === "operator" && /^(\?\?|\|\|)$/.test(e.name)) return placeOf(e.args[0]!);
   const isItem = (e.kind === "variable" || e.kind === "operator") && /^(item|\[])$/.test(e.name);
   const outer = e.kind === "field" ? e.of : isItem ? e.args[0]! : undefined;
   const path = outer && placeOf(outer);

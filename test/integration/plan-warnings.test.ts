@@ -149,6 +149,7 @@ test.each([
   ],
   ['.join(from([{ id: "a" }]), "kind", "id").filter((r) => r.kind === "a")', "Destructure it"],
   ['.groupBy("kind").count().groupBy("count").count()', "The measure 'count' replaces the key"],
+  ['.groupBy("kind").aggregate((of) => ({ kind: of.last("n") }))', "replaces the key"],
   [".filter((r) => { r.year > 2023; })", "The function of filter() returns nothing"],
   [".filter((r) => r.year === 2024)", "'year'. A string never equals the number 2024."],
   [".map((r) => r.year + 1)", "'year' is read as text, so '2024' + 1 is '20241'"],

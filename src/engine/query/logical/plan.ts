@@ -5,6 +5,7 @@
 
 import type {
   DatasetNode,
+  MeasureNode,
   Picker,
   SideNode,
   Site,
@@ -133,6 +134,7 @@ export function orderKeysOf(node: PlanNode): Picker[] {
 export function replacedKeyOf(node: PlanNode): string | undefined {
   if (node.kind !== "aggregate" || typeof node.key?.by !== "object") return undefined;
   const keys = node.key.by;
-  const others = node.measures.filter(({ kind }) => !/^(first|last|min|max)$/.test(kind));
-  return others.find(({ name }) => keys.includes(name))?.name;
+  const mayBeKey = ({ kind, name, by }: MeasureNode) =>
+    /^(first|last|min|max)$/.test(kind) && (typeof by !== "string" || by === name);
+  return node.measures.find((it) => keys.includes(it.name) && !mayBeKey(it))?.name;
 }

@@ -38,21 +38,6 @@ describe("sheaf eval", () => {
   });
 
   test.each([
-    ["versions", ["1.2.10", "2.1.10", "1.12.10"], "1.12.10,1.2.10,2.1.10"],
-    ["days", ["01.02.10", "02.01.10"], "2010-01-02T00:00:00.000Z,2010-02-01T00:00:00.000Z"],
-    [
-      "nanoseconds",
-      ["2024-01-01T10:00:00.123456789Z", "2024-01-01T11:00:00.123456788+01:00"],
-      "2024-01-01T10:00:00.123456788Z,2024-01-01T10:00:00.123456789Z",
-    ],
-  ])("infers a type that keeps %s as they are meant", async (_, cells, expected) => {
-    using folder = new RunFolder({ "a.csv": `id,v\n${cells.map((it) => `1,${it}\n`).join("")}` });
-    const line = "rows.map((row) => row.v).distinct().sortBy((v) => v)";
-    const { stdout } = await sheaf(folder.path, "eval", line, "a.csv");
-    expect(stdout.trim().split("\n").slice(1).join()).toBe(expected);
-  });
-
-  test.each([
     [["k=x", "k=__HIVE_DEFAULT_PARTITION__"], "-,x"],
     [["k=07", "k=__HIVE_DEFAULT_PARTITION__"], "-,07"],
     [["k=10", "k=9", "k=__HIVE_DEFAULT_PARTITION__"], "-,10,9"],
@@ -70,13 +55,23 @@ describe("sheaf eval", () => {
   });
 
   test.each([
-    ["3.9,3.10,3.1", true],
-    ["3.90,3.10,3.15", false],
-    ["3.9,3.10,3.05", false],
-  ])("says whether the numbers %s may be versions: %s", async (cells, mayBe) => {
+    ["3.9,3.10,3.1", "numbers, so 3.10 equals 3.1"],
+    ["3.90,3.10,3.15", undefined],
+    ["3.9,3.10,3.05", undefined],
+    ["15.10.24,1.11.24", "dates, such as 1.11.24"],
+    ["15.10.24,01.11.24", undefined],
+    ["2024-01-01T10:00:00.1234567Z,9999-12-31T23:59:59.9999999Z", "dates, which drop nanoseconds"],
+    ["2024-01-01T10:00:00.1234560Z", undefined],
+  ])("warns if the type of %s may lose what they mean: %s", async (cells, expected) => {
     using folder = new RunFolder({ "a.csv": `v,n\n${cells.replaceAll(",", ",1\n")},1\n` });
-    const { stderr } = await sheaf(folder.path, "eval", 'rows.groupBy("v").count()', "a.csv");
-    expect(stderr.includes("so 3.10 equals 3.1"), stderr).toBe(mayBe);
+    const { stdout, stderr } = await sheaf(
+      folder.path,
+      "eval",
+      'rows.groupBy("v").count()',
+      "a.csv",
+    );
+    expect(/is read as (.*?)\. [IT]/.exec(stderr)?.[1], stderr).toBe(expected);
+    expect(stdout).toContain("v,count");
   });
 
   test("keeps codes that begin with a zero apart from numbers, and says so", async () => {

@@ -3,13 +3,12 @@
 import type { InputFile } from "../../api/input.ts";
 import { usage } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
-import { isCode, isEmptyWord, isNumberOrDate } from "../../formats/csv/cells/cell-values.ts";
-import { amountIn } from "../../formats/csv/cells/currencies.ts";
+import { isCode, isEmptyWord } from "../../formats/csv/cells/cell-values.ts";
 import { areDistinct, columnIndexes } from "../../formats/rows/columns.ts";
 import { partitionTexts } from "../../formats/rows/partition-values.ts";
 import { type DataType, isScalar } from "../../types/data-type.ts";
 import { scalarOf } from "../../types/scalars.ts";
-import { columnsCall, isAmbiguous, possibleVersion, ROWS_TRIED } from "../peek/column-kinds.ts";
+import { columnsCall, isAmbiguous, ROWS_TRIED } from "../peek/column-kinds.ts";
 import { withLaterColumns } from "../peek/later-columns.ts";
 import { partitionColumns, withAllFolders } from "../peek/partition-columns.ts";
 import { filesToPeek, type NamedFindings, peekFile, SAMPLE_ROWS_MAX } from "../peek/peek-file.ts";
@@ -19,6 +18,14 @@ import {
   type ReadFlags,
   suggestedKind,
 } from "../peek/peeked-file.ts";
+import {
+  codeNote,
+  type NoteOnUse,
+  nanosNote,
+  strayNote,
+  textNote,
+  versionNote,
+} from "./column-notes.ts";
 import type { RecordShape, Shape } from "./shapes.ts";
 import { cellShape } from "./value-mistakes.ts";
 
@@ -41,7 +48,7 @@ export interface EvalInput {
   /** Decisions that the user may not expect. */
   readonly notes?: readonly string[];
   /** The same, by column, for an expression that names the column. */
-  readonly notesOnUse?: readonly (readonly [string, string])[];
+  readonly notesOnUse?: readonly NoteOnUse[];
   /** Set if the call declares columns: these, and how it would declare them with other kinds. */
   readonly declared?: { readonly columns: readonly PeekedColumn[]; readonly declare: Declare };
   /** The files of CSV whose kinds are guessed from the first records. */
@@ -131,6 +138,7 @@ export async function evalInput(
     return { name: field, kind: stays ? kind : `${kind}?`, spelt: "cell" as const, possibleCode };
   });
   if (isGuess && isFinal && widened.some(({ kind }) => kind !== "string?")) notes.push(FINAL_GUESS);
+  notes.push(...columns.flatMap((it) => nanosNote(it, rows)));
   return {
     ...{ format, question, notes, bigints: given.bigints },
     notesOnUse: columns.flatMap((it) => [...strayNote(it, rows), ...versionNote(it, rows)]),
@@ -219,43 +227,6 @@ function csvCall(columns: readonly PeekedColumn[], isGuess: boolean, given: stri
   );
   const options = isGuess ? "leadingZeros: false, keepText: true" : "keepText: true";
   return columnsCall("csv", columns, [given, arePlain ? "" : options].filter(Boolean).join(", "));
-}
-
-/** Says why a column that has mostly numbers is read as text, and so sorts as text. */
-function strayNote({ name, kind }: PeekedColumn, rows: readonly Record<string, string>[]) {
-  const cells = rows.map((row) => row[name] ?? "").filter((cell) => !isEmptyWord(cell));
-  const strays = kind.startsWith("string")
-    ? cells.filter((cell) => !/^\s*[-+]?[\d.,]+\s*$/.test(cell))
-    : [];
-  if (strays.length === 0 || strays.length > cells.length / 2) return [];
-  const note = `The column ${show(name)} is read as text, because ${show(strays[0])} is not a number.`;
-  return [[name, note] as const];
-}
-
-function versionNote({ name, kind }: PeekedColumn, rows: readonly Record<string, string>[]) {
-  const cell = kind.startsWith("number") && possibleVersion(rows.map((row) => row[name] ?? ""));
-  if (!cell) return [];
-  const note =
-    `The column ${show(name)} is read as numbers, so ${cell} equals ${Number(cell)}. ` +
-    'If these are versions, save the query with --print-job and read the column as "string".';
-  return [[name, note] as const];
-}
-
-/** Says why a column of a workbook that seems to hold numbers or dates is read as text. */
-function textNote(column: PeekedColumn, rows: readonly Record<string, unknown>[]) {
-  const cells = rows.flatMap((row) => row[column.name] ?? []);
-  const isValue = (cell: string) => isNumberOrDate(amountIn(cell)?.number ?? cell);
-  const areValues = cells.length > 0 && cells.map(String).every(isValue);
-  if (!areValues || !column.kind.startsWith("string")) return [];
-  const note = `The column ${show(column.name)} is read as text, because the workbook stores it so.`;
-  return [[column.name, note] as const];
-}
-
-/** Says why a column that has only numbers is read as text. */
-function codeNote(name: string, cells: readonly string[]): string[] {
-  const code = cells.find(isCode);
-  if (code === undefined || !cells.every((cell) => /^[-\s'\d.]*$/.test(cell))) return [];
-  return [`The column ${show(name)} is read as text, because ${show(code)} begins with a zero.`];
 }
 
 /**

@@ -13,7 +13,6 @@ import {
   YES,
 } from "../../formats/csv/cells/cell-values.ts";
 import { amountIn } from "../../formats/csv/cells/currencies.ts";
-import { finerNanos } from "../../formats/csv/cells/date-cells.ts";
 import { type PeekedColumn, type PeekedFile, triedRecords } from "./peeked-file.ts";
 
 /** Rows that are read to find out the kinds, unless `peekFurther` reads more. */
@@ -78,13 +77,6 @@ export function plainKind(cells: readonly string[]): string | undefined {
   if (!cells.some((cell) => isClearText(cell) || isCode(cell))) return undefined;
   // Whether these words are empty cells depends on quotes, which are not known here.
   return cells.some((cell) => /^(|NULL|NA|\\N)$/.test(cell)) ? "string?" : "string";
-}
-
-/** The kind of a column of CSV whose cells parse as dates, if "date" would change their meaning. */
-export function exactDateKind(cells: readonly string[]): string {
-  // Dates with a short year have leading zeros, and versions such as 1.2.10 have none.
-  if (cells.some((cell) => /^\s*(\d\.\d\d?|\d\d\.\d)\.\d\d\s*$/.test(cell))) return "string";
-  return cells.some((cell) => finerNanos(cell) % 1000 !== 0) ? "timestamp(ns,UTC)" : "date";
 }
 
 /** A cell of a column that parses as booleans, if they may all be codes. */

@@ -12,14 +12,7 @@ import { parquet } from "../../formats/parquet/parquet.ts";
 import { text } from "../../formats/text/text.ts";
 import { warc } from "../../formats/warc/warc.ts";
 import { files } from "../../formats/whole-files/files.ts";
-import {
-  columnsCall,
-  exactDateKind,
-  findKinds,
-  plainKind,
-  possibleCode,
-  propertyName,
-} from "./column-kinds.ts";
+import { columnsCall, findKinds, plainKind, possibleCode, propertyName } from "./column-kinds.ts";
 import {
   type Findings,
   firstRecords,
@@ -199,7 +192,6 @@ async function peekCsv(peeked: PeekedFile): Promise<Findings | undefined> {
   const found = [...plain, ...tried.columns];
   const columns: PeekedColumn[] = names
     .map((name) => found.find((column) => column.name === name)!)
-    .map((it) => ({ ...it, kind: it.kind.replace("date", () => exactDateKind(cellsOf(it.name))) }))
     .map((it) =>
       it.kind.startsWith("boolean") ? { ...it, possibleCode: possibleCode(cellsOf(it.name)) } : it,
     );

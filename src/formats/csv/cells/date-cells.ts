@@ -22,11 +22,13 @@ const ZONE_HOURS: Readonly<Record<string, number>> = {
 };
 const CLOCK = "(\\d{1,2}):(\\d{2})(?::(\\d{2})(?:[.,](\\d+))?)?";
 const TIME = new RegExp(`^(?:[T ,:]\\s*${CLOCK}\\s*([AP]\\.?M\\.?)?\\s*(${ZONE})?)?$`, "i");
+/** As in `15.03.2024 14:00-16:00`, whose end is no offset from UTC. */
+const TIME_SPAN = /^[ ,]\s*\d\d?:\d\d\s*-\d\d?:\d\d$/;
 const YEAR_FIRST = /^(\d{4})([-/.])(\d{1,2})\2(\d{1,2})(?!\d)/;
 const COMPACT = /^(\d{4})(\d{2})(\d{2})(?!\d)/;
 const NUMBERS = /^(\d{1,2})([-/.])(\d{1,2})\2(\d{4}|\d{2})(?!\d)/;
 /** The day of the week, which may come before a date. */
-const DAY = "^(?:\\p{L}{2,9}\\.?,? )?";
+const DAY = "^(?:(\\p{L}{2,10})\\.?,? )?";
 const DAY_MONTH = new RegExp(
   `${DAY}(\\d{1,2})(?:st|nd|rd|th|\\.)?[-/ ]?(\\p{L}{3,9})\\.?,?[-/ ]?(\\d{4}|\\d{2})(?!\\d)`,
   "u",
@@ -51,6 +53,15 @@ const MONTHS = [
   ["nov"],
   ["dec", "dez", "déc", "dic"],
 ];
+
+/** In these languages, and in Dutch, Portuguese and those of Scandinavia. */
+const WEEKDAYS = `monday tuesday wednesday weds thursday friday saturday sunday
+  montag dienstag mittwoch donnerstag freitag samstag sonnabend sonntag
+  lundi mardi mercredi jeudi vendredi samedi dimanche
+  lunes martes miércoles miercoles jueves viernes sábado sabado domingo
+  lunedì lunedi martedì martedi mercoledì mercoledi giovedì giovedi venerdì venerdi sabato domenica
+  maandag dinsdag woensdag donderdag vrijdag zaterdag zondag segunda terça quarta quinta sexta
+  måndag mandag tisdag tirsdag onsdag torsdag fredag lördag lørdag söndag søndag`.split(/\s+/);
 
 /** Why a text is not a valid date. The words complete a sentence that begins with "it". */
 export type NoDate =
@@ -91,7 +102,7 @@ export function timeOf(
   if (typeof day === "string") return day;
   const midnight = midnightOf(day);
   if (typeof midnight === "string") return midnight;
-  const time = TIME.exec(trimmed.slice(day.length));
+  const time = timeAfter(trimmed, day);
   if (time === null) return "is no date";
   const [, hour = "0", minute = "0", second = "0", fraction = "", amOrPm, zone] = time;
   let hours = Number(hour);
@@ -132,7 +143,7 @@ export function isoText(text: string, order: DateOrder | undefined): IsoText | u
   if (order === undefined && (NUMBERS.exec(trimmed)?.[2] ?? ".") !== ".") return undefined;
   const day = dayOf(trimmed, order);
   if (typeof day === "string") return undefined;
-  const time = TIME.exec(trimmed.slice(day.length));
+  const time = timeAfter(trimmed, day);
   if (time === null) return undefined;
   const [, hour, minute, second = "00", fraction, amOrPm, zone] = time;
   const offset = zone === undefined ? "" : offsetOf(zone);
@@ -172,10 +183,22 @@ function dayOf(text: string, order: DateOrder | undefined): Day | NoDate {
   const numbers = NUMBERS.exec(text);
   if (numbers !== null) return dayOfNumbers(numbers, order);
   const named = DAY_MONTH.exec(text);
-  if (named !== null) return day(named[0], named[3]!, monthOf(named[2]!), named[1]!);
+  if (named !== null && mayBeWeekday(named[1]))
+    return day(named[0], named[4]!, monthOf(named[3]!), named[2]!);
   const american = MONTH_DAY.exec(text);
-  if (american !== null) return day(american[0], american[3]!, monthOf(american[1]!), american[2]!);
+  if (american !== null && mayBeWeekday(american[1]))
+    return day(american[0], american[4]!, monthOf(american[2]!), american[3]!);
   return "is no date";
+}
+
+/** Any other word is part of the value, as in `before 3 Mar 1850`. */
+function mayBeWeekday(word = ""): boolean {
+  return WEEKDAYS.some((name) => name.startsWith(word.toLowerCase()));
+}
+
+function timeAfter(text: string, { length }: Day): RegExpExecArray | null {
+  const rest = text.slice(length);
+  return TIME_SPAN.test(rest) && !YEAR_FIRST.test(text) ? null : TIME.exec(rest);
 }
 
 function dayOfNumbers(match: RegExpExecArray, order: DateOrder | undefined): Day | NoDate {

@@ -220,3 +220,22 @@ test("a column of several types gets none where it is converted", async () => {
   const calls = '.map((r) => [String(r.t)]).concat(from([["7"]]))';
   expect(await warningsAbout(`from(parquet())${calls}`, "parts")).toBe("");
 });
+
+test.each([
+  ["rows.filter((r) => r.on !== r.at)", "of 'on' with 'at'. Two dates are two objects"],
+  ["rows.filter((r) => r.on === new Date(0))", "'on'. Two dates are two objects"],
+  ["rows.filter((r) => r.n !== r.s)", "A number never equals a string"],
+  [
+    'rows.concat(other).groupBy("n").count()',
+    "'n' has numbers in one input of concat() and strings",
+  ],
+  ["rows.filter((r) => r.on <= r.at && +r.on === +r.at && String(r.n) === r.s)", undefined],
+  ["rows.map((r) => ({ n: String(r.n) })).concat(other)", undefined],
+  ["rows.concat(rows)", undefined],
+])("with declared columns, %s says: %s", async (calls, warning) => {
+  folder.write("declared.csv", "on,at,n,s\n2024-01-01,2024-01-01,1,1\n");
+  const table = (columns: string) => `from(csv({ columns: { ${columns} } }))`;
+  const given = [table('on: "day", at: "date", n: "int", s: "string"'), table('n: "string"')];
+  const said = await warningsAbout(`((rows, other) => ${calls})(${given})`, "declared.csv");
+  expect(said).toEqual(warning ? expect.stringContaining(warning) : "");
+});

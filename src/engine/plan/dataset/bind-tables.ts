@@ -7,7 +7,6 @@
 
 import type { Site } from "../../../api/dataset/nodes.ts";
 import type { InputFile } from "../../../api/input.ts";
-import { otherFieldsOf } from "../../../api/scan.ts";
 import { remembered } from "../../../base/cache/code-cache.ts";
 import { type Settings, settingOf } from "../../../base/settings.ts";
 import { type Destination, isTyped } from "../../../formats/records/destination.ts";
@@ -17,14 +16,13 @@ import {
   type DataType,
   type Field,
   memberOf,
-  someType,
   structOf,
   UNKNOWN,
 } from "../../../types/data-type.ts";
 import { typeName } from "../../../types/type-names.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { liftAll } from "../../query/expressions/lift.ts";
-import { nodesOf as expressionNodesOf, isStrictNullTest } from "../../query/expressions/walk.ts";
+import { nodesOf as expressionNodesOf } from "../../query/expressions/walk.ts";
 import type { Cardinality } from "../../query/logical/cardinality.ts";
 import {
   countsAllValues,
@@ -35,7 +33,6 @@ import {
   inputsOf as nodeInputs,
   nodesOf,
   type PlanNode,
-  replacedKeyOf,
 } from "../../query/logical/plan.ts";
 import { type EncodedPlan, encodePlan } from "../../query/logical/serialize.ts";
 import { addWriters, type WholeGraph } from "../../query/physical/add-writers.ts";
@@ -51,6 +48,7 @@ import { Schemas, spreadFields } from "../../query/physical/schema/schemas.ts";
 import { planTwins } from "../../query/physical/schema/verbatim.ts";
 import type { Optimized, OptimizerOptions } from "../../query/rules/optimize.ts";
 import { type OutputsPlan, withSchema } from "./dataset-outputs.ts";
+import { mayWarn } from "./may-warn.ts";
 import type { Optimizer, Table } from "./optimize-plan.ts";
 
 export interface BoundGraph {
@@ -109,19 +107,10 @@ export async function bindTables(
   return { ...bound, warnings: await warningsOf(written, bound) };
 }
 
-/** A program that declares all columns has the type checker, and starts sooner without these. */
 async function warningsOf({ plan, graph, bundle }: WrittenProgram, { tables }: BoundGraph) {
   const all = [...graph.expressions.values()].flatMap(expressionNodesOf);
   const nodes = nodesOf(plan);
-  const mayMisread = [...tables.values()].some(({ source: { format }, schema }) => {
-    if (format.guarantee === "data") return all.length > 0;
-    const hasStructs = spreadFields(schema).some(({ type }) =>
-      someType(type, (it) => it.kind === "struct"),
-    );
-    return nodes.length > 1 && (otherFieldsOf(format) !== undefined || hasStructs);
-  });
-  const mayWarn = mayMisread || all.some(isStrictNullTest) || nodes.some(replacedKeyOf);
-  if (!mayWarn || nodes.length > OPTIMIZED_NODES_MAX) return [];
+  if (nodes.length > OPTIMIZED_NODES_MAX || !mayWarn(nodes, all, [...tables.values()])) return [];
   const { planWarnings } = await import("../report/warnings/plan-warnings.ts");
   const expressions = await liftAll(functionsOf(nodes), { remember: remembered, bundle });
   return await planWarnings(nodes, expressions, tables);

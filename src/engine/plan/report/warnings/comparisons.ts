@@ -19,8 +19,21 @@ export function comparisonMistake(
     return "A string cannot be compared with a date. Convert it with new Date().";
   if (value instanceof Date && kind === "date" && isEquality)
     return `Two dates are two objects, so ${operator} never finds them equal. Compare the getTime() of both.`;
+  if (kind === "number" && !isEquality && typeof value === "string" && Number.isNaN(Number(value)))
+    return `A number cannot be compared with the string ${show(value)}.`;
   const advice = operator.length === 3 ? adviceOn(kind, value) : undefined;
   return advice && `A ${kind} never equals the ${typeof value} ${show(value)}. ${advice}`;
+}
+
+/** For `===` between the values of two fields. */
+export function equalityMistake(left: string, right: string): string | undefined {
+  if (left === "date" && right === "date") return comparisonMistake(left, "===", new Date(0));
+  return areApart(left, right) ? `A ${left} never equals a ${right}. Convert one.` : undefined;
+}
+
+/** Whether values of these kinds are never equal, not even as keys. */
+export function areApart(left: string, right: string): boolean {
+  return left !== right && [left, right].every((it) => /^(number|string|date|boolean)$/.test(it));
 }
 
 function adviceOn(kind: string, value: unknown): string | undefined {

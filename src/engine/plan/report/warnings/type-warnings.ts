@@ -1,16 +1,17 @@
 /**
  * Warnings that follow from the likely types of records: a function reads a field that they lack,
- * compares one with a constant that it can never equal, or returns no condition.
+ * compares one with a value that it can never equal, or returns no condition.
  */
 
 import { EACH_ITEM } from "../../../../api/batch.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import { show } from "../../../../base/wording/show.ts";
-import { type Expression, resultOf } from "../../../query/expressions/expression.ts";
+import { type Expression, INPUT, resultOf } from "../../../query/expressions/expression.ts";
 import { interpret } from "../../../query/expressions/interpret.ts";
 import type { Path } from "../../../query/expressions/uses.ts";
 import { formOf, type ValueType } from "../../../query/expressions/value-type.ts";
 import {
+  field,
   isCallOf,
   isConstant,
   isVarying,
@@ -20,7 +21,7 @@ import {
 import { inputsOf, type PlanNode } from "../../../query/logical/plan.ts";
 import type { Properties } from "../../../query/logical/properties.ts";
 import { fieldAdvice } from "../../../query/physical/schema/field-names.ts";
-import { comparisonMistake } from "./comparisons.ts";
+import { areApart, comparisonMistake, equalityMistake } from "./comparisons.ts";
 import {
   functionsAt,
   requiredFields,
@@ -49,13 +50,48 @@ export async function typeWarnings(
   for (const node of nodes.toReversed())
     for (const [port, input] of inputsOf(node).entries())
       for (const e of functionsAt(node, port, reading.properties)) {
-        const messages = comparisonWarnings(e, reading.likely.typeOf(input));
+        const record = reading.likely.typeOf(input);
+        const messages = [...comparisonWarnings(e, record), ...equalityWarnings(e, record)];
         for (const it of requiredFields(e)) messages.push(await lackWarning(input, it, reading));
         if (node.kind === "filter" && isConstant(resultOf(e), undefined))
           messages.push("The function of filter() returns nothing, so it drops every record.");
         for (const it of messages) if (it) warnings.set(it, node.site);
       }
+  for (const node of nodes)
+    for (const it of concatWarnings(node, reading)) warnings.set(it, node.site);
   return Array.from(warnings, ([message, site]) => [site, message]);
+}
+
+/** A column that has another type in the next table would make two groups of each key. */
+function concatWarnings(node: PlanNode, { properties, likely }: Reading): string[] {
+  const kinds = new Map<string, string>();
+  const warnings: string[] = [];
+  for (const input of node.kind === "concat" ? inputsOf(node) : []) {
+    const record = likely.typeOf(input);
+    for (const [name, { kind }] of record.kind === "object" ? record.fields : []) {
+      if (!scannedPath(input, field(INPUT, name), properties)) continue;
+      const first = kinds.get(name) ?? kinds.set(name, kind).get(name)!;
+      if (areApart(first, kind))
+        warnings.push(
+          `The column ${show(name)} has ${first}s in one input of concat() and ${kind}s in ` +
+            "another, which are never equal. Convert it in map(), or declare one type for both.",
+        );
+    }
+  }
+  return warnings;
+}
+
+function equalityWarnings(root: Expression, record: ValueType): string[] {
+  const tested = new Set(testedPaths(root));
+  return nodesOf(root).flatMap((e) => {
+    const [left, right] =
+      e.kind === "operator" && /^[=!]==$/.test(e.name) ? e.args.map(pathOf) : [];
+    if (!left?.length || !right?.length || tested.has(String(left))) return [];
+    const mistake = equalityMistake(typeAt(record, left).kind, typeAt(record, right).kind);
+    return mistake
+      ? `Check the comparison of ${showPath(left)} with ${showPath(right)}. ${mistake}`
+      : [];
+  });
 }
 
 async function lackWarning(

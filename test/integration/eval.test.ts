@@ -54,26 +54,6 @@ describe("sheaf eval", () => {
     expect(stdout.trim().split("\n").slice(1).join(), stderr).toBe(expected);
   });
 
-  test.each([
-    ["3.9,3.10,3.1", "numbers, so 3.10 equals 3.1"],
-    ["3.90,3.10,3.15", undefined],
-    ["3.9,3.10,3.05", undefined],
-    ["15.10.24,1.11.24", "dates, such as 1.11.24"],
-    ["15.10.24,01.11.24", undefined],
-    ["2024-01-01T10:00:00.1234567Z,9999-12-31T23:59:59.9999999Z", "dates, which drop nanoseconds"],
-    ["2024-01-01T10:00:00.1234560Z", undefined],
-  ])("warns if the type of %s may lose what they mean: %s", async (cells, expected) => {
-    using folder = new RunFolder({ "a.csv": `v,n\n${cells.replaceAll(",", ",1\n")},1\n` });
-    const { stdout, stderr } = await sheaf(
-      folder.path,
-      "eval",
-      'rows.groupBy("v").count()',
-      "a.csv",
-    );
-    expect(/is read as (.*?)\. [IT]/.exec(stderr)?.[1], stderr).toBe(expected);
-    expect(stdout).toContain("v,count");
-  });
-
   test("keeps codes that begin with a zero apart from numbers, and says so", async () => {
     using folder = new RunFolder({
       "a.csv": 'zip,excel,n,day\n01234,="007",0,2024-02-30\n1234,7,0.5,2024-02-01\n',

@@ -22,6 +22,7 @@ import {
   codeNote,
   type NoteOnUse,
   nanosNote,
+  renameNote,
   strayNote,
   textNote,
   versionNote,
@@ -122,7 +123,7 @@ export async function evalInput(
   // The names of folders give columns too, and those of all files are known already.
   const folders = isGuess ? files.map(partitionTexts) : [];
   const notes: string[] = [];
-  const all = hasHeader ? await withLaterColumns(columns, files) : columns;
+  const { all, renamed } = await withLaterColumns(columns, hasHeader ? files : files.slice(0, 1));
   const widened = withAllFolders(all, rows, files).map(({ name, kind: seen, possibleCode }) => {
     const field = hasHeader ? name : `column${name}`;
     const inFolders = folders.flatMap((texts) => texts.get(name) ?? []);
@@ -141,7 +142,10 @@ export async function evalInput(
   notes.push(...columns.flatMap((it) => nanosNote(it, rows)));
   return {
     ...{ format, question, notes, bigints: given.bigints },
-    notesOnUse: columns.flatMap((it) => [...strayNote(it, rows), ...versionNote(it, rows)]),
+    notesOnUse: [
+      ...columns.flatMap((it) => [...strayNote(it, rows), ...versionNote(it, rows)]),
+      ...Array.from(renamed, renameNote),
+    ],
     guessedFiles: isGuess ? files.map(({ path }) => path) : undefined,
     ...declaring(widened, (each) => ({
       call: csvCall(each, isGuess, options),

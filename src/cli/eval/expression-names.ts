@@ -21,7 +21,14 @@ import {
   type RecordShape,
   type Shape,
 } from "./shapes.ts";
-import { fieldMistake, literalMistake, reconciled, zoneWarning } from "./value-mistakes.ts";
+import {
+  fieldMistake,
+  hasOtherLiterals,
+  literalMistake,
+  reconciled,
+  searchMistake,
+  zoneWarning,
+} from "./value-mistakes.ts";
 
 export interface UnknownNames {
   readonly variables: Set<string>;
@@ -279,6 +286,7 @@ class Finder implements UnknownNames {
       for (const shape of given.map((each) => this.shapeOf(each))) {
         const isCast = callee.type === "Identifier" && callee.name === "String";
         if (isSearch || isCast) this.#asText(shape, isCast);
+        if (isMember && shape && "kind" in shape) this.#note(searchMistake(shape, callee));
       }
       if (method !== undefined && method in String.prototype && method !== "valueOf")
         this.#asText(object, method === "toString");
@@ -334,13 +342,6 @@ class Finder implements UnknownNames {
     const isEnd = object.isMeasures ? given.length > 0 || method === "count" : method === "write";
     return isEnd ? undefined : void this.codes.use(object);
   }
-}
-
-/** Whether an expression such as `[1, 2].includes` has literals that are not strings. */
-function hasOtherLiterals(node: Node): boolean {
-  return (
-    /^(Numeric|Boolean|BigInt)Literal$/.test(node.type) || childrenOf(node).some(hasOtherLiterals)
-  );
 }
 
 function stringsIn(node: Node): string[] {

@@ -1,6 +1,7 @@
 /** Mistakes with values that JavaScript does not notice: it gives `undefined` or `false`. */
 
-import type { Node } from "@babel/types";
+import type { MemberExpression, Node } from "@babel/types";
+import { childrenOf } from "../../base/syntax.ts";
 import { show } from "../../base/wording/show.ts";
 import { comparisonMistake } from "../../engine/plan/report/warnings/comparisons.ts";
 import { typeNamed } from "../../types/type-names.ts";
@@ -59,4 +60,23 @@ export function literalMistake(
     return comparisonMistake(kind, operator, BigInt(literal.value));
   const isKnown = literal.type === "StringLiteral" || literal.type === "NumericLiteral";
   return isKnown ? comparisonMistake(kind, operator, literal.value) : undefined;
+}
+
+/** A search for a cell in `[...]` or `new Set([...])`, all of whose literals have another type. */
+export function searchMistake(
+  shape: ValueShape,
+  { object, property }: MemberExpression,
+): string | undefined {
+  const list = object.type === "NewExpression" ? object.arguments[0] : object;
+  const isSearch = property.type === "Identifier" && /^(includes|has)$/.test(property.name);
+  if (!isSearch || shape.isSample || list?.type !== "ArrayExpression") return undefined;
+  const mistakes = list.elements.map((it) => (it ? literalMistake(shape, "===", it) : undefined));
+  return mistakes.every(Boolean) ? mistakes[0] : undefined;
+}
+
+/** Whether an expression such as `[1, 2].includes` has literals that are not strings. */
+export function hasOtherLiterals(node: Node): boolean {
+  return (
+    /^(Numeric|Boolean|BigInt)Literal$/.test(node.type) || childrenOf(node).some(hasOtherLiterals)
+  );
 }

@@ -74,7 +74,9 @@ export function plainKind(cells: readonly string[]): string | undefined {
   // Three digits after a point may be thousands.
   const hasFraction = present.some((cell) => /\.(?!\d{3}$)\d*[1-9]/.test(cell));
   if (hasFraction && are(/^-?(0|[1-9]\d*)(\.\d+)?$/)) return `number${mark}`;
-  if (!cells.some((cell) => isClearText(cell) || isCode(cell))) return undefined;
+  // CAD-101 is a ticket, not a debt.
+  const isText = are(/^[A-Z]+-\d+$/) || cells.some((cell) => isClearText(cell) || isCode(cell));
+  if (!isText) return undefined;
   // Whether these words are empty cells depends on quotes, which are not known here.
   return cells.some((cell) => /^(|NULL|NA|\\N)$/.test(cell)) ? "string?" : "string";
 }

@@ -8,25 +8,33 @@ import { peekFile } from "./peek-file.ts";
 import type { PeekedColumn } from "./peeked-file.ts";
 
 const HEADS_AT_ONCE = 16;
+/** So many lines may be a title or comments. */
+const HEAD_LINES_MAX = 30;
 
-/** Adds the columns that only later files of CSV have. Each different first line is inspected. */
+interface AllColumns {
+  readonly all: readonly PeekedColumn[];
+  /** The columns that a file lacks although it has new ones, with the first such file. */
+  readonly renamed: ReadonlyMap<string, string>;
+}
+
+/** Adds the columns that only later files of CSV have. Each different header is inspected. */
 export async function withLaterColumns(
   columns: readonly PeekedColumn[],
   files: readonly InputFile[],
-): Promise<readonly PeekedColumn[]> {
-  if (files.length === 1) return columns;
+): Promise<AllColumns> {
+  const [all, renamed] = [[...columns], new Map<string, string>()];
+  if (files.length === 1) return { all, renamed };
+  const loose = columns.map(({ name }) => looseName(name));
   // The run reports a file that cannot be read.
   const lines = await inParallel(files, HEADS_AT_ONCE, async (file) => {
     const { head } = await openHead(file).catch(() => ({ head: Buffer.alloc(0) }));
-    return head.toString("latin1", 0, head.indexOf("\n"));
+    return likelyHeader(head, loose);
   });
-  const [all, seen] = [[...columns], new Set([lines[0]])];
+  // A file that has none of the names has no header, or is no part of the table.
+  const seen = new Set([lines[0], undefined]);
   for (const [index, line] of lines.entries()) {
-    // A file whose first line has none of the names has no header, or is no part of the table.
-    const isHeader =
-      !seen.has(line) && columns.some(({ name }) => looseName(line).includes(looseName(name)));
+    const found = seen.has(line) ? undefined : await peekFile(files[index]!).catch(() => undefined);
     seen.add(line);
-    const found = isHeader ? await peekFile(files[index]!).catch(() => undefined) : undefined;
     if (found?.format !== "csv" || found.columns === undefined) continue;
     const names = all.map(({ name }) => name);
     const own = found.columns.map(({ name }) => ({ column: name }));
@@ -34,6 +42,25 @@ export async function withLaterColumns(
     const added = found.columns.filter(({ name }) => columnIndexes(name, free(name)).length === 0);
     if (added.length === found.columns.length || found.facts.includes("no header")) continue;
     all.push(...added.map((it) => ({ ...it, kind: it.kind.replace(/\??$/, "?") })));
+    const ownNames = own.map(({ column }) => column);
+    for (const name of added.length > 0 ? names : [])
+      if (columnIndexes(name, ownNames).length === 0 && !renamed.has(name))
+        renamed.set(name, found.name);
   }
-  return all;
+  return { all, renamed };
+}
+
+/** The first line with the most of these names. */
+function likelyHeader(head: Buffer, names: readonly string[]): string | undefined {
+  let [header, most, start] = [undefined as string | undefined, 0, 0];
+  for (let left = HEAD_LINES_MAX; left > 0 && most < names.length; left--) {
+    const end = head.indexOf("\n", start);
+    if (end < 0) break;
+    const line = head.toString("latin1", start, end);
+    const loose = looseName(line);
+    const count = names.filter((name) => loose.includes(name)).length;
+    if (count > most) [header, most] = [line, count];
+    start = end + 1;
+  }
+  return header;
 }

@@ -19,7 +19,8 @@ import { functionTree, isCall, memberName, ownCodeOf } from "./function-code.ts"
 import { isFixedImport } from "./imports.ts";
 import { endOfDraft, frameOf } from "./pushed-lists.ts";
 import { lentMentionsOf } from "./set-dates.ts";
-import { type HelperAt, tracedUsesOf } from "./traced/traced-uses.ts";
+import type { HelperAt } from "./traced/traced-call.ts";
+import { tracedUsesOf } from "./traced/traced-uses.ts";
 import { type Variable, Variables } from "./variables.ts";
 import { mayVary } from "./varying.ts";
 
@@ -208,7 +209,10 @@ class Module {
   helperAt(source: string, offset: number): string | undefined {
     const [only, other] = new Set(this.fixedAt(source, offset));
     const f = only && !other && this.#variables!.fixedValueOf(only.id);
-    return f && "params" in f ? this.#own!.text.slice(f.start!, f.end!) : undefined;
+    const text = f && "params" in f ? this.#own!.text.slice(f.start!, f.end!) : undefined;
+    // The trace looks these up in the caller's scope.
+    const isHidden = (name: string) => text?.includes(name) && this.#declared(name).length > 0;
+    return ["Map", "Array"].some(isHidden) ? undefined : text;
   }
 
   /**

@@ -16,6 +16,14 @@ function shown(use: FieldUse): string {
 const MODULE = `var seen, helper = (it) => { seen = it; }, same = (it) => it, other = same;
   function total(_, all) { let sum = 0; for (const it of all) sum += size(it); return sum; }
   var size = (it) => it.a, large = (all) => [...all].filter((it) => it.b > 1);
+  var sumBy = (all, f) => all.reduce((sum, it) => sum + f(it), 0), byB = (x, y) => x.b - y.b;
+  var sumOf = (all, name) => sumBy(all, (it) => it[name]), each = (all, f) => all.forEach(f);
+  var swapped = (all, f) => { f = helper; all.forEach(f); }, renamed = (it, k) => it[(k = seen)] + it[k];
+  var groups = (all, f) => {
+    const by = new Map();
+    for (const it of all) if (by.has(f(it))) by.get(f(it)).push(it); else by.set(f(it), [it]);
+    return by;
+  };
   var again = (it) => again(it), replace = () => { other = helper; };`;
 
 async function useOf(source: string, module = MODULE, wanted: FieldUse = "kept") {
@@ -41,6 +49,15 @@ test.each([
   ],
   ["for (const it of rows) f(it.a.sort(), it.b.slice(1), ...it.c)", "{a* b* c*}"],
   ["for (const it of rows) f(it.a.b.c.d.e)", "{a{b{c{d{e*}}}}}"],
+  ["f([...rows].sort(byB).filter(size).length, Array.from(rows, size))", "{a* b*}"],
+  [
+    "const own = (it) => it.c; function two(it) { return own(it) * it.d; } f([...rows].map(two))",
+    "{c* d*}",
+  ],
+  ["const all = [...rows]; f(sumBy(all, (it) => it.c), sumBy(all, size))", "{a* c*}"],
+  ["const all = [...rows], name = 'd'; f(sumOf(all, 'c'), all[0][name])", "{c* d*}"],
+  ["let last; each([...rows], (it) => { last = it; }); f(last.c)", "{c*}"],
+  ["for (const [, all] of groups(rows, (it) => it.c)) f(all[0].d)", "{c* d*}"],
   ["for (let it of rows) while (it) it = it.a", "{a{a{a{a*}}}}"],
 ])("tracedUseOf finds the fields of: %s", async (body, expected) => {
   expect(await useOf(`(key, rows) => { ${body} }`)).toBe(expected);
@@ -54,6 +71,21 @@ test.each([
     "f(...rows)",
     "f(rows.next().value)",
     "f(arguments)",
+    "f([...rows].map(same))",
+    "[...rows].forEach(other)",
+    "sumBy([...rows], helper)",
+    "sumBy([...rows], (it) => it)",
+    "sumBy([...rows], key)",
+    "sumBy([...rows])",
+    "sumOf([...rows], key)",
+    "let name = 'a'; name = key; sumOf([...rows], name)",
+    "let own = (it) => it.a; own = helper; [...rows].forEach(own)",
+    "const own = (it) => it; for (const it of rows) f(own(it))",
+    "const own = (...all) => f(all); own(rows)",
+    "swapped([...rows], (it) => it.a)",
+    "for (const it of rows) renamed(it, 'a')",
+    "let last; each([...rows], (it) => { last = it; }); f(last)",
+    "f(groups(rows, (it) => it.c))",
   ],
   ...[
     "map(helper)",
@@ -137,7 +169,7 @@ test.each([
 
 test("tracedUseOf does not trust a Map of the program's own", async () => {
   expect(await useOf(looped("by = new Map()", "by.set(1, it)"), "var Map = Set;")).toBe("*");
-  const module = "var h = (it) => { const by = new Map(); by.set(1, it); };";
+  const module = "{ const Map = Set; var h = (it) => { new Map().set(1, it); }; }";
   expect(await useOf(looped("n", "h(it)"), module)).toBe("*");
 });
 
@@ -176,4 +208,9 @@ test.each([
 ])("if only z is read of its results, %s uses %s", async (body, expected) => {
   const source = `function* (key, rows) { ${body} }`;
   expect(await useOf(source, MODULE, new Map([["z", "kept"]]))).toBe(expected);
+});
+
+test("tracedUseOf keeps whole records for a function that calls itself", async () => {
+  const source = "function own(key, rows) { return key ? f(own(0, rows)) : [...rows]; }";
+  expect(await useOf(source, MODULE, new Map([["z", "kept"]]))).toBe("*");
 });

@@ -234,6 +234,7 @@ test.each([
 const MONEY = `var M = class _M { static RATE = 2; static net(r) { return r.n * _M.RATE; }
   static gross(r) { return this.net(r) + this.RATE; } `;
 const RANGE = "var R = class { constructor(hi) { this.hi = hi; } has(n) { return n < this.hi; } ";
+const WIDER = `${RANGE} }, W = class extends R { has(n) { return super.has(n - 1); } `;
 const ENUM = `var E = ((E2) => { E2[E2["A"] = 0] = "A"; return E2; })(E || {});`;
 const SPACE = `var S; ((S2) => { S2.MIN = 3; function big(r) { return r.n > S2.MIN; } S2.big = big; })(S || (S = {}));`;
 
@@ -246,6 +247,9 @@ test.each([
     "new L(r).n",
     "n * 2",
   ],
+  [`${WIDER} }, wide = new W(5);`, "wide.has(r.n)", "n - 1 < 5"],
+  [`${WIDER} }, V = class extends W {}, wide = new V(5);`, "wide.has(r.n)", "n - 1 < 5"],
+  [`${WIDER} }, low = new R(5);`, "low.has(r.n)", "n < 5"],
   [ENUM, "E[r.n] + E.A", "{...}[n] + 0"],
   [SPACE, "S.big(r)", "n > 3"],
 ])("with %s, %s is inlined", async (module, body, expected) => {
@@ -266,6 +270,19 @@ test.each([
   [`${RANGE} }, f = () => { R.prototype.has = f; };`, "new R(r.n).has(1)"],
   [`${RANGE} grow() { return this.hi++; } };`, "new R(r.n).grow()"],
   [`${RANGE} set hi(n) {} };`, "new R(r.n).has(1)"],
+  ...[
+    `${WIDER} grow() { this.hi++; } }`,
+    `${WIDER} grow() { super.hi = 9; } }`,
+    `${WIDER} grow() { super.valueOf().hi++; } }`,
+    `${WIDER} }, f = () => { R.prototype.has = f; }`,
+    `${WIDER} }, f = () => { W.prototype.has = f; }`,
+    `${WIDER} }, f = (g) => g(R)`,
+    `${RANGE} grow() { this.hi++; } }, W = class extends R {}`,
+    `${RANGE} static patch(f) { this.prototype.has = f; } }, W = class extends R {}`,
+    `${RANGE} }, mix = (B) => class extends B {}, W = class extends mix(R) {}`,
+    "var W = class extends Set { constructor(n) { super([n]); } }",
+  ].map((module) => [`${module}, wide = new W(5);`, "wide.has(r.n)"]),
+  [`${MONEY} }; var N = class extends M { static f() { this.RATE++; } };`, "N.gross(r)"],
   [`${ENUM} var f = () => { E.A = 1; };`, "E[r.n]"],
   [`${SPACE} var f = () => { S.MIN++; };`, "S.big(r)"],
   [SPACE.replace("S2.big =", "S2.f = () => S2.MIN++; S2.big ="), "S.big(r)"],

@@ -53,19 +53,25 @@ function membersOf({ value, changeable }: Captured): PropertyDescriptorMap | und
   const keys = changeable.map(([key]) => key);
   if (!keys.includes(OWN_CLASS) || keys.includes(undefined) || types.isProxy(value))
     return undefined;
-  const prototype: object | null = typeof value === "function" ? {} : Object.getPrototypeOf(value);
-  const members: PropertyDescriptorMap = {
-    ...Object.getOwnPropertyDescriptors(prototype ?? {}),
-    ...Object.getOwnPropertyDescriptors(value),
-  };
-  const owner: unknown = typeof value === "function" ? value : prototype?.constructor;
-  const text = isClass(owner) ? Function.prototype.toString.call(owner) : undefined;
-  // A function from elsewhere, or an inherited method, might change it through `this`.
-  const isSeen = (it: unknown) =>
-    typeof it !== "function" || text?.includes(Function.prototype.toString.call(it));
+  const prototypes = typeof value === "function" ? [] : prototypesOf(value).reverse();
+  const members: PropertyDescriptorMap = Object.assign(
+    {},
+    ...[...prototypes, value].map(Object.getOwnPropertyDescriptors),
+  );
+  const owners = typeof value === "function" ? [value] : prototypes.map((it) => it.constructor);
+  const textOf = (f: unknown) => Function.prototype.toString.call(f);
+  const text = isClass(owners[0]) ? owners.map(textOf).join() : undefined;
+  // A function from elsewhere might change it through `this`.
+  const isSeen = (it: unknown) => typeof it !== "function" || text?.includes(textOf(it));
   const isOwn = (key = "") => !key.endsWith("()") || Object.hasOwn(members, key.slice(0, -2));
   const areSeen = Object.values(members).every((it) => isSeen(it.value));
   return text && areSeen && keys.every(isOwn) ? members : undefined;
+}
+
+/** From the nearest, without that of all objects. */
+export function prototypesOf(value: object): object[] {
+  const next: object | null = Object.getPrototypeOf(value);
+  return next === null || next === Object.prototype ? [] : [next, ...prototypesOf(next)];
 }
 
 /** Those of its prototype, if it is such a class, and they stay as they are. */

@@ -7,8 +7,8 @@ import type { Node } from "@babel/types";
 import { type Expression, UNDEFINED } from "../expression.ts";
 import { ANY_EFFECTS } from "../uses.ts";
 import { captured } from "./bindings.ts";
-import { instanceMembersOf } from "./captured.ts";
-import type { Instance, Machine, Selection, Value } from "./machine.ts";
+import { instanceMembersOf, prototypesOf } from "./captured.ts";
+import type { Frame, Instance, Machine, Selection, Value } from "./machine.ts";
 
 const INSTANCE = "makes an instance of a class";
 
@@ -45,4 +45,18 @@ export function memberOfInstance(machine: Machine, instance: Instance, name: str
   if (f === undefined) return UNDEFINED;
   const code = captured(`${of.name}.${name}`, f, []);
   return get ? machine.invoke(code, [], maker, instance) : code;
+}
+
+/** For `super.name` in a method of a captured instance: the method that it means. */
+export function inheritedBy({ self, f }: Frame, callee: Node): Value | undefined {
+  if (callee.type !== "MemberExpression" || callee.object.type !== "Super") return undefined;
+  if (self?.kind !== "captured" || callee.computed || !("name" in callee.property))
+    return undefined;
+  const { name } = callee.property;
+  const all = prototypesOf(self.value).map((it) => Object.getOwnPropertyDescriptors<object>(it));
+  const home = all.findIndex((it) => Object.values(it).some(({ value }) => value === f));
+  const found = all.find((it, at) => home >= 0 && at > home && Object.hasOwn(it, name))?.[name];
+  return typeof found?.value === "function"
+    ? captured(`super.${name}`, found.value, [])
+    : undefined;
 }

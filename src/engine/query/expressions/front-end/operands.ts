@@ -23,7 +23,7 @@ import { assign, update } from "./assignments.ts";
 import { keyOf, nameIn, remove } from "./bindings.ts";
 import { callMethod, callStandard, extremeOf } from "./calls.ts";
 import { presenceOf } from "./choices.ts";
-import { instanceOf } from "./instances.ts";
+import { inheritedBy, instanceOf } from "./instances.ts";
 import { append, YIELDED } from "./list-drafts.ts";
 import { listOfSegments, SPREADS } from "./literals.ts";
 import { checkReturned } from "./local-dates.ts";
@@ -296,6 +296,9 @@ export class Operands {
     if (added === DECIMAL) return next(this.#value(given[0]!));
     if (OPERATORS.has(added))
       return next(this.#binary(OPERATORS.get(added)!, this.#expression(given[0]!), given[1]!));
+    const inherited = inheritedBy(this.#frame, callee);
+    if (inherited && given.every(({ type }) => type !== "SpreadElement"))
+      return next(machine.invoke(inherited, this.#list(given).values, node, this.#frame.self));
     if (callee.type !== "MemberExpression" && callee.type !== "OptionalMemberExpression")
       return this.#link(node, callee, (f) => {
         const invoke = () => {

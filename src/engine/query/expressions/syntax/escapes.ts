@@ -23,7 +23,6 @@ import {
   type Paths,
 } from "../front-end/changeable.ts";
 import { givesPrimitive, ITERATES, MUTATES, REARRANGES } from "../standard.ts";
-
 import { type Call, CallGraph, hasSpread } from "./call-graph.ts";
 import { isCall, isWritten, memberName, nameOf, treeOf } from "./function-code.ts";
 import {
@@ -31,15 +30,13 @@ import {
   instancesIn,
   isClosedClass,
   isReading,
+  lineageOf,
   namespaceOf,
   selvesIn,
   setsUp,
 } from "./own-objects.ts";
-import { COPIES, DETACHES, GIVES_ELEMENT, KEEPS_ELEMENTS } from "./sharing-calls.ts";
+import { COPIES, DETACHES, GIVES_ELEMENT, KEEPS_ELEMENTS, ONLY_LOOKS } from "./sharing-calls.ts";
 import type { Variable, Variables } from "./variables.ts";
-
-const ONLY_LOOKS =
-  /^((Unary|Binary)Expression|(ForIn|Switch|Expression)Statement|ExportSpecifier)$/;
 
 export class Escapes {
   readonly #variables: Variables;
@@ -87,10 +84,11 @@ export class Escapes {
 
   /** Others may have the objects in its fields. */
   #ofInstance(node: Node | undefined): Paths {
-    const selves = isClosedClass(node, this.#variables) && instancesIn(node, this.#variables);
-    if (!selves || this.#ofClass(node).some(([key = ANY_KEY]) => /^(\*|prototype)$/.test(key)))
-      return ALL;
-    return [[OWN_CLASS], ...PARTS, ...selves.flatMap((it) => this.#used(it))];
+    const paths = lineageOf(node, this.#variables)?.flatMap((it) => {
+      if (this.#ofClass(it).some(([key = ANY_KEY]) => /^(\*|prototype)$/.test(key))) return ALL;
+      return instancesIn(it, this.#variables)?.flatMap((self) => this.#used(self)) ?? ALL;
+    });
+    return paths ? [[OWN_CLASS], ...PARTS, ...paths] : ALL;
   }
 
   #parent(node: Node): Node {
@@ -122,6 +120,7 @@ export class Escapes {
   #used(node: Node): Paths {
     const parent = this.#parent(node);
     if (ONLY_LOOKS.test(parent.type) || ("test" in parent && parent.test === node)) return NONE;
+    if ("superClass" in parent) return this.#ofClass(parent);
     switch (parent.type) {
       case "MemberExpression":
       case "OptionalMemberExpression":

@@ -53,12 +53,34 @@ export function setsUp(call: Node, variables: Variables): boolean {
 }
 
 /** Whether only its own code and its variables can reach a class and its prototype. */
-export function isClosedClass(node: Node | undefined, { parents }: Variables): node is Class {
-  if (node?.type !== "ClassExpression" && node?.type !== "ClassDeclaration") return false;
+export function isClosedClass(node: Node | undefined, variables: Variables): node is Class {
   const reaches = (it: Node) =>
     (it.type === "MetaProperty" && it.meta.name === "new") ||
     ("object" in it && /^(constructor|__proto__|getPrototypeOf)$/.test(memberName(it, it.object)!));
-  return !node.superClass && ![...parents.keys()].some(reaches);
+  return lineageOf(node, variables) !== undefined && ![...variables.parents.keys()].some(reaches);
+}
+
+/** A class and those that it extends. Undefined unless the program declares them all. */
+export function lineageOf(first: Node | undefined, variables: Variables): Class[] | undefined {
+  const all: Class[] = [];
+  for (let node = first; ; node = variables.fixedValueOf(node.superClass)) {
+    if (node?.type !== "ClassExpression" && node?.type !== "ClassDeclaration") return undefined;
+    if (all.includes(node) || (node.superClass && !onlyCallsSuper(node))) return undefined;
+    all.push(node);
+    if (!node.superClass) return all;
+  }
+}
+
+/** Any other use of `super` reaches an instance or a class without `this` and without a name. */
+function onlyCallsSuper(node: Class): boolean {
+  const { parents } = treeOf(node);
+  const isCallee = (it: Node) => Reflect.get(parents.get(it)!, "callee") === it;
+  return [...parents].every(
+    ([it, parent]) =>
+      it.type !== "Super" ||
+      isCallee(it) ||
+      (isCallee(parent) && !((memberName(parent, it) ?? "valueOf") in Object.prototype)),
+  );
 }
 
 /** Each `this` in the static members of a class, or in the others. */

@@ -1,4 +1,4 @@
-/** What standard functions and methods share between their operands and their results. */
+/** What operators, standard functions and methods share between their operands and their results. */
 
 /** These keep nothing of their arguments, and their result is new throughout. */
 export const DETACHES: RegExp = /^(Date|RegExp|structuredClone|Object\.keys|console\.\w+)$/;
@@ -6,3 +6,6 @@ export const DETACHES: RegExp = /^(Date|RegExp|structuredClone|Object\.keys|cons
 export const COPIES: RegExp = /^(Set|Map|Array\.from|Object\.(values|entries|fromEntries))$/;
 export const KEEPS_ELEMENTS: RegExp = /^(slice|filter|toSorted|toReversed)$/;
 export const GIVES_ELEMENT: RegExp = /^(get|at|find|findLast)$/;
+/** These nodes neither change their operands nor hand them on. */
+export const ONLY_LOOKS: RegExp =
+  /^((Unary|Binary)Expression|(ForIn|Switch|Expression)Statement|ExportSpecifier)$/;

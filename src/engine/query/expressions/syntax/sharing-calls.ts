@@ -1,4 +1,4 @@
-/** What operators, standard functions and methods share between their operands and their results. */
+/** What operators and standard functions share between their operands and their results. */
 
 /** These keep nothing of their arguments, and their result is new throughout. */
 export const DETACHES: RegExp = /^(Date|RegExp|structuredClone|Object\.keys|console\.\w+)$/;

@@ -201,7 +201,9 @@ export class TracedCall {
       return this.#keep(flow);
     // Only a callback's own argument shows that a real list has called it.
     const { id, writes } = this.#variables.named.get(origin) ?? {};
-    const isMapped = this.#mappers.has(f) && id === f.params[0] && writes?.length === 0;
+    // One with a name may also call itself.
+    const isMapper = this.#mappers.has(f) && !("id" in f && f.id);
+    const isMapped = isMapper && id === f.params[0] && writes?.length === 0;
     if (f === this.#own.root && (!f.generator || isItem || containerOf(flow) === "list"))
       this.results.push(isItem ? listOf(flow) : flow);
     else if (isMapped && !f.generator) this.#follow(this.#variables.parents.get(f)!, listOf(flow));

@@ -72,6 +72,7 @@ test.each([
     "f(rows.next().value)",
     "f(arguments)",
     "f([...rows].map(same))",
+    "[...rows].map(function own(it, at) { if (at) f(own(it).b); return it; })",
     "[...rows].forEach(other)",
     "sumBy([...rows], helper)",
     "sumBy([...rows], (it) => it)",

@@ -22,8 +22,8 @@ const ZONE_HOURS: Readonly<Record<string, number>> = {
 };
 const CLOCK = "(\\d{1,2}):(\\d{2})(?::(\\d{2})(?:[.,](\\d+))?)?";
 const TIME = new RegExp(`^(?:[T ,:]\\s*${CLOCK}\\s*([AP]\\.?M\\.?)?\\s*(${ZONE})?)?$`, "i");
-/** As in `15.03.2024 14:00-16:00`, whose end is no offset from UTC. */
-const TIME_SPAN = /^[ ,]\s*\d\d?:\d\d\s*-\d\d?:\d\d$/;
+/** In `15.03.2024 14:00-16:00`, the later time is an end, not an offset from UTC. */
+const TIME_SPAN = /^(?!\d{4}).*[ ,](\d\d?):\d\d-(\d\d?):\d\d$/;
 const YEAR_FIRST = /^(\d{4})([-/.])(\d{1,2})\2(\d{1,2})(?!\d)/;
 const COMPACT = /^(\d{4})(\d{2})(\d{2})(?!\d)/;
 const NUMBERS = /^(\d{1,2})([-/.])(\d{1,2})\2(\d{4}|\d{2})(?!\d)/;
@@ -54,8 +54,9 @@ const MONTHS = [
   ["dec", "dez", "déc", "dic"],
 ];
 
-/** In these languages, and in Dutch, Portuguese and those of Scandinavia. */
-const WEEKDAYS = `monday tuesday wednesday weds thursday friday saturday sunday
+/** Also in Dutch, Portuguese and the Nordic languages. An article may stand for one. */
+const WEEKDAYS = `the on am den le el il
+  monday tuesday wednesday weds thursday friday saturday sunday
   montag dienstag mittwoch donnerstag freitag samstag sonnabend sonntag
   lundi mardi mercredi jeudi vendredi samedi dimanche
   lunes martes miércoles miercoles jueves viernes sábado sabado domingo
@@ -102,8 +103,9 @@ export function timeOf(
   if (typeof day === "string") return day;
   const midnight = midnightOf(day);
   if (typeof midnight === "string") return midnight;
-  const time = timeAfter(trimmed, day);
-  if (time === null) return "is no date";
+  const time = TIME.exec(trimmed.slice(day.length));
+  const [, start, end] = TIME_SPAN.exec(trimmed) ?? [];
+  if (time === null || Number(start) <= Number(end)) return "is no date";
   const [, hour = "0", minute = "0", second = "0", fraction = "", amOrPm, zone] = time;
   let hours = Number(hour);
   if (amOrPm !== undefined) {
@@ -143,8 +145,8 @@ export function isoText(text: string, order: DateOrder | undefined): IsoText | u
   if (order === undefined && (NUMBERS.exec(trimmed)?.[2] ?? ".") !== ".") return undefined;
   const day = dayOf(trimmed, order);
   if (typeof day === "string") return undefined;
-  const time = timeAfter(trimmed, day);
-  if (time === null) return undefined;
+  const time = TIME.exec(trimmed.slice(day.length));
+  if (time === null || TIME_SPAN.test(trimmed)) return undefined;
   const [, hour, minute, second = "00", fraction, amOrPm, zone] = time;
   const offset = zone === undefined ? "" : offsetOf(zone);
   if (offset === undefined) return undefined;
@@ -194,11 +196,6 @@ function dayOf(text: string, order: DateOrder | undefined): Day | NoDate {
 /** Any other word is part of the value, as in `before 3 Mar 1850`. */
 function mayBeWeekday(word = ""): boolean {
   return WEEKDAYS.some((name) => name.startsWith(word.toLowerCase()));
-}
-
-function timeAfter(text: string, { length }: Day): RegExpExecArray | null {
-  const rest = text.slice(length);
-  return TIME_SPAN.test(rest) && !YEAR_FIRST.test(text) ? null : TIME.exec(rest);
 }
 
 function dayOfNumbers(match: RegExpExecArray, order: DateOrder | undefined): Day | NoDate {

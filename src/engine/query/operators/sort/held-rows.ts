@@ -21,6 +21,7 @@ export class HeldRows {
   readonly #contendersOf: (batch: Batch) => Int32Array;
   readonly #keep: Push;
   #vector = new Vector();
+  #hasFailed = false;
 
   /** `contendersOf` gives the rows that may be among the best. */
   constructor(contendersOf: (batch: Batch) => Int32Array, keep: Push) {
@@ -28,8 +29,9 @@ export class HeldRows {
     this.#keep = keep;
   }
 
-  /** False if the rows are too large or cannot be encoded. Then none are held. */
+  /** False if the rows are too large or cannot be encoded. Then none are held any more. */
   add(batch: Batch): boolean {
+    if (this.#hasFailed) return false;
     const rowsMax = BATCH_ROWS_MAX - batch.rows.length;
     if (this.#exceeds(rowsMax, HELD_BYTES_MAX / 2)) {
       this.#dropBeaten();
@@ -43,6 +45,7 @@ export class HeldRows {
       noteFastPath("held rows", batch.rows.length);
       return true;
     } catch {
+      this.#hasFailed = true;
       this.#pass(rowRange(0, length));
       return false;
     }

@@ -30,6 +30,11 @@ test.each([
   expect(stdout).toContain("v,count");
 });
 
+test("directories that may be versions get a warning too", async () => {
+  const files = { "in/v=3.9/a.csv": "a,b\n1,2\n", "in/v=3.10/a.csv": "a,b\n1,2\n" };
+  expect((await said(files, 'rows.sortBy("v")')).stderr).toContain("so 3.10 equals 3.1");
+});
+
 test.each(["CAD-101;CAD-7", "ES 15MAR24;NQ 15MAR24"])("%s are strings", async (cells) => {
   const { stdout } = await said(tableOf(cells), "rows.map(({ v }) => ({ v: v.slice(0) }))");
   expect(stdout).toBe(`v\n${cells.replace(";", "\n")}\n`);

@@ -43,7 +43,7 @@ describe("sheaf eval", () => {
     [["k=10", "k=9", "k=__HIVE_DEFAULT_PARTITION__"], "-,10,9"],
     [["k=1", "k=1.5"], "1,1.5"],
     [["k=3.1", "k=3.10"], "3.1,3.10"],
-    [["k=1.50", "k=2.25"], "1.5,2.25"],
+    [["k=1.50", "k=2.5"], "1.5,2.5"],
     [["k=2026-01-31", "k=later"], "2026-01-31,later"],
   ])("gives a column of the folders %j a type that fits them all", async (names, expected) => {
     using folder = new RunFolder(

@@ -18,7 +18,7 @@ const FORMS = {
 };
 const DECLARE = "save the query with --print-job and read the column as";
 
-type Rows = readonly Record<string, string>[];
+type Rows = readonly Record<string, string | undefined>[];
 
 /** It is shown only for an expression that names the column. */
 export type NoteOnUse = readonly [column: string, note: string];
@@ -51,7 +51,7 @@ export function versionNote({ name, kind }: PeekedColumn, rows: Rows): NoteOnUse
 }
 
 export function nanosNote({ name, kind }: PeekedColumn, rows: Rows): string[] {
-  const isFine = (row: Record<string, string>) => finerNanos(row[name] ?? "") % 1000 !== 0;
+  const isFine = (row: Rows[number]) => finerNanos(row[name] ?? "") % 1000 !== 0;
   if (!kind.startsWith("date") || !rows.some(isFine)) return [];
   const advice = `To keep them, ${DECLARE} "timestamp(ns,UTC)".`;
   return [`The column ${show(name)} is read as dates, which drop nanoseconds. ${advice}`];

@@ -139,11 +139,12 @@ export async function evalInput(
     return { name: field, kind: stays ? kind : `${kind}?`, spelt: "cell" as const, possibleCode };
   });
   if (isGuess && isFinal && widened.some(({ kind }) => kind !== "string?")) notes.push(FINAL_GUESS);
+  const withFolders = [...rows, ...folders.map((it) => Object.fromEntries(it))];
   notes.push(...columns.flatMap((it) => nanosNote(it, rows)));
   return {
     ...{ format, question, notes, bigints: given.bigints },
     notesOnUse: [
-      ...columns.flatMap((it) => [...strayNote(it, rows), ...versionNote(it, rows)]),
+      ...columns.flatMap((it) => [...strayNote(it, rows), ...versionNote(it, withFolders)]),
       ...Array.from(renamed, renameNote),
     ],
     guessedFiles: isGuess ? files.map(({ path }) => path) : undefined,

@@ -50,10 +50,10 @@ export async function withLaterColumns(
   return { all, renamed };
 }
 
-/** The first line with the most of these names. */
+/** The first line with over half of these names, or else the one with the most. */
 function likelyHeader(head: Buffer, names: readonly string[]): string | undefined {
   let [header, most, start] = [undefined as string | undefined, 0, 0];
-  for (let left = HEAD_LINES_MAX; left > 0 && most < names.length; left--) {
+  for (let left = HEAD_LINES_MAX; left > 0 && most <= names.length / 2; left--) {
     const end = head.indexOf("\n", start);
     if (end < 0) break;
     const line = head.toString("latin1", start, end);

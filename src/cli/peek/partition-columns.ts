@@ -3,7 +3,6 @@
 import type { InputFile } from "../../api/input.ts";
 import { partitionTexts } from "../../formats/rows/partition-values.ts";
 import { type TypeName, typeNamed } from "../../types/type-names.ts";
-import { possibleVersion } from "./column-kinds.ts";
 import type { PeekedColumn } from "./peeked-file.ts";
 
 const GUESSES: readonly TypeName[] = ["int", "bigint", "number", "boolean", "day", "date"];
@@ -41,10 +40,11 @@ export function withAllFolders(
     if (!ofAll || !rows.every((row) => (row[name] ?? "") === (first ?? ""))) return column;
     const seen = kind.replace("?", "") as TypeName;
     const texts = folders.flatMap((it) => it.get(name) ?? []).filter((it) => !/^(NULL)?$/.test(it));
+    // As numbers, 3.1 and 3.10 would become one.
     const fits =
       first !== undefined &&
       texts.every((it) => typeNamed(seen).parse(it) !== undefined) &&
-      possibleVersion(texts) === undefined;
+      !(seen === "number" && new Set(texts.map(Number)).size < new Set(texts).size);
     return { ...column, kind: !fits ? ofAll.kind : ofAll.kind.endsWith("?") ? `${seen}?` : kind };
   });
 }

@@ -231,7 +231,11 @@ test.each([
   ],
   ["rows.filter((r) => r.on <= r.at && +r.on === +r.at && String(r.n) === r.s)", undefined],
   ["rows.map((r) => ({ n: String(r.n) })).concat(other)", undefined],
-  ["rows.concat(rows)", undefined],
+  ["rows.concat(other).distinct()", "'n' has numbers in one input"],
+  ["rows.concat(other).map((r) => ({ ...r, n: String(r.n) })).sortBy('n')", undefined],
+  ["rows.concat(other).map((r) => [r.s ?? 1])", undefined],
+  ["rows.filter((r) => r.on === r.at || r.on?.getTime() === r.at?.getTime())", undefined],
+  ["rows.concat(rows).sortBy('n')", undefined],
 ])("with declared columns, %s says: %s", async (calls, warning) => {
   folder.write("declared.csv", "on,at,n,s\n2024-01-01,2024-01-01,1,1\n");
   const table = (columns: string) => `from(csv({ columns: { ${columns} } }))`;

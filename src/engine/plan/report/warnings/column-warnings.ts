@@ -18,8 +18,8 @@ import {
   functionsAt,
   scannedPath,
   showPath,
-  testedPaths,
   typeAt,
+  unconvertedFields,
   valuesAt,
 } from "./field-reads.ts";
 import type { Samples } from "./samples.ts";
@@ -62,7 +62,12 @@ export async function columnWarnings(
       const isText = ([e]: Used) => typeAt(likely.typeOf(input), pathOf(e) ?? []).kind === "string";
       const uses = [
         ...(hasTexts ? textUsesAt(node, port, properties).filter(isText) : []),
-        ...(hasMixed ? properties.evaluatedBy(node, port).flatMap(unconverted) : []),
+        ...(hasMixed
+          ? properties
+              .evaluatedBy(node, port)
+              .flatMap(unconvertedFields)
+              .map((e): Used => [e])
+          : []),
       ];
       for (const [value, use] of uses) {
         const [scan, path] = scannedPath(input, value, properties) ?? [];
@@ -86,16 +91,6 @@ function hasTextCells({ source, files }: Table): boolean {
 function mayBeMixed({ source, files, schema }: Table): boolean {
   const hasUnknown = someType(schema, ({ kind }) => kind === "unknown");
   return otherFieldsOf(source.format) === "stored" && files.length > 1 && hasUnknown;
-}
-
-/** The fields that it reads without testing or converting their type. */
-function unconverted(root: Expression): Used[] {
-  const converts = (e: Expression) =>
-    "name" in e && /^(String|Number|BigInt|toString|`)$/.test(e.name);
-  const converted = nodesOf(root).filter(converts).flatMap(childrenOf);
-  const spared = new Set([...testedPaths(root), ...converted.map((it) => String(pathOf(it)))]);
-  const fields = nodesOf(root).filter((e) => pathOf(e)?.length && !spared.has(String(pathOf(e))));
-  return fields.map((e) => [e]);
 }
 
 /** The values that a node uses in a way that does not suit strings. */

@@ -7,6 +7,7 @@ import type { Expression } from "../../../query/expressions/expression.ts";
 import type { Path } from "../../../query/expressions/uses.ts";
 import { DATA, fieldType, type ValueType } from "../../../query/expressions/value-type.ts";
 import {
+  childrenOf,
   field,
   has,
   nodesOf,
@@ -58,6 +59,15 @@ export function testedPaths(root: Expression): string[] {
   return nodesOf(root).flatMap((e) =>
     e.kind === "operator" && /^(typeof|instanceof)$/.test(e.name) ? String(pathOf(e.args[0]!)) : [],
   );
+}
+
+/** The fields that it reads without testing or converting their type. */
+export function unconvertedFields(root: Expression): Expression[] {
+  const converts = (e: Expression) =>
+    "name" in e && /^(String|Number|BigInt|toString|`)$/.test(e.name);
+  const converted = nodesOf(root).filter(converts).flatMap(childrenOf);
+  const spared = new Set([...testedPaths(root), ...converted.map((it) => String(pathOf(it)))]);
+  return nodesOf(root).filter((e) => pathOf(e)?.length && !spared.has(String(pathOf(e))));
 }
 
 /** The items of a literal may all differ, and those of a string are not what `includes` finds. */

@@ -10,6 +10,7 @@ import { Properties } from "../../../query/logical/properties.ts";
 import { recordTypeOf } from "../../../query/physical/schema/record-type.ts";
 import type { Table } from "../../dataset/optimize-plan.ts";
 import { columnWarnings } from "./column-warnings.ts";
+import { concatWarnings } from "./concat-warnings.ts";
 import { jsonWarnings } from "./json-warnings.ts";
 import { likelyTypeOf } from "./likely-types.ts";
 import { nullWarnings } from "./null-warnings.ts";
@@ -32,6 +33,7 @@ export async function planWarnings(
     ...nullWarnings(nodes, properties),
     ...(await typeWarnings(nodes, reading)),
     ...(await columnWarnings(nodes, reading)),
+    ...concatWarnings(nodes, reading),
     ...(await jsonWarnings(nodes, properties, tables)),
   ];
 }

@@ -6,12 +6,11 @@
 import { EACH_ITEM } from "../../../../api/batch.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import { show } from "../../../../base/wording/show.ts";
-import { type Expression, INPUT, resultOf } from "../../../query/expressions/expression.ts";
+import { type Expression, resultOf } from "../../../query/expressions/expression.ts";
 import { interpret } from "../../../query/expressions/interpret.ts";
 import type { Path } from "../../../query/expressions/uses.ts";
 import { formOf, type ValueType } from "../../../query/expressions/value-type.ts";
 import {
-  field,
   isCallOf,
   isConstant,
   isVarying,
@@ -21,7 +20,7 @@ import {
 import { inputsOf, type PlanNode } from "../../../query/logical/plan.ts";
 import type { Properties } from "../../../query/logical/properties.ts";
 import { fieldAdvice } from "../../../query/physical/schema/field-names.ts";
-import { areApart, comparisonMistake, equalityMistake } from "./comparisons.ts";
+import { comparisonMistake, equalityMistake } from "./comparisons.ts";
 import {
   functionsAt,
   requiredFields,
@@ -57,32 +56,14 @@ export async function typeWarnings(
           messages.push("The function of filter() returns nothing, so it drops every record.");
         for (const it of messages) if (it) warnings.set(it, node.site);
       }
-  for (const node of nodes)
-    for (const it of concatWarnings(node, reading)) warnings.set(it, node.site);
   return Array.from(warnings, ([message, site]) => [site, message]);
 }
 
-/** A column that has another type in the next table would make two groups of each key. */
-function concatWarnings(node: PlanNode, { properties, likely }: Reading): string[] {
-  const kinds = new Map<string, string>();
-  const warnings: string[] = [];
-  for (const input of node.kind === "concat" ? inputsOf(node) : []) {
-    const record = likely.typeOf(input);
-    for (const [name, { kind }] of record.kind === "object" ? record.fields : []) {
-      if (!scannedPath(input, field(INPUT, name), properties)) continue;
-      const first = kinds.get(name) ?? kinds.set(name, kind).get(name)!;
-      if (areApart(first, kind))
-        warnings.push(
-          `The column ${show(name)} has ${first}s in one input of concat() and ${kind}s in ` +
-            "another, which are never equal. Convert it in map(), or declare one type for both.",
-        );
-    }
-  }
-  return warnings;
-}
-
 function equalityWarnings(root: Expression, record: ValueType): string[] {
-  const tested = new Set(testedPaths(root));
+  const asked = nodesOf(root).flatMap((e) =>
+    isCallOf(e, "getTime") ? String(pathOf(e.args[0]!)) : [],
+  );
+  const tested = new Set([...testedPaths(root), ...asked]);
   return nodesOf(root).flatMap((e) => {
     const [left, right] =
       e.kind === "operator" && /^[=!]==$/.test(e.name) ? e.args.map(pathOf) : [];

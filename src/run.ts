@@ -12,12 +12,17 @@ import type { JobResult } from "./api/results/report.ts";
 import { withCodeCache } from "./base/cache/code-cache.ts";
 import type { FileUrl } from "./base/platform-types.ts";
 import type { RunOptions } from "./engine/plan/options.ts";
+import { asOfNow } from "./engine/plan/options-now.ts";
 import type { ClusterOptions, SparkOptions } from "./engine/plan/remote-options.ts";
 import type { JobSource } from "./engine/plan/resolve-job.ts";
 import type { DatasetRecords, JobRecords, RecordsOptions } from "./local/run-for-records.ts";
 
-runner.toArray = (dataset, options) =>
-  withCodeCache(async () => (await import("./local/run-for-records.ts")).toArray(dataset, options));
+runner.toArray = async (dataset, given) => {
+  const options = asOfNow(given);
+  return await withCodeCache(async () =>
+    (await import("./local/run-for-records.ts")).toArray(dataset, options),
+  );
+};
 
 type WithoutOutput<Options> = Options extends unknown
   ? Omit<Options, "output" | "overwrite"> & { readonly output?: undefined }
@@ -76,7 +81,7 @@ export function run<K = unknown, V = unknown>(
 ): Promise<JobRecords<K, V>>;
 export async function run(
   job: JobSource,
-  options?:
+  given?:
     | RunOptions
     | ClusterOptions
     | SparkOptions
@@ -87,6 +92,7 @@ export async function run(
   // A slot thread loads the program only to get its job, so the program must not continue after
   // this call.
   if (typeof job === "object" && noteRun(job)) return new Promise(() => {});
+  const options = asOfNow(given);
   const { masters, on } = (options ?? {}) as { masters?: unknown; on?: unknown };
   if (on !== undefined) {
     const { runOnSpark } = await import("./spark/run-from-program.ts");

@@ -90,8 +90,9 @@ export function sizeOf(all: readonly { readonly sizeBytes: number }[]): number {
 }
 
 /** Returns a cache key for a file. The key changes when the file's content does. */
-export function contentKey({ path, sizeBytes, modifiedMs, etag }: InputFile): string {
-  return JSON.stringify([path, sizeBytes, modifiedMs, etag]);
+export function contentKey(file: InputFile): string {
+  const { path, sizeBytes, modifiedMs, etag, inode, inodeChangedMs } = file;
+  return JSON.stringify([path, sizeBytes, modifiedMs, etag, inode, inodeChangedMs]);
 }
 
 /** The compression of a file with this name. */

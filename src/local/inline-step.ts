@@ -27,6 +27,7 @@ import {
   WRITES_FILES,
 } from "../engine/task/task-spec.ts";
 import type { TaskFile } from "../files/commit/part/written.ts";
+import { withOwnMemory } from "../kernels/slot-memory.ts";
 import type { StartedRun } from "./remote-engine.ts";
 
 export type InlineRun = Pick<StartedRun, "bundle" | "run" | "warn"> & {
@@ -69,7 +70,7 @@ export async function runInline(plan: StepPlan, inline: InlineRun): Promise<Step
     await signalsDelivered();
     throwIfCancelled(inline.signal);
     inline.onTask(phase, task);
-    const result = await run().catch((thrown: unknown) => {
+    const result = await withOwnMemory(run).catch((thrown: unknown) => {
       const failure = failureOf(thrown, inline.bundle);
       const split = phase === "map" ? splits[task] : undefined;
       const unit = split && code.formatOf(split).offsetUnit;

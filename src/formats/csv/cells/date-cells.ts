@@ -104,8 +104,7 @@ export function timeOf(
   const midnight = midnightOf(day);
   if (typeof midnight === "string") return midnight;
   const time = TIME.exec(trimmed.slice(day.length));
-  const [, start, end] = TIME_SPAN.exec(trimmed) ?? [];
-  if (time === null || Number(start) <= Number(end)) return "is no date";
+  if (time === null) return "is no date";
   const [, hour = "0", minute = "0", second = "0", fraction = "", amOrPm, zone] = time;
   let hours = Number(hour);
   if (amOrPm !== undefined) {
@@ -119,6 +118,8 @@ export function timeOf(
   if (!isHour || Number(minute) >= 60 || Number(second) > 60) return "is no date";
   const clockMs = midnight + ((hours * 60 + Number(minute)) * 60 + Number(second)) * 1000 + ms;
   if (zone === undefined) return timeZone ? zoneNamed(timeZone).instantOf(clockMs) : clockMs;
+  const span = TIME_SPAN.exec(trimmed);
+  if (span !== null && Number(span[1]) <= Number(span[2])) return "is no date";
   const offset = offsetOf(zone);
   if (offset === undefined) return "has an unknown zone";
   const [eastHours, eastMinutes] = [Number(offset.slice(1, 3)), Number(offset.slice(3))];
@@ -195,7 +196,8 @@ function dayOf(text: string, order: DateOrder | undefined): Day | NoDate {
 
 /** Any other word is part of the value, as in `before 3 Mar 1850`. */
 function mayBeWeekday(word = ""): boolean {
-  return WEEKDAYS.some((name) => name.startsWith(word.toLowerCase()));
+  const start = word.toLowerCase();
+  return WEEKDAYS.some((name) => name.startsWith(start));
 }
 
 function dayOfNumbers(match: RegExpExecArray, order: DateOrder | undefined): Day | NoDate {

@@ -6,7 +6,7 @@
 import { otherFieldsOf } from "../../../api/scan.ts";
 import { type DataType, someType } from "../../../types/data-type.ts";
 import type { Expression } from "../../query/expressions/expression.ts";
-import { isCallOf, isStrictNullTest } from "../../query/expressions/walk.ts";
+import { isCallOf, isStrictNullTest, strictOperandsOf } from "../../query/expressions/walk.ts";
 import { type PlanNode, replacedKeyOf } from "../../query/logical/plan.ts";
 import { spreadFields } from "../../query/physical/schema/schemas.ts";
 import type { Table } from "./optimize-plan.ts";
@@ -31,10 +31,10 @@ export function mayWarn(
     if (hasConcat && (families.get(name) ?? familyOf(type)) !== familyOf(type)) return true;
     families.set(name, familyOf(type));
   }
-  const of = (e: Expression) =>
+  const familyAt = (e: Expression) =>
     e.kind === "field" ? families.get(e.name) : isCallOf(e, "new Date") ? "date" : undefined;
   return all.some((e) => {
-    const [left, right] = e.kind === "operator" && /^[=!]==$/.test(e.name) ? e.args.map(of) : [];
+    const [left, right] = strictOperandsOf(e).map(familyAt);
     return left && right && (left === "date" || left !== right);
   });
 }

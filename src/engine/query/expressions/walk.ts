@@ -149,10 +149,13 @@ export function isCallOf<Name extends string>(
   return e.kind === "call" && names.includes(e.name as Name);
 }
 
+/** The operands of `===` or `!==`. Any other expression has none. */
+export function strictOperandsOf(e: Expression): readonly Expression[] {
+  return e.kind === "operator" && /^[=!]==$/.test(e.name) ? e.args : [];
+}
+
 export function isStrictNullTest(e: Expression): boolean {
-  return (
-    e.kind === "operator" && /^[=!]==$/.test(e.name) && e.args.some((it) => isConstant(it, null))
-  );
+  return strictOperandsOf(e).some((it) => isConstant(it, null));
 }
 
 /** Whether it has this value in every thread. */

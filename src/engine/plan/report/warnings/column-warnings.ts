@@ -60,16 +60,9 @@ export async function columnWarnings(
   for (const node of nodes.toReversed())
     for (const [port, input] of inputsOf(node).entries()) {
       const isText = ([e]: Used) => typeAt(likely.typeOf(input), pathOf(e) ?? []).kind === "string";
-      const uses = [
-        ...(hasTexts ? textUsesAt(node, port, properties).filter(isText) : []),
-        ...(hasMixed
-          ? properties
-              .evaluatedBy(node, port)
-              .flatMap(unconvertedFields)
-              .map((e): Used => [e])
-          : []),
-      ];
-      for (const [value, use] of uses) {
+      const texts = hasTexts ? textUsesAt(node, port, properties).filter(isText) : [];
+      const fields = hasMixed ? properties.evaluatedBy(node, port).flatMap(unconvertedFields) : [];
+      for (const [value, use] of [...texts, ...fields.map((e): Used => [e])]) {
         const [scan, path] = scannedPath(input, value, properties) ?? [];
         const table = scan && samples.tableOf(scan);
         if (!table || !path || !isUndeclared(table, path[0]!)) continue;

@@ -37,7 +37,7 @@ function readBy(node: PlanNode, port: number, { properties, likely }: Reading): 
   return record.kind === "object" ? [...record.fields.keys()].map((it) => field(INPUT, it)) : [];
 }
 
-/** Those of the columns of which a value is a copy. */
+/** The kinds of the input columns that this value copies. */
 function scannedKinds(
   input: PlanNode,
   value: Expression,

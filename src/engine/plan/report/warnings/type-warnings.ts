@@ -16,6 +16,7 @@ import {
   isVarying,
   nodesOf,
   pathOf,
+  strictOperandsOf,
 } from "../../../query/expressions/walk.ts";
 import { inputsOf, type PlanNode } from "../../../query/logical/plan.ts";
 import type { Properties } from "../../../query/logical/properties.ts";
@@ -60,13 +61,12 @@ export async function typeWarnings(
 }
 
 function equalityWarnings(root: Expression, record: ValueType): string[] {
-  const asked = nodesOf(root).flatMap((e) =>
+  const withGetTime = nodesOf(root).flatMap((e) =>
     isCallOf(e, "getTime") ? String(pathOf(e.args[0]!)) : [],
   );
-  const tested = new Set([...testedPaths(root), ...asked]);
+  const tested = new Set([...testedPaths(root), ...withGetTime]);
   return nodesOf(root).flatMap((e) => {
-    const [left, right] =
-      e.kind === "operator" && /^[=!]==$/.test(e.name) ? e.args.map(pathOf) : [];
+    const [left, right] = strictOperandsOf(e).map(pathOf);
     if (!left?.length || !right?.length || tested.has(String(left))) return [];
     const mistake = equalityMistake(typeAt(record, left).kind, typeAt(record, right).kind);
     return mistake

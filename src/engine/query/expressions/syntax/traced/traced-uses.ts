@@ -29,15 +29,15 @@ export function tracedUsesOf(
     isWhole: false,
   };
   let calls = 0;
-  const flows = new TracedCall(f, uses, (...at) =>
+  const traced = new TracedCall(f, uses, (...at) =>
     ++calls > HELPER_CALLS_MAX ? undefined : helperAt(...at),
   );
-  flows.call(f.root, ARGUMENTS[given]);
+  traced.call(f.root, ARGUMENTS[given]);
   // Another spread may have given the copy an iterator, which can read any field.
   const touched = new Set(uses.touched.map((path) => JSON.stringify(path)));
   const iterated = uses.spread.filter((path) => touched.has(JSON.stringify([...path, AS_LIST])));
-  const nested = flows.results.filter((it) => !isFlat(it)).map(({ path }) => path);
-  const results = flows.results.map(({ path, layers }) => ({ path, isList: layers.length > 0 }));
+  const nested = traced.results.filter((it) => !isFlat(it)).map(({ path }) => path);
+  const results = traced.results.map(({ path, layers }) => ({ path, isList: layers.length > 0 }));
   return {
     touched: distinct(uses.touched),
     kept: distinct([...uses.kept, ...iterated, ...nested]),

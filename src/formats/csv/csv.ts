@@ -48,6 +48,8 @@ import { rowSchema } from "./rows/schema-rows.ts";
  *
  * A number that would lose digits is a bad record; only `"float"` rounds it, as JavaScript does. A
  * date may have a time, and is in `timeZone` or UTC unless it names a zone: `+01:00`, `CET`, `PDT`.
+ * A word before it must be a weekday or an article. In `3/15/2024 09:00-10:00`, the second time is
+ * an offset; from `-13:00` on, it is the end of a span, and the record is bad.
  *
  * With a question mark, as in `"int?"`, a cell may be empty and is then `undefined`. In other
  * columns an empty cell is a bad record. `NULL`, `NA`, `n/a`, `NaN` and the like are empty cells

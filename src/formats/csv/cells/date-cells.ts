@@ -5,6 +5,7 @@
  */
 
 import { zoneNamed } from "../../../types/time-zones.ts";
+import { mayBeWeekday } from "./weekdays.ts";
 
 /**
  * The order of day, month and year in an all-numeric date. "m/d/y" is "mdy" except between points,
@@ -22,8 +23,9 @@ const ZONE_HOURS: Readonly<Record<string, number>> = {
 };
 const CLOCK = "(\\d{1,2}):(\\d{2})(?::(\\d{2})(?:[.,](\\d+))?)?";
 const TIME = new RegExp(`^(?:[T ,:]\\s*${CLOCK}\\s*([AP]\\.?M\\.?)?\\s*(${ZONE})?)?$`, "i");
-/** In `15.03.2024 14:00-16:00`, the later time is an end, not an offset from UTC. */
-const TIME_SPAN = /^(?!\d{4}).*[ ,](\d\d?):\d\d-(\d\d?):\d\d$/;
+/** `15.03.2024 14:00-16:00` is a span of time, because no zone is so far west of UTC. */
+const TIME_SPAN = /^(?!\d{4}).*[ ,]\d\d?:\d\d-\d\d?:\d\d$/;
+const WEST_HOURS_MAX = 12;
 const YEAR_FIRST = /^(\d{4})([-/.])(\d{1,2})\2(\d{1,2})(?!\d)/;
 const COMPACT = /^(\d{4})(\d{2})(\d{2})(?!\d)/;
 const NUMBERS = /^(\d{1,2})([-/.])(\d{1,2})\2(\d{4}|\d{2})(?!\d)/;
@@ -53,16 +55,6 @@ const MONTHS = [
   ["nov"],
   ["dec", "dez", "déc", "dic"],
 ];
-
-/** Also in Dutch, Portuguese and the Nordic languages. An article may stand for one. */
-const WEEKDAYS = `the on am den le el il
-  monday tuesday wednesday weds thursday friday saturday sunday
-  montag dienstag mittwoch donnerstag freitag samstag sonnabend sonntag
-  lundi mardi mercredi jeudi vendredi samedi dimanche
-  lunes martes miércoles miercoles jueves viernes sábado sabado domingo
-  lunedì lunedi martedì martedi mercoledì mercoledi giovedì giovedi venerdì venerdi sabato domenica
-  maandag dinsdag woensdag donderdag vrijdag zaterdag zondag segunda terça quarta quinta sexta
-  måndag mandag tisdag tirsdag onsdag torsdag fredag lördag lørdag söndag søndag`.split(/\s+/);
 
 /** Why a text is not a valid date. The words complete a sentence that begins with "it". */
 export type NoDate =
@@ -118,12 +110,11 @@ export function timeOf(
   if (!isHour || Number(minute) >= 60 || Number(second) > 60) return "is no date";
   const clockMs = midnight + ((hours * 60 + Number(minute)) * 60 + Number(second)) * 1000 + ms;
   if (zone === undefined) return timeZone ? zoneNamed(timeZone).instantOf(clockMs) : clockMs;
-  const span = TIME_SPAN.exec(trimmed);
-  if (span !== null && Number(span[1]) <= Number(span[2])) return "is no date";
   const offset = offsetOf(zone);
   if (offset === undefined) return "has an unknown zone";
   const [eastHours, eastMinutes] = [Number(offset.slice(1, 3)), Number(offset.slice(3))];
   if (eastHours > 23 || eastMinutes > 59) return "is no date";
+  if (eastHours > WEST_HOURS_MAX && TIME_SPAN.test(trimmed)) return "is no date";
   const minutes = eastHours * 60 + eastMinutes;
   return clockMs - (offset[0] === "-" ? -minutes : minutes) * 60_000;
 }
@@ -186,18 +177,16 @@ function dayOf(text: string, order: DateOrder | undefined): Day | NoDate {
   const numbers = NUMBERS.exec(text);
   if (numbers !== null) return dayOfNumbers(numbers, order);
   const named = DAY_MONTH.exec(text);
-  if (named !== null && mayBeWeekday(named[1]))
-    return day(named[0], named[4]!, monthOf(named[3]!), named[2]!);
+  if (named !== null) return dayOfNames(named, named[3]!, named[2]!);
   const american = MONTH_DAY.exec(text);
-  if (american !== null && mayBeWeekday(american[1]))
-    return day(american[0], american[4]!, monthOf(american[2]!), american[3]!);
-  return "is no date";
+  return american === null ? "is no date" : dayOfNames(american, american[2]!, american[3]!);
 }
 
-/** Any other word is part of the value, as in `before 3 Mar 1850`. */
-function mayBeWeekday(word = ""): boolean {
-  const start = word.toLowerCase();
-  return WEEKDAYS.some((name) => name.startsWith(start));
+/** A word that is no weekday is part of the value, as in `before 3 Mar 1850`. */
+function dayOfNames(match: RegExpExecArray, name: string, dayOfMonth: string): Day | NoDate {
+  const [word, month] = [match[1], monthOf(name)];
+  if (word !== undefined && (month === "0" || !mayBeWeekday(word))) return "is no date";
+  return day(match[0], match[4]!, month, dayOfMonth);
 }
 
 function dayOfNumbers(match: RegExpExecArray, order: DateOrder | undefined): Day | NoDate {

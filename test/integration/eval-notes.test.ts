@@ -1,12 +1,13 @@
 /** `sheaf eval` says where a type or a column that it has inferred may not be what the user expects. */
 
 import { expect, test } from "vitest";
+import { styled, TIME, workbook } from "../support/workbook.ts";
 import { sheaf } from "./support/command.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
-async function said(files: Record<string, string>, line: string) {
+async function said(files: Record<string, string | Buffer>, line: string, ...flags: string[]) {
   using folder = new RunFolder(files);
-  return await sheaf(folder.path, "eval", line, "in");
+  return await sheaf(folder.path, "eval", line, "in", ...flags);
 }
 
 const tableOf = (cells: string) => ({ "in/a.csv": `v,n\n${cells.replaceAll(";", ",1\n")},1\n` });
@@ -58,4 +59,40 @@ test.each(["", "sep=,\n", "Sales by id\n\n"])("finds a renamed column after %j",
   const { stdout, stderr } = await said(files, line);
   expect(stdout, stderr).toBe("a,b\n6,14\n");
   expect(stderr).toContain("b.csv' has no column 'paid'");
+});
+
+const JANUARY = {
+  name: "Jan",
+  rows: [
+    ["id", "paid"],
+    [1, 2],
+    [3, 4],
+  ],
+};
+const FEBRUARY = {
+  name: "Feb",
+  rows: [
+    ["id", "sum"],
+    [5, 6],
+    [7, 8],
+  ],
+};
+
+test.each([
+  ["sheet", { "in/a.xlsx": workbook([JANUARY, FEBRUARY]) }, ["--sheet", "/./"]],
+  ["workbook", { "in/a.xlsx": workbook(JANUARY), "in/b.xlsx": workbook(FEBRUARY) }, []],
+])("finds the columns of a later %s", async (_, files, flags) => {
+  const { stdout, stderr } = await said(files, 'rows.select("id", "paid", "sum")', ...flags);
+  expect(stdout, stderr).toBe("id,paid,sum\n1,2,\n3,4,\n5,,6\n7,,8\n");
+  expect(stderr).toContain("sheet Feb' has no column 'paid'");
+});
+
+test("a time of day among the numbers of a sheet keeps its text", async () => {
+  const rows = [
+    ["id", "at"],
+    [1, styled(TIME, 0.4375)],
+    [2, 1.5],
+  ];
+  const { stdout } = await said({ "in/a.xlsx": workbook({ rows }) }, "rows");
+  expect(stdout).toBe("id,at\n1,10:30:00\n2,1.5\n");
 });

@@ -5,7 +5,7 @@ import { gzipSync } from "node:zlib";
 import { parquetWriteBuffer } from "hyparquet-writer";
 import { run } from "sheaf";
 import { describe, expect, test } from "vitest";
-import { zipFile } from "../support/zip-file.ts";
+import { workbook } from "../support/workbook.ts";
 import { Command, SHEAF_PROGRAM } from "./support/command.ts";
 import { jobFile, RunFolder } from "./support/run-folder.ts";
 
@@ -43,20 +43,22 @@ async function recordsOf(folder: RunFolder, shown: string): Promise<unknown[]> {
 
 describe("sheaf peek", () => {
   test("shows each sheet of a workbook that has several tables", async () => {
-    const link = (id: string, type: string) =>
-      `<Relationship Id="${id}" Type="a/${type}" Target="/xl/${id}.xml"/>`;
-    const text = (it: string) => `<c t="inlineStr"><is><t>${it}</t></is></c>`;
-    const rows = (name: string) =>
-      `<sheetData><row>${text("k")}${text(name)}</row><row>${text("x")}<c><v>1</v></c></row></sheetData>`;
-    const parts = Object.entries({
-      "[Content_Types].xml": "<Types/>",
-      "_rels/.rels": link("workbook", "officeDocument"),
-      "xl/workbook.xml": '<sheet name="North" r:id="a"/><sheet name="South" r:id="b"/>',
-      "xl/_rels/workbook.xml.rels": link("a", "worksheet") + link("b", "worksheet"),
-      "xl/a.xml": rows("snow"),
-      "xl/b.xml": rows("sun"),
-    });
-    const book = zipFile(parts.map(([name, content]) => ({ name, content })));
+    const book = workbook([
+      {
+        name: "North",
+        rows: [
+          ["k", "snow"],
+          ["x", 1],
+        ],
+      },
+      {
+        name: "South",
+        rows: [
+          ["k", "sun"],
+          ["x", 1],
+        ],
+      },
+    ]);
     using folder = new RunFolder({ "book.xlsx": book });
     const shown = await peek(folder, "book.xlsx");
     expect(shown).toContain('snow: "int" }, sheet: "North"');

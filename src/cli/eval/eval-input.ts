@@ -9,7 +9,7 @@ import { partitionTexts } from "../../formats/rows/partition-values.ts";
 import { type DataType, isScalar } from "../../types/data-type.ts";
 import { scalarOf } from "../../types/scalars.ts";
 import { columnsCall, isAmbiguous, ROWS_TRIED } from "../peek/column-kinds.ts";
-import { withLaterColumns } from "../peek/later-columns.ts";
+import { otherCsvTables, otherSheets, withLaterColumns } from "../peek/later-columns.ts";
 import { partitionColumns, withAllFolders } from "../peek/partition-columns.ts";
 import { filesToPeek, type NamedFindings, peekFile, SAMPLE_ROWS_MAX } from "../peek/peek-file.ts";
 import {
@@ -97,7 +97,8 @@ export async function evalInput(
     return { format, question, ...declaring(columns!, (all) => declareTyped(format, all)) };
   if (format === "xlsx" && columns !== undefined) {
     const rows = records as Record<string, unknown>[];
-    const all = isWhole ? columns : columns.map((it) => guessedInSheet(it, isFinal));
+    const { all: found, renamed } = withLaterColumns(columns, await otherSheets(files, given));
+    const all = isWhole ? found : found.map((it) => guessedInSheet(it, isFinal));
     // Later codes must contradict a column of numbers, and later columns must not be lost.
     const checks = isWhole ? "" : "leadingZeros: false, others: true";
     const declare: Declare = (each) => ({
@@ -106,7 +107,10 @@ export async function evalInput(
     });
     return {
       ...{ format, question, notes: isFinal && !isWhole ? [FINAL_GUESS] : [] },
-      notesOnUse: columns.flatMap((it) => textNote(it, rows)),
+      notesOnUse: [
+        ...columns.flatMap((it) => textNote(it, rows)),
+        ...Array.from(renamed, renameNote),
+      ],
       guessedFiles: isWhole ? undefined : files.map(({ path }) => path),
       ...declaring(all, declare),
     };
@@ -123,7 +127,8 @@ export async function evalInput(
   // The names of folders give columns too, and those of all files are known already.
   const folders = isGuess ? files.map(partitionTexts) : [];
   const notes: string[] = [];
-  const { all, renamed } = await withLaterColumns(columns, hasHeader ? files : files.slice(0, 1));
+  const later = hasHeader ? await otherCsvTables(columns, files) : [];
+  const { all, renamed } = withLaterColumns(columns, later);
   const widened = withAllFolders(all, rows, files).map(({ name, kind: seen, possibleCode }) => {
     const field = hasHeader ? name : `column${name}`;
     const inFolders = folders.flatMap((texts) => texts.get(name) ?? []);

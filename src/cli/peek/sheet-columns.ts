@@ -1,11 +1,20 @@
 /** Finds the columns of a workbook's table, and their types from the cells of its first rows. */
 
+import type { InputFile } from "../../api/input.ts";
 import { messageOf } from "../../base/error.ts";
-import { xlsx } from "../../formats/xlsx/xlsx.ts";
+import { findTables } from "../../formats/xlsx/sheet-table.ts";
+import { Workbook } from "../../formats/xlsx/workbook.ts";
+import { xlsx, xlsxSettings } from "../../formats/xlsx/xlsx.ts";
 import { SheetQuestion } from "../../formats/xlsx/xlsx-settings.ts";
 import { DAY_MS } from "../../types/times.ts";
 import { columnsCall, findKinds } from "./column-kinds.ts";
-import { type Findings, firstRecords, givenOptions, type PeekedFile } from "./peeked-file.ts";
+import {
+  type Findings,
+  firstRecords,
+  givenOptions,
+  type PeekedFile,
+  type ReadFlags,
+} from "./peeked-file.ts";
 
 export async function workbookFindings(peeked: PeekedFile): Promise<Findings> {
   const { file, name, rowsTried } = peeked;
@@ -47,6 +56,16 @@ export async function workbookFindings(peeked: PeekedFile): Promise<Findings> {
   return { format: "xlsx", facts, columns, records: shown, call, question: tried.question };
 }
 
+/** The names of the columns as one text, for each sheet that is read. */
+export async function headersOf(
+  file: InputFile,
+  given: ReadFlags,
+): Promise<[sheet: string, header: string][]> {
+  const settings = xlsxSettings(givenOptions("xlsx", given).options);
+  const { tables } = await findTables(await Workbook.open(file), settings);
+  return tables.map(({ sheet, layout }) => [sheet.name, layout.names.join("\n")]);
+}
+
 const MIXED_KINDS = ["int", "number", "day", "date", "boolean", "string"];
 
 /** Undefined if the cells differ in type, as where some numbers are stored as text. */
@@ -56,8 +75,9 @@ function storedKind(cells: readonly unknown[]): string | undefined {
   const types = new Set(present.map((cell) => typeof cell));
   const [type = "string"] = types;
   if (types.size > 1) {
-    // As a number, a code such as 01067 would lose its zero.
-    return present.some((cell) => /^0\d+$/.test(String(cell))) ? `string${mark}` : undefined;
+    // As a number, a code such as 01067 would lose its zero, and 10:30:00 would be 0.4375.
+    const isText = (cell: unknown) => /^(0\d+$|-?\d+:\d\d)/.test(String(cell));
+    return present.some(isText) ? `string${mark}` : undefined;
   }
   if (type === "number") return (present.every(Number.isSafeInteger) ? "int" : "number") + mark;
   if (type !== "object") return type + mark;

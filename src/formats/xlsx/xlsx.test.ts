@@ -4,62 +4,24 @@ import fc from "fast-check";
 import { Parser } from "htmlparser2";
 import { describe, expect, test, vi } from "vitest";
 import { readFormat } from "../../../test/support/read-format.ts";
+import {
+  BUILT_IN_DATE,
+  DATE,
+  DAYS,
+  DURATION,
+  type Rows,
+  styled,
+  TIME,
+  workbook,
+  ZIP,
+} from "../../../test/support/workbook.ts";
 import { zipFile } from "../../../test/support/zip-file.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { Decimal } from "../../types/decimal.ts";
 import { xlsx } from "./xlsx.ts";
 import { xlsxEncoder } from "./xlsx-records.ts";
-import { columnLetters } from "./xlsx-settings.ts";
 
-/** A string that begins with a blank is the rest of a cell's XML. */
-type Rows = readonly (readonly (string | number | undefined)[])[];
-type Sheet = { name?: string; state?: string; rows: Rows; merged?: string[]; xml?: string };
-
-const FORMATS = ["dd.mm.yyyy", "00000", "[h]:mm", "0.0 &quot;days&quot;;[Red]0"];
-const [DATE, ZIP, DURATION, DAYS, BUILT_IN_DATE, TIME] = [1, 2, 3, 4, 5, 6];
-const styled = (style: number, value: number) => ` s="${style}"><v>${value}</v>`;
 const formula = (text: string, value: number | "") => ` ><f>${text}</f><v>${value}</v>`;
-
-function workbook(sheets: Sheet | Sheet[], { settings = "", strings = "" } = {}): Buffer {
-  const all = [sheets].flat();
-  const relation = (id: string, type: string, target: string) =>
-    `<Relationship Id="${id}" Type="a/${type}" Target="${target}"/>`;
-  const cell = (value: string | number) =>
-    typeof value === "number"
-      ? `><v>${value}</v>`
-      : value.startsWith(" ")
-        ? value
-        : ` t="inlineStr"><is><t>${value}</t></is>`;
-  const xmlOf = ({ rows, merged = [], xml = "" }: Sheet) => {
-    const lines = rows.map((row, y) => {
-      const cells = row.map((it, x) =>
-        it === undefined ? "" : `<c r="${columnLetters(x)}${y + 1}"${cell(it)}</c>`,
-      );
-      return `<x:row>${cells.join("")}</x:row>`;
-    });
-    const ranges = merged.map((range) => `<mergeCell ref="${range}"/>`);
-    return `<worksheet><sheetData>${lines.join("")}${xml}</sheetData>${ranges.join("")}</worksheet>`;
-  };
-  const formats = FORMATS.map((code, i) => `<numFmt numFmtId="${164 + i}" formatCode="${code}"/>`);
-  const styles = [0, 164, 165, 166, 167, 14, 21].map((id) => `<xf numFmtId="${id}"/>`);
-  const listed = all.map(
-    ({ name = "S", state = "visible" }, i) =>
-      `<sheet name="${name}" state="${state}" r:id="${i}"/>`,
-  );
-  const parts = {
-    "_rels/.rels": relation("a", "officeDocument", "xl/workbook.xml"),
-    "xl/workbook.xml": `<workbook>${settings}${listed.join("")}</workbook>`,
-    "xl/_rels/workbook.xml.rels": [
-      relation("a", "styles", "styles.xml"),
-      relation("b", "sharedStrings", "/xl/strings.xml"),
-      ...all.map((_, i) => relation(`${i}`, "worksheet", `${i}.xml`)),
-    ].join(""),
-    "xl/styles.xml": `<numFmts>${formats.join("")}</numFmts><cellXfs>${styles.join("")}</cellXfs>`,
-    "xl/strings.xml": `<sst>${strings}</sst>`,
-    ...Object.fromEntries(all.map((sheet, i) => [`xl/${i}.xml`, xmlOf(sheet)])),
-  };
-  return zipFile(Object.entries(parts).map(([name, content]) => ({ name, content })));
-}
 
 /** The values of a column of these cells. */
 async function column(cells: Rows[number], type?: "string", options = {}, book = {}) {

@@ -78,7 +78,7 @@ export function xlsx(
   return xlsxFormat(xlsxSettings(options));
 }
 
-function xlsxSettings(options: XlsxOptions & { readonly columns?: unknown }): XlsxSettings {
+export function xlsxSettings(options: XlsxOptions & { readonly columns?: unknown }): XlsxSettings {
   checkNames("xlsx()", options, ["columns", "sheet", "merged", ...SHARED.split(" ")]);
   const { sheet, merged, ...shared } = options;
   if (sheet !== undefined && typeof sheet !== "string" && !isRegExp(sheet))

@@ -114,6 +114,11 @@ export function isWideDecimal(type: DataType): type is ScalarType<"decimal"> {
 /** In the `arrow` of a type, the unit of each duration: 0 for seconds, up to 3 for nanoseconds. */
 export const DURATION_UNIT = /(?<="typeId":18,"unit":)\d/g;
 
+/** Whether its `arrow` states a duration, also for a part. */
+export function hasDuration({ arrow }: DataType): boolean {
+  return arrow !== undefined && arrow.search(DURATION_UNIT) >= 0;
+}
+
 /** Whether the test holds for a type, or for one inside it. */
 export function someType(type: DataType, test: (type: DataType) => boolean): boolean {
   return test(type) || childrenOf(type).some((child) => someType(child, test));

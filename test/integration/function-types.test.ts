@@ -2,7 +2,7 @@
 
 import { duration, tableFromIPC } from "@uwdata/flechette";
 import { describe, expect, test } from "vitest";
-import { INT64, structOf } from "../../src/types/data-type.ts";
+import { DURATION_UNIT, INT64, structOf } from "../../src/types/data-type.ts";
 import { typeNamed } from "../../src/types/type-names.ts";
 import { tableOf } from "../support/typed-tables.ts";
 import { outputOf, typesIn } from "./support/written-types.ts";
@@ -104,6 +104,27 @@ test.each([
   };
   expect(await unitsIn("rows")).toMatchObject(duration(1));
   expect(await unitsIn(changed)).toMatchObject({ bitWidth: 64, signed: true });
+});
+
+test.each([
+  ['groupBy("k").aggregate((of) => ({ all: of.sum("wait") }))', 1],
+  ['groupBy("k").aggregate((of) => ({ all: of.list("wait") }))', 1],
+  ["map((r) => ({ inner: { wait: r.wait, deep: { again: r.wait } } }))", 2],
+  ["map((r) => ({ inner: { wait: r.wait / 1000 } }))", 0],
+  ["aggregate((of) => ({ seconds: of.sum((r) => r.wait / 1000) }))", 0],
+])("%s gives %i durations", async (call, count) => {
+  const wait = { ...INT64, arrow: JSON.stringify({ type: duration(1) }) };
+  const files = { in: await tableOf({ k: "string", wait }, [{ k: "a", wait: 5000 }]) };
+  const written = { in: (await outputOf(`rows.${call}`, files, "parquet")).bytes };
+  for (const [expression, input] of [
+    [`rows.${call}`, files],
+    ["rows", written],
+  ] as const) {
+    const { schema } = tableFromIPC((await outputOf(expression, input, "arrow")).bytes);
+    expect(JSON.stringify(schema.fields).match(DURATION_UNIT) ?? []).toEqual(
+      Array(count).fill("1"),
+    );
+  }
 });
 
 const KEPT = "t time(ms); j json; t time(ms); p decimal(9,2)";

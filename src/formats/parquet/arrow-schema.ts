@@ -5,7 +5,7 @@
  */
 
 import * as arrow from "@uwdata/flechette";
-import type { DataType, Field } from "../../types/data-type.ts";
+import { type DataType, type Field, hasDuration } from "../../types/data-type.ts";
 import { leafOf } from "./parquet-types.ts";
 
 export const EXTENSION = "ARROW:extension:name";
@@ -46,12 +46,13 @@ export function arrowFields(columns: readonly Field[]): arrow.Field[] {
     if (key === "id") return dictionaries++;
     return key === "metadata" ? new Map(value) : value;
   };
-  return columns.map(
-    (column): arrow.Field => ({
-      ...fieldOf(column),
-      ...JSON.parse(column.type.arrow ?? "{}", revive),
-    }),
-  );
+  const stated = (field: Field): arrow.Field => ({
+    ...fieldOf(field, inner),
+    ...JSON.parse(field.type.arrow ?? "{}", revive),
+  });
+  // A column may have been put into a list or a struct. Without its unit, it would be a number.
+  const inner: FieldOf = (it) => (hasDuration(it.type) ? stated(it) : fieldOf(it, inner));
+  return columns.map(stated);
 }
 
 export function encodeArrowSchema(columns: readonly Field[]): string {
@@ -68,30 +69,37 @@ function jsonOf({ type, metadata }: arrow.Field): string {
   });
 }
 
-/** Without what its `arrow` trait says. */
-export function fieldOf({ name, type }: Field): arrow.Field {
+type FieldOf = (field: Field) => arrow.Field;
+
+/** Without what its `arrow` trait says. `inner` gives the fields within it. */
+export function fieldOf({ name, type }: Field, inner: FieldOf = fieldOf): arrow.Field {
   const isExtension = type.kind === "uuid" || type.kind === "json";
   const metadata = isExtension ? new Map([[EXTENSION, `arrow.${type.kind}`]]) : null;
-  return arrow.field(name, arrowTypeOf(type), !type.isRequired, metadata as Map<string, string>);
+  return arrow.field(
+    name,
+    arrowTypeOf(type, inner),
+    !type.isRequired,
+    metadata as Map<string, string>,
+  );
 }
 
 /** The type that Arrow's readers derive from the Parquet schema. */
-function arrowTypeOf(type: DataType): arrow.DataType {
+function arrowTypeOf(type: DataType, inner: FieldOf): arrow.DataType {
   switch (type.kind) {
     case "null":
     case "tuple":
     case "unknown":
       return arrow.nullType();
     case "encoded":
-      return arrowTypeOf(type.layout);
+      return arrowTypeOf(type.layout, inner);
     case "list":
-      return arrow.list(fieldOf({ name: "element", type: type.item }));
+      return arrow.list(inner({ name: "element", type: type.item }));
     case "map": {
-      const key = arrow.field("key", arrowTypeOf(type.key), false);
-      return arrow.map(key, fieldOf({ name: "value", type: type.item }));
+      const key = arrow.field("key", arrowTypeOf(type.key, inner), false);
+      return arrow.map(key, inner({ name: "value", type: type.item }));
     }
     case "struct":
-      return arrow.struct(type.fields.map(fieldOf));
+      return arrow.struct(type.fields.map((it) => inner(it)));
     case "boolean":
       return arrow.bool();
     case "int":

@@ -1,7 +1,7 @@
 /** `sum`: exact, and rounded once. Bigints and decimals are added apart from numbers. */
 
 import type { MeasureNode } from "../../../api/dataset/nodes.ts";
-import { FLOAT64, INT64, tentative, UNKNOWN } from "../../../types/data-type.ts";
+import { FLOAT64, hasDuration, INT64, tentative, UNKNOWN } from "../../../types/data-type.ts";
 import { DECIMAL_DIGITS_MAX, Decimal } from "../../../types/decimal.ts";
 import type { AggregateFunction, StateReader, StateWriter, SumTyping } from "./aggregate.ts";
 import { Moments, REST_BYTES } from "./exact/moments.ts";
@@ -14,7 +14,9 @@ export const sum: AggregateFunction = {
     const { isTentative } = of;
     if (of.kind === "float") return { ...FLOAT64, isTentative };
     // A sum of integers may need more than 64 bits.
-    if (of.kind !== "decimal") return of.kind === "int" ? tentative(INT64) : UNKNOWN;
+    if (of.kind === "int")
+      return tentative(hasDuration(of) ? { ...INT64, arrow: of.arrow } : INT64);
+    if (of.kind !== "decimal") return UNKNOWN;
     const precision = of.precision > 38 ? DECIMAL_DIGITS_MAX : 38;
     return { kind: "decimal", precision, scale: of.scale, isTentative };
   },

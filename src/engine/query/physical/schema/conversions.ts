@@ -5,7 +5,7 @@
 
 import {
   type DataType,
-  DURATION_UNIT,
+  hasDuration,
   INT64,
   tentative,
   UNKNOWN,
@@ -97,8 +97,4 @@ export function afterConversion(type: DataType, { path, stringifies }: Conversio
 function converted(type: DataType, stringifies: boolean): DataType {
   if (type.kind === "time" || (type.kind === "int" && hasDuration(type))) return tentative(INT64);
   return type.kind === "bytes" || (type.kind === "json" && stringifies) ? UNKNOWN : type;
-}
-
-function hasDuration({ arrow }: DataType): boolean {
-  return arrow !== undefined && arrow.search(DURATION_UNIT) >= 0;
 }

@@ -7,8 +7,8 @@
 
 import {
   type DataType,
-  DURATION_UNIT,
   type Field,
+  hasDuration,
   isScalar,
   memberOf,
   nullable,
@@ -169,8 +169,7 @@ function confirmable(type: DataType): DataType {
   if (type.kind === "struct")
     return { ...type, fields: type.fields.map((it) => ({ ...it, type: confirmable(it.type) })) };
   if (type.kind === "tuple") return { ...type, items: type.items.map(confirmable) };
-  const isVague = (it: DataType) =>
-    /^(time|bytes|json)$/.test(it.kind) || (it.arrow?.search(DURATION_UNIT) ?? -1) >= 0;
+  const isVague = (it: DataType) => /^(time|bytes|json)$/.test(it.kind) || hasDuration(it);
   if (someType(type, isVague)) return UNKNOWN;
   return "item" in type ? { ...type, item: confirmable(type.item) } : { ...type, isWeak: true };
 }

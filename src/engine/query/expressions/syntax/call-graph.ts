@@ -27,11 +27,15 @@ export class CallGraph {
   functionOf(node: Node): FunctionNode | undefined {
     const f = this.#variables.fixedValueOf(node);
     if (!f || !/^(Arrow)?Function/.test(f.type)) return undefined;
-    const { params } = f as FunctionNode;
-    const isVariadic =
-      params.at(-1)?.type === "RestElement" ||
-      treeOf(f).variables.some(({ name }) => name === "arguments");
-    return isVariadic ? undefined : (f as FunctionNode);
+    return isVariadic(f as FunctionNode) ? undefined : (f as FunctionNode);
+  }
+
+  /** The expressions that it returns. */
+  resultsOf(f: FunctionNode): Node[] {
+    if (f.body.type !== "BlockStatement") return [f.body];
+    return [...treeOf(f).parents.keys()].flatMap((it) =>
+      it.type === "ReturnStatement" && this.#variables.ownerOf(it) === f ? (it.argument ?? []) : [],
+    );
   }
 
   /** Undefined if other code may call it too. */
@@ -91,4 +95,11 @@ export class CallGraph {
 
 export function hasSpread(call: Call): boolean {
   return call.arguments.some(({ type }) => type === "SpreadElement");
+}
+
+export function isVariadic(f: FunctionNode): boolean {
+  return (
+    f.params.at(-1)?.type === "RestElement" ||
+    treeOf(f).variables.some(({ name }) => name === "arguments")
+  );
 }

@@ -24,7 +24,8 @@ import {
 } from "../front-end/changeable.ts";
 import { givesPrimitive, ITERATES, MUTATES, REARRANGES } from "../standard.ts";
 import { type Call, CallGraph, hasSpread } from "./call-graph.ts";
-import { isCall, isWritten, memberName, nameOf, treeOf } from "./function-code.ts";
+import { isCall, isWritten, memberName, nameOf } from "./function-code.ts";
+import { Methods } from "./methods.ts";
 import {
   hasThis,
   instancesIn,
@@ -41,12 +42,17 @@ import type { Variable, Variables } from "./variables.ts";
 export class Escapes {
   readonly #variables: Variables;
   readonly #calls: CallGraph;
+  readonly #methods: Methods;
   readonly #uses = new Map<object, Paths>();
   readonly #origins = new Map<object, Paths>();
 
   constructor(variables: Variables) {
     this.#variables = variables;
     this.#calls = new CallGraph(variables);
+    this.#methods = new Methods(variables, this.#calls, {
+      ofClass: (it) => this.#ofClass(it),
+      used: (it) => this.#used(it),
+    });
   }
 
   /** Whether all assignments are in the code that declares it, which has ended before tasks run. */
@@ -200,7 +206,7 @@ export class Escapes {
       return NONE;
     if (COPIES.test(name)) return isOnly ? ifAny(this.#used(call)) : PARTS;
     if (name === "Object.freeze") return this.#used(call);
-    const f = isCall(call) && !hasSpread(call) ? this.#calls.functionOf(call.callee) : undefined;
+    const f = isCall(call) && !hasSpread(call) ? this.#methods.functionOf(call.callee) : undefined;
     const parameter = f?.params[call.arguments.indexOf(node as never)];
     return parameter ? this.#bound(parameter) : f ? NONE : ALL;
   }
@@ -309,7 +315,7 @@ export class Escapes {
     if (name === "Array.from" && second) return inside(ANY_KEY, this.#givenBy(second));
     if (COPIES.test(name)) return second ? PARTS : ifAny(first ? this.#made(first) : NONE);
     if (name === "Object.freeze" && first) return this.#made(first);
-    if ("object" in callee && isCall(call)) {
+    if ("object" in callee && isCall(call) && !this.#methods.functionOf(callee)) {
       const method = memberName(callee, callee.object) ?? "";
       const owner = this.#made(callee.object);
       if (
@@ -334,15 +340,8 @@ export class Escapes {
 
   /** What others may change of the results of a function. */
   #givenBy(callee: Node): Paths {
-    const f = this.#calls.functionOf(callee);
+    const f = this.#methods.functionOf(callee);
     if (!f || f.generator) return ALL;
-    return once(this.#origins, f, () => {
-      if (f.body.type !== "BlockStatement") return this.#made(f.body);
-      return [...treeOf(f).parents.keys()].flatMap((it) =>
-        it.type === "ReturnStatement" && it.argument && this.#variables.ownerOf(it) === f
-          ? this.#made(it.argument)
-          : NONE,
-      );
-    });
+    return once(this.#origins, f, () => this.#calls.resultsOf(f).flatMap((it) => this.#made(it)));
   }
 }

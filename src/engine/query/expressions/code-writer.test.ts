@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { CodeWriter } from "./code-writer.ts";
 import { orTrue } from "./compile.ts";
-import { call, constant, INPUT } from "./expression.ts";
+import { call, constant, type Expression, INPUT, operator } from "./expression.ts";
 import { field } from "./walk.ts";
 
 test("a moved predicate keeps a record with a missing value, without an exception", () => {
@@ -11,4 +11,19 @@ test("a moved predicate keeps a record with a missing value, without an exceptio
   const keeps = new Function("record", "k0", `${uncaught}; return ${result};`);
   const carts = [undefined, null, {}, { name: null }, { name: "a" }, { name: "b" }];
   expect(carts.filter((cart) => !keeps({ cart }, "a"))).toEqual([{ name: "b" }]);
+});
+
+test("a list of chosen items is made without `concat`", () => {
+  const list = (...args: unknown[]): Expression => ({ kind: "array", args: args.map(constant) });
+  const inner = operator("?:", field(INPUT, "b"), call("concat", list(2), list(3)), list(4));
+  const e = call("concat", list(1), operator("?:", field(INPUT, "a"), inner, list()), list(5));
+  const writer = new CodeWriter();
+  const result = writer.value(e);
+  const make = new Function("record", `${writer.statements}; return ${result};`);
+  expect([{ b: 1 }, { a: 1 }, { a: 1, b: 1 }].map((it) => `${make(it)}`)).toEqual([
+    "1,5",
+    "1,4,5",
+    "1,2,3,5",
+  ]);
+  expect(writer.statements).not.toContain("concat");
 });

@@ -17,29 +17,17 @@ import {
   nextStatesOf,
   partsOf,
   rangeOf,
+  type StateStore,
+  type Turns,
 } from "./loops.ts";
 import { quickCall } from "./quick/quick-calls.ts";
 import { givesPrimitive, isMethod, OWN_FUNCTIONS, SELECTS } from "./standard.ts";
+import { childrenOf, chosenItemsOf, has } from "./walk.ts";
 
 /** A variable that has its value wherever these conditions hold. */
 interface Computed {
   readonly name: string;
   readonly conditions: readonly string[];
-}
-
-/** A loop's statement, around its body. `enter` binds the variables in it. */
-export interface Turns {
-  readonly head: string;
-  readonly enter: () => void;
-  readonly tail?: string;
-}
-
-/** How a loop keeps a state. If that takes several variables, its result has them as a list. */
-export interface StateStore {
-  /** In a turn, `once` gives their names for it. */
-  readonly key: object;
-  /** The code of each variable for a value. */
-  readonly write: (e: Expression) => readonly string[];
 }
 
 /** Generated code throws it where the function itself may not fail. */
@@ -150,6 +138,7 @@ export class CodeWriter {
       case "operator":
         return SELECTS.test(e.name) ? this.#selection(e) : this.shared(this.#operation(e));
       case "call": {
+        if (chosenItemsOf(e) && !has(e, "count")) return this.#pushed(e, this.variable("[]"));
         if (this.escape && isMethod(e.name)) this.#present(e.args[0]!);
         const args = all(e.args);
         const own = quickCall(e) ?? OWN_FUNCTIONS.get(e.name);
@@ -301,6 +290,18 @@ export class CodeWriter {
     if (name === "?:") this.#assign("else", `!${test}`, result, args[2]!);
     else this.line(`else ${result} = ${first};`);
     return result;
+  }
+
+  /** Adds those of `chosenItemsOf` that are chosen. V8 takes over 100 ns for `concat`. */
+  #pushed(e: Expression, list: string): string {
+    if (e.kind === "operator") {
+      const test = this.truth(e.args[0]!);
+      this.block(`if (${test})`, test, () => this.#pushed(e.args[1]!, list));
+      this.block("else", `!${test}`, () => this.#pushed(e.args[2]!, list));
+    } else if (e.kind === "array") {
+      for (const it of e.args) this.line(`${list}[${list}.length] = ${this.value(it)};`);
+    } else for (const it of childrenOf(e)) this.#pushed(it, list);
+    return list;
   }
 
   #operation({ name, args }: ExpressionOf<"operator">): string {

@@ -32,6 +32,21 @@ export interface LoopParts {
   readonly states: readonly State[];
 }
 
+/** In generated code: a loop's statement, around its body. `enter` binds the variables in it. */
+export interface Turns {
+  readonly head: string;
+  readonly enter: () => void;
+  readonly tail?: string;
+}
+
+/** How it keeps a state. If that takes several variables, its result has them as a list. */
+export interface StateStore {
+  /** In a turn, `once` gives their names for it. */
+  readonly key: object;
+  /** The code of each variable for a value. */
+  readonly write: (e: Expression) => readonly string[];
+}
+
 export function variable(name: Variable["name"], ...args: Expression[]): Variable {
   return { kind: "variable", name, args };
 }

@@ -264,3 +264,12 @@ export function onlyReads(user: Expression, at: number): boolean {
   if (/^(new Date|Number|formatted|(day|week|month)In)$/.test(user.name)) return true;
   return at === 0 && isMethod(user.name) && givesPrimitive(user.name);
 }
+
+/** All that a list may have, if it is chosen and concatenated from literals, as with `push`. */
+export function chosenItemsOf(e: Expression): readonly Expression[] | undefined {
+  if (e.kind === "array") return e.args;
+  const isChoice = e.kind === "operator" && e.name === "?:";
+  if (!isChoice && !isCallOf(e, "concat")) return undefined;
+  const all = childrenOf(e).slice(Number(isChoice)).map(chosenItemsOf);
+  return all.every((it) => it !== undefined) ? all.flat() : undefined;
+}

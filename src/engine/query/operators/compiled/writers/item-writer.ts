@@ -5,8 +5,9 @@
 
 import { type Column, itemsOf, type TextColumn } from "../../../../../api/batch.ts";
 import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
-import { type Turns, UNFIT } from "../../../expressions/code-writer.ts";
+import { UNFIT } from "../../../expressions/code-writer.ts";
 import type { Expression, ExpressionOf } from "../../../expressions/expression.ts";
+import type { Turns } from "../../../expressions/loops.ts";
 import {
   isEndless,
   isLengthOfLoop,

@@ -5,7 +5,6 @@
 
 import type { TextColumn } from "../../../../../api/batch.ts";
 import { noteFastPath } from "../../../../../base/fast-paths.ts";
-import type { StateStore } from "../../../expressions/code-writer.ts";
 import {
   constant,
   type Expression,
@@ -14,6 +13,7 @@ import {
   resultOf,
   stepsOf,
 } from "../../../expressions/expression.ts";
+import type { StateStore } from "../../../expressions/loops.ts";
 import { type Loop, partsOf } from "../../../expressions/loops.ts";
 import { TextBytes } from "../../batches/text-bytes.ts";
 import { RecentTexts } from "../../encoding/recent-texts.ts";

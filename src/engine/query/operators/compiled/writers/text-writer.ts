@@ -7,7 +7,7 @@ import type { Expression, ExpressionOf } from "../../../expressions/expression.t
 import { partsOf } from "../../../expressions/loops.ts";
 import { timeAt } from "../../../expressions/quick/parsers.ts";
 import { isPrimitive } from "../../../expressions/value-type.ts";
-import { childrenOf, has, isCallOf, isConstant } from "../../../expressions/walk.ts";
+import { childrenOf, chosenItemsOf, has, isConstant } from "../../../expressions/walk.ts";
 import { Replacer } from "../runtime/replacer.ts";
 import { ResultTexts } from "../runtime/result-texts.ts";
 import { isDateOfValue, LOCAL_ZONE } from "../runtime/time-functions.ts";
@@ -80,7 +80,7 @@ export class TextWriter extends OutcomeWriter {
 
   #isJoinedList(e: Expression): boolean {
     const [given, separator, more] = e.kind === "call" && e.name === "join" ? e.args : [];
-    const items = given && itemsOf(filteredBy(given) ?? given);
+    const items = given && chosenItemsOf(filteredBy(given) ?? given);
     if (items === undefined || more || this.hasMemo(e)) return false;
     const isText = separator?.kind === "constant" && typeof separator.value === "string";
     return isText && items.every((it) => isPrimitive(this.type(it)));
@@ -213,15 +213,6 @@ export class TextWriter extends OutcomeWriter {
       this.nulls = nulls;
     });
   }
-}
-
-/** All that a list may have, if it is chosen and concatenated from literals, as with `push`. */
-function itemsOf(e: Expression): readonly Expression[] | undefined {
-  if (e.kind === "array") return e.args;
-  const isChoice = e.kind === "operator" && e.name === "?:";
-  if (!isChoice && !isCallOf(e, "concat")) return undefined;
-  const all = childrenOf(e).slice(Number(isChoice)).map(itemsOf);
-  return all.every((it) => it !== undefined) ? all.flat() : undefined;
 }
 
 /** The literal of `[a, b].filter(Boolean)`. */

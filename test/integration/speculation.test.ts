@@ -51,6 +51,9 @@ test.each([
   'rows.map((r) => ({ rule: RULES.find(({ test }) => test(r))?.name ?? "none" }))',
   "rows.map((r) => ({ is: Object.entries(PATTERNS).find(([, it]) => it.test(r.note))?.[0] }))",
   'rows.map((r) => ({ k: r.kind, n: NAMES[r.n] })).groupBy("k").pivot("n", NAMES, (of) => of.count()).sortBy("k")',
+  "rows.map((r) => { const copy = structuredClone(r); copy.n ??= -1; delete copy.note; return copy; })",
+  "rows.map((r) => ({ at: new Date(r.id), in: { n: r.n } })).sortBy('at').map((r) => structuredClone(r))",
+  "rows.map((r) => Object.freeze({ ...r, twice: 2 * r.id })).filter((r) => r.twice % 3)",
   "rows.map((r) => Object.assign({ n: 0 }, r, { twice: 2 * r.id }))",
   "rows.map((r) => { r.n ??= 0; r.next = r.n + 1; return r; })",
   'rows.map((r) => { const [, ...rest] = r.note.split("%"); return { pair: [r.kind, ...rest].sort().join() }; })',
@@ -83,6 +86,22 @@ test("a rare branch throws the program's own error, and names its record", async
   const { error } = await folder.fail({ splitBytes: 2 ** 24 });
   expect(error.message).toContain("no note");
   expect(error.message).toContain(`${ODD},constructor`);
+});
+
+test.each([
+  "map((r) => { r.n = 9; return r; })",
+  "map((r) => ({ n: 1 / (Object.isFrozen(r) ? r.none.n : 1) }))",
+])("a frozen record is frozen for %s", async (call) => {
+  using folder = folderFor(`rows.map((r) => Object.freeze({ ...r })).${call}`);
+  const { error } = await folder.fail({ splitBytes: 2 ** 24 });
+  expect(error.message).toMatch(/read only property|properties of undefined/);
+});
+
+test("a clone has dates and lists of its own", async () => {
+  using folder = folderFor(`rows.map((r) => ({ at: new Date(r.id), all: [r.id] })).sortBy("at")
+    .map((r) => { const copy = structuredClone(r); return { same: copy.at === r.at || copy.all === r.all }; })
+    .distinct()`);
+  expect((await folder.run(OPTIONS)).text).toBe('{"same":false}\n');
 });
 
 test("a filter that changes its record passes the change on", async () => {

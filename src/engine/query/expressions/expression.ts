@@ -120,6 +120,8 @@ export function call(name: string, ...args: Expression[]): Expression {
 
 /** The reason of an opaque assignment. Its arguments are the object, the key and the value. */
 export const CHANGES_OBJECT = "changes an object";
+/** That of `{ [key]: value }`. Its arguments are the key and the value. */
+export const COMPUTED_NAME = "has a computed property name";
 
 /** The reason of an opaque call of a method. Its arguments begin with the receiver. */
 export function callOf(method: string): string {

@@ -175,6 +175,10 @@ function requireColumns(): never {
 }
 define(undefined, "requireColumns", BOOLEAN, never);
 
+/** Stands for a frozen object. A map with it is compiled only if no later function has effects. */
+const requireUnchanged = () => true;
+define(undefined, "requireUnchanged", BOOLEAN, never);
+
 /** A record with one more key and value. See `compiled/rewrites/keyed-records.ts`. */
 function withEntry(): never {
   throw new TypeError("The record is needed whole.");
@@ -207,6 +211,7 @@ export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
     allMatches,
     requireColumns,
     requireCurrent,
+    requireUnchanged,
     withEntry,
     decimalFrom: Decimal.from,
     formatted,

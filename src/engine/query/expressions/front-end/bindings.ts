@@ -47,6 +47,7 @@ export function read(
     if (/^(undefined|NaN|Infinity)$/.test(name)) return constant(globalNamed(name));
     if (STANDARD_GLOBALS.has(name) || /^(process|console|\w+(8|16|32|64)Array)$/.test(name))
       return { kind: "standard", name };
+    if (name === "structuredClone" && program.isSpeculative) return { kind: "standard", name };
     if (foreign && name in globalThis) return build.step(field(referenceTo(globalThis), name));
   }
   if (typeof found !== "object") return build.opaque(`uses "${name}"`, [], READS_ACTIVE);

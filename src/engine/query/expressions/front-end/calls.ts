@@ -22,6 +22,7 @@ import { propertyOf } from "./captured.ts";
 import { entryOf, forEachSide } from "./choices.ts";
 import { literalOf, yielded } from "./collections.ts";
 import { sortedBy } from "./comparators.ts";
+import { copyBy } from "./copies.ts";
 import { append } from "./list-drafts.ts";
 import { isOwnList, methodLoop } from "./list-loops.ts";
 import { ofLiteral, SPREADS } from "./literals.ts";
@@ -46,7 +47,8 @@ const UNSEEN: Effects = { ...ANY_EFFECTS, reads: false };
 const decimalFrom = OWN_FUNCTIONS.get("decimalFrom");
 
 /** Node has these as JavaScript, so their text does not show that they are the standard ones. */
-const STANDARD_CLASSES: Record<string, unknown> = {
+const OF_NODE: Record<string, unknown> = {
+  structuredClone,
   "new URL": URL,
   "new URLSearchParams": URLSearchParams,
 };
@@ -70,7 +72,7 @@ export function turnBy(machine: Machine, method: "forEach" | "entries", of: Valu
 
 function isNative(name: string): boolean {
   const f = globalNamed(name);
-  return name in STANDARD_CLASSES ? f === STANDARD_CLASSES[name] : !isReplaced(f);
+  return name in OF_NODE ? f === OF_NODE[name] : !isReplaced(f);
 }
 
 /** The items of `keys()`, `values()` or `entries()`, if they are known. */
@@ -135,7 +137,8 @@ export function callStandard(
   if (/^console\.(log|info|warn|error|debug)$/.test(name) && isNative(name))
     return build.opaque(`calls ${name}()`, args, UNSEEN);
   const merged = name === "Object.assign" && isNative(name) && assigned(machine, args, maker);
-  if (merged) return merged;
+  const copy = merged || (isNative(name) && copyBy(machine, name, args, maker));
+  if (copy) return copy;
   if (!SIGNATURES.has(name) || readsClock || !(isNative(name) || OWN_FUNCTIONS.has(name)))
     return build.opaque(`calls ${name}()`, args, ANY_EFFECTS);
   const only = args.length === 1 && (listsFields ? machine.spelt(args[0]!) : args[0]!);

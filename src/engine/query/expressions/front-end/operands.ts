@@ -9,6 +9,7 @@ import type {
 } from "@babel/types";
 import { COMPARISONS, DECIMAL } from "../../../../base/quick-names.ts";
 import {
+  COMPUTED_NAME,
   call,
   constant,
   type Expression,
@@ -212,7 +213,7 @@ export class Operands {
       if (name !== undefined) return [{ name, value }];
       const entry = this.#machine.isSpeculative
         ? call("withEntry", { kind: "object", parts: [] }, key, value)
-        : build.opaque("has a computed property name", [key, value]);
+        : build.opaque(COMPUTED_NAME, [key, value]);
       return [{ value: entry }];
     });
     if (isActive)

@@ -5,7 +5,7 @@ import { isWritten, memberName } from "./function-code.ts";
 import { frameOf } from "./pushed-lists.ts";
 import { isWithin, type Variable, type Variables } from "./variables.ts";
 
-/** Whether it holds an object literal or the first argument, which only a result hands on. */
+/** Whether it holds a literal, a clone or the first argument, which only a result hands on. */
 export function isDraft(variable: Variable, variables: Variables): boolean {
   const [{ id, scope, mentions, writes }, { parents }] = [variable, variables];
   const [owner, declarer] = [variables.ownerOf(scope), parents.get(id)!];
@@ -31,8 +31,14 @@ export function isDraft(variable: Variable, variables: Variables): boolean {
     return !isReceiver && isOwner && memberName(parent, mention) !== "__proto__";
   };
   const isArgument = "params" in declarer && declarer.params[0] === id && writes.length === 0;
-  const isLiteral = variables.fixedValueOf(id)?.type === "ObjectExpression";
-  return (isArgument || isLiteral) && mentions.every(staysHere);
+  const value = variables.fixedValueOf(id);
+  const isNew = value?.type === "ObjectExpression" || isClone(value, variables);
+  return (isArgument || isNew) && mentions.every(staysHere);
+}
+
+function isClone(node: Node | undefined, { named }: Variables): boolean {
+  const callee = node?.type === "CallExpression" ? node.callee : undefined;
+  return callee?.type === "Identifier" && callee.name === "structuredClone" && !named.get(callee);
 }
 
 /** `target` in `Object.assign(target, ...)`. */

@@ -9,6 +9,7 @@ import {
 } from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { Expression } from "../../expressions/expression.ts";
+import { isCallOf, nodesOf } from "../../expressions/walk.ts";
 import type { Projection } from "../../physical/projections.ts";
 import { type ChangeBatch, mappedOf, OddRows } from "../batches/batch-ways.ts";
 import { asBatch, narrowedTo } from "../batches/columns.ts";
@@ -58,6 +59,7 @@ export interface MapOptions {
 
 export function compiledMap(e: Expression, host: LoopHost, options: MapOptions): ChangeBatch {
   const { mayCopy, mayFill = false, used = "all", gives = "one", predicates } = options;
+  if (!mayCopy && nodesOf(e).some((it) => isCallOf(it, "requireUnchanged"))) return () => undefined;
   const plans = plansByExpression.get(e) ?? [];
   plansByExpression.set(e, plans);
   const held: HeldResults = { bytes: 0, hasChangeable: false };

@@ -51,6 +51,17 @@ test.each([
   ["map((r) => ({ ...structuredClone(r), id: r.id + 1 }))", ALL.replace("int32", "int64")],
   ["map((r) => Object.assign({}, r, { p: 'free' }))", ALL.replace("decimal(9,2)", "string")],
   ["map((r) => Object.fromEntries(Object.entries(r).filter(([name]) => name < 'e')))", "d day"],
+  [
+    "map((r) => { const o = {}; for (const k in r) if (r[k] != null) o[k] = r[k]; return o; })",
+    ALL,
+  ],
+  ['groupBy("d", "p").flatMap(({ d, p }) => [{ on: d, p }])', "on day; p decimal(9,2)"],
+  [
+    "groupBy((r) => ({ on: r.d })).flatMap(function* (key) { yield { ...key, x: 0.5 }; })",
+    "on day; x float64",
+  ],
+  ['groupBy("d", "p").flatMap((key) => [{ ...key, p: key.p / 8 }])', "d day; p float64"],
+  ['groupBy("d").flatMap((key) => { key.d = 7; return [key]; })', "d int64"],
   ["join(rows, 'id', 'id').map(([a, b]) => Object.assign({}, a, b))", ALL],
 ])("%s gives %s", async (calls, expected) => {
   expect(await typesIn(`rows.${calls}`, files)).toBe(expected);
@@ -79,6 +90,7 @@ test.each([
   expect((await outputOf(`${days}.${call}`, files, "ndjson")).text).toBe(`${line}\n${line}\n`);
 });
 
+const CHANGED = "{ t: r.t / 1e3, y: String(r.y), j: JSON.stringify(r.j), wait: r.wait / 1e3 }";
 const CHANGE_ALL =
   'for (const k in r) r[k] = typeof r[k] === "object" ? JSON.stringify(r[k]) : Number(r[k]) / 1000;';
 
@@ -91,6 +103,10 @@ test.each([
   `filter((r) => { ${CHANGE_ALL} return true; })`,
   "mapAsync(async (r) => { for (const k in r) r[k] = change(r[k]); return r; })",
   "map((r) => Object.fromEntries(Object.entries(r).map(([k, v]) => [k, change(v)])))",
+  "map((r) => { const o = {}; for (const k in r) o[k] = change(r[k]); return o; })",
+  `map((r) => ({ ...r, ...(r.t > 0 && ${CHANGED}) }))`,
+  `groupBy("t").flatMap(function* (_, all) { for (const r of all) yield { ...r, ...(() => (${CHANGED}))() }; })`,
+  `groupBy("t").flatMap((_, all) => [...all].map((r) => (r.t < 0 ? r : ${CHANGED})))`,
 ])("%s gives no type that any value would fit", async (call) => {
   const wait = { ...INT64, arrow: JSON.stringify({ type: duration(1) }) };
   const row = { t: 5000, y: new Uint8Array([255]), j: { a: 1 }, wait: 5000 };
@@ -136,6 +152,7 @@ test.each([
   ["r.s = { ...r.s, t: r.s.t / 1000 }", KEPT.replace("time(ms); p", "int64; p")],
   ["const s = r.s ?? {}; s.t /= 1000", KEPT.replace("time(ms); p", "int64; p")],
   ["r.t = r.t ?? 0; r.j ??= {}; r.j = { ...r.j, b: r.t }; r.s = { ...r.s }", KEPT],
+  ["r = { ...r, ...(r.t > 0 && { n: r.t + 1 }) }", `${KEPT}; n int64`],
   ["const other = {}; other.t = r.t + 1", KEPT],
   ["for (const k in r) if (r[k] === '') r[k] = null", KEPT],
 ])("only what %s converts is inferred again", async (statement, expected) => {
@@ -238,6 +255,14 @@ test.each([
     "id int32; d string",
   ],
   ["() => [{ id: 1 }]", "id int64"],
+  [
+    "function* (_, all) { let n = 0; for (const r of all) { r.n = ++n; yield r; } }",
+    "id int32; d day; n int64",
+  ],
+  ["(_, all) => [[...all].reduce((a, b) => (a.d > b.d ? a : b))]", "id int32; d day"],
+  ["(_, all) => [...all].map(({ id, ...rest }) => Object.assign({}, rest))", "d day"],
+  ["(key, all) => [{ ...key, n: [...all].length }]", "id int32; n int64"],
+  ["({ id }, all) => [...all].map((r) => ({ ...r, group: id }))", "id int32; d day; group int32"],
 ])("groupBy().flatMap(%s) gives %s", async (f, expected) => {
   const columns = [
     { name: "id", type: { kind: "int", bits: 32, isSigned: true } },

@@ -10,8 +10,12 @@ import type { Operator, OperatorOf } from "../operators.ts";
 
 const NOT_FOLLOWED: Expression = { kind: "opaque", reason: "", args: [INPUT] };
 
+/** Also those of groups, which have no expression in the graph either. */
 export function functionsOfCalls(operators: readonly Operator[]): object[] {
-  return operators.flatMap((it) => (it.kind === "calls" ? [it.f, it.otherwise ?? []].flat() : []));
+  return operators.flatMap((it): object[] => {
+    if (it.kind === "groups") return typeof it.each === "function" ? [it.each] : [];
+    return it.kind === "calls" ? [it.f, it.otherwise ?? []].flat() : [];
+  });
 }
 
 export function resultsOfCall(

@@ -10,7 +10,13 @@ import {
   tentative,
   UNKNOWN,
 } from "../../../../types/data-type.ts";
-import { CHANGES_OBJECT, type Expression, resultOf } from "../../expressions/expression.ts";
+import {
+  CHANGES_OBJECT,
+  COMPUTED_NAME,
+  type Expression,
+  resultOf,
+} from "../../expressions/expression.ts";
+import { SELECTS } from "../../expressions/standard.ts";
 import { has, isCallOf, nodesOf, pathOf } from "../../expressions/walk.ts";
 import type { Conversion } from "./lineage.ts";
 
@@ -23,6 +29,13 @@ export function conversionsIn(root: Expression): Conversion[] {
     });
 }
 
+/** For a function whose records are not followed: any of its literals may stand for one. */
+export function computedFieldsIn(root: Expression): Conversion[] {
+  return nodesOf(root)
+    .flatMap((e) => (e.kind === "object" ? fieldsOf(e) : assignmentsOf(e).map(([, ...it]) => it)))
+    .flatMap(([name, value]) => (name === undefined ? [] : conversionsAt([name], value)));
+}
+
 function conversionsAt(path: Conversion["path"], value: Expression): Conversion[] {
   if (keepsMeaning(value, path.at(-1))) return [];
   const e = withoutAlias(value);
@@ -33,17 +46,40 @@ function conversionsAt(path: Conversion["path"], value: Expression): Conversion[
   ];
 }
 
-type Assignment = [owner: Expression, name: string | undefined, value: Expression];
+type Field = [name: string | undefined, value: Expression];
+type Assignment = [owner: Expression, ...Field];
+
+/** Those that the function names in a literal, or in the literals among which it chooses. */
+function fieldsOf(whole: Expression): Field[] {
+  const e = withoutAlias(whole);
+  if (e.kind === "operator" && SELECTS.test(e.name)) return e.args.slice(-2).flatMap(fieldsOf);
+  if (e.kind === "opaque" && e.reason === COMPUTED_NAME) return [[undefined, e.args[1]!]];
+  if (e.kind !== "object") return [];
+  return e.parts.flatMap(({ name, value }): Field[] =>
+    name === undefined ? fieldsOf(value) : [[name, value]],
+  );
+}
 
 function assignmentsOf(e: Expression): Assignment[] {
+  // Lineage follows neither `...(test && { name: value })` nor `[name]: value`.
+  if (e.kind === "object")
+    return e.parts
+      .filter(({ name, value }, at) => at > 0 && name === undefined && !isFollowed(value))
+      .flatMap(({ value }) => fieldsOf(value).map((it): Assignment => [e, ...it]));
   if (e.kind !== "opaque") return [];
   const [owner, key, value] = e.args;
   if (e.reason === CHANGES_OBJECT)
     return [[owner!, key!.kind === "constant" ? String(key!.value) : undefined, value!]];
   if (e.reason !== "calls Object.assign()") return [];
-  const literals = e.args.slice(1).map(withoutAlias);
-  const parts = literals.flatMap((it) => (it.kind === "object" ? it.parts : []));
-  return parts.flatMap((it): Assignment[] => (it.name ? [[owner!, it.name, it.value]] : []));
+  const fields = e.args.slice(1).flatMap(fieldsOf);
+  return fields.map((it): Assignment => [owner!, ...it]);
+}
+
+function isFollowed(whole: Expression): boolean {
+  const e = resultOf(whole);
+  return e.kind === "operator" && e.name === "?:"
+    ? e.args.slice(1).every(isFollowed)
+    : e.kind === "object";
 }
 
 function withoutAlias(whole: Expression): Expression {

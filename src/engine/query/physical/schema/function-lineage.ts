@@ -4,11 +4,19 @@ import { effectsOf } from "../../expressions/effects.ts";
 import { callOf, type Expression, resultOf } from "../../expressions/expression.ts";
 import { inputUse } from "../../expressions/field-uses.ts";
 import { addedBy, partsOf } from "../../expressions/loops.ts";
-import { type FieldUse, NO_USES, type Path } from "../../expressions/uses.ts";
-import { field, has, isMissing, makesList, nodesOf, pathOf } from "../../expressions/walk.ts";
+import { type FieldUse, NO_USES, type Path, type TracedUse } from "../../expressions/uses.ts";
+import {
+  field,
+  has,
+  isMissing,
+  makesList,
+  nodesOf,
+  pathOf,
+  transform,
+} from "../../expressions/walk.ts";
 import type { Graph } from "../operators.ts";
 import { resultsOfCall } from "./call-results.ts";
-import { conversionsIn } from "./conversions.ts";
+import { computedFieldsIn, conversionsIn } from "./conversions.ts";
 import {
   COMPUTED,
   type FunctionLineage,
@@ -23,6 +31,9 @@ const NOT_FOLLOWED: FunctionLineage = {
   ...{ record: () => COMPUTED, item: () => COMPUTED },
 };
 
+/** Stands for the second argument of a function of groups. */
+const RECORDS: Expression = { kind: "opaque", reason: "", args: [] };
+
 /** `ofCalls` has the expressions of `functionsOfCalls`. */
 export function lineagesOf(
   { expressions, operators, tracedUses }: Graph,
@@ -32,17 +43,20 @@ export function lineagesOf(
   for (const it of operators) {
     if (it.kind === "calls") lineages.set(it, guessed(resultsOfCall(it, ofCalls)));
     if (it.kind !== "groups" || typeof it.each !== "function") continue;
-    const except = tracedUses.get(it.each)?.passesOnExcept;
-    if (except !== undefined) lineages.set(it, groupLineage(except));
+    lineages.set(it, groupLineage(ofCalls.get(it.each)!, tracedUses.get(it.each)));
   }
   return lineages;
 }
 
-/** Paths begin at a record of the group. The function may also give other items than these. */
-function groupLineage(except: readonly string[]): FunctionLineage {
-  const copy: Origin = { kind: "object", parts: [{ origin: input(), except }] };
-  const item = () => guess(except.length === 0 ? input() : copy);
-  return { ...NOT_FOLLOWED, item };
+/** The function may also give other items than its records. `e` takes the key for its input. */
+function groupLineage(e: Expression, traced: TracedUse | undefined): FunctionLineage {
+  const except = traced?.passesOnExcept;
+  const copy: Origin = { kind: "object", parts: [{ origin: input(), except: except ?? [] }] };
+  const like = traced?.(NO_USES) === "kept" ? likeRecords([[]]) : COMPUTED;
+  const item = () => (except ? guess(except.length === 0 ? input() : copy) : like);
+  const own = functionLineage(transform(e, (it) => (it.kind === "scope" ? RECORDS : it)));
+  const key = guess(own.item(), own.conversions!.length > 0);
+  return { ...NOT_FOLLOWED, item, key, conversions: computedFieldsIn(e) };
 }
 
 /** Each result is expected to be the value of one of these. */
@@ -84,8 +98,13 @@ function functionLineage(root: Expression): FunctionLineage {
     // What it has copied has escaped, so the writer checks the types.
     return isChangedCopy(e) ? originOf(e.args[0]!) : COMPUTED;
   };
-  const recordOf = (e: Expression, origin = originOf(e)): Origin =>
-    origin === COMPUTED ? likeArguments(resultOf(e)) : origin;
+  const recordOf = (whole: Expression, origin = originOf(whole)): Origin => {
+    if (origin !== COMPUTED) return origin;
+    const e = resultOf(whole);
+    // A literal that the function fills may get anything that it has used.
+    const made = e.kind === "opaque" && e.isAlias ? root : e;
+    return likeRecords(escapedIn(inputUse(made, "kept") ?? NO_USES, []));
+  };
   const oneOf = (all: readonly Expression[] = []): Origin => {
     const items = all.map((it) => (all.length > 1 && numberIn(it)) || originOf(it));
     return items.length > 1 ? { kind: "either", items } : (items[0] ?? COMPUTED);
@@ -122,9 +141,8 @@ function numberIn(whole: Expression): Origin | undefined {
 }
 
 /** Code that is not followed often gives its records back, with more or fewer fields. */
-function likeArguments(e: Expression): Origin {
-  const given = escapedIn(inputUse(e, "kept") ?? NO_USES, []).map((path) => input(...path));
-  const parts = [...given, COMPUTED].map((origin) => ({ origin }));
+function likeRecords(given: readonly Path[]): Origin {
+  const parts = [...given.map((path) => input(...path)), COMPUTED].map((origin) => ({ origin }));
   return guess({ kind: "object", parts }, true);
 }
 

@@ -57,6 +57,8 @@ export interface FunctionLineage extends Lineage {
   record(): Origin;
   /** Where the items of the result come from. */
   item(): Origin;
+  /** For a function of groups: the same, with paths that begin at the key. */
+  readonly key?: Origin;
 }
 
 /**
@@ -93,10 +95,8 @@ export function lineageOf(operator: Operator, lineages: Lineages): Lineage {
     const result = below(["0"], lineage?.item() ?? COMPUTED);
     return { result, escaped: [["0"]], conversions: conversionsAt(["0"], lineage) };
   }
-  if (operator.kind === "groups" && typeof operator.each === "function") {
-    const item = lineages.get(operator)?.item() ?? COMPUTED;
-    return { result: below(recordPath(operator.picked, "0"), item), escaped: [] };
-  }
+  if (operator.kind === "groups" && typeof operator.each === "function")
+    return ofGroups(operator, lineages.get(operator));
   if (operator.kind === "calls")
     return { result: below(["0"], lineages.get(operator)?.record() ?? COMPUTED), escaped: [] };
   const isMap = operator.kind === "map" && operator.pickers === undefined;
@@ -110,6 +110,25 @@ export function lineageOf(operator: Operator, lineages: Lineages): Lineage {
     return lineage ? below(at, isMap ? lineage.record() : lineage.result) : COMPUTED;
   };
   return { result: resultOf(operator, call), escaped, conversions };
+}
+
+function ofGroups({ grouping, picked }: OperatorOf<"groups">, lineage?: FunctionLineage): Lineage {
+  const [at, { names }] = [recordPath(picked, "0"), grouping];
+  const inKey = (path: Path): Origin => {
+    const [name, ...rest] = names ? path : ["", ...path];
+    if (name === undefined)
+      return { kind: "object", parts: names!.map((it) => ({ name: it, origin: inKey([it]) })) };
+    const field = picked.fields[names?.indexOf(name) ?? 0];
+    return field === undefined ? COMPUTED : input("0", field, ...rest);
+  };
+  const [key, item] = [
+    mapped(lineage?.key ?? COMPUTED, inKey),
+    below(at, lineage?.item() ?? COMPUTED),
+  ];
+  const hasKey = originsIn(key).some(({ kind }) => kind === "input");
+  const both: Origin = { kind: "object", parts: [{ origin: key }, { origin: item }] };
+  const result = !hasKey ? item : item === COMPUTED ? key : ({ kind: "guess", of: both } as const);
+  return { result, escaped: [], conversions: conversionsAt(at, lineage) };
 }
 
 function conversionsAt(at: Path, lineage: Lineage | undefined): Conversion[] {
@@ -181,11 +200,16 @@ function aggregated({ grouping, measures, picked }: OperatorOf<"aggregate" | "wi
 
 /** The origin of a function's result, if its argument is the value at this path. */
 function below(at: Path, origin: Origin): Origin {
-  if (origin.kind === "input") return input(...at, ...origin.path);
-  if (origin.kind === "guess") return { ...origin, of: below(at, origin.of) };
-  if ("items" in origin) return { ...origin, items: origin.items.map((it) => below(at, it)) };
+  return mapped(origin, (path) => input(...at, ...path));
+}
+
+function mapped(origin: Origin, ofInput: (path: Path) => Origin): Origin {
+  const inner = (it: Origin) => mapped(it, ofInput);
+  if (origin.kind === "input") return ofInput(origin.path);
+  if (origin.kind === "guess") return { ...origin, of: inner(origin.of) };
+  if ("items" in origin) return { ...origin, items: origin.items.map(inner) };
   if (origin.kind !== "object") return origin;
-  return { ...origin, parts: origin.parts.map((it) => ({ ...it, origin: below(at, it.origin) })) };
+  return { ...origin, parts: origin.parts.map((it) => ({ ...it, origin: inner(it.origin) })) };
 }
 
 /** An origin, and all that it is made of. */

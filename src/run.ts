@@ -104,8 +104,9 @@ export async function run(
   }
   return withCodeCache(async () => {
     const { kind } = (job ?? {}) as { kind?: unknown };
-    const isDataset = kind === "dataset" || kind === "output";
-    if (options?.output === undefined && (isDataset || options?.inputs !== undefined)) {
+    // A job needs inputs, but a dataset may name its own, and a file may have either.
+    const mayBeDataset = kind !== "job" && kind !== "pipeline";
+    if (options?.output === undefined && (mayBeDataset || options?.inputs !== undefined)) {
       const { runForRecords } = await import("./local/run-for-records.ts");
       return runForRecords(job, (options ?? {}) as RecordsOptions);
     }

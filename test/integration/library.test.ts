@@ -42,6 +42,18 @@ describe("run() without an output", () => {
     expect(() => result.records()).toThrow("can be read only once");
   });
 
+  test("runs a file whose dataset names its own input", async () => {
+    using folder = new RunFolder({
+      "in.txt": "a\nb\n",
+      "job.ts":
+        'import { from, text } from "sheaf"; export default from(text(), { path: "in.txt" });',
+    });
+    const found: unknown[] = [];
+    for await (const line of (await run("job.ts", { cwd: folder.path })).records())
+      found.push(line);
+    expect(found).toEqual(["a", "b"]);
+  });
+
   test("leaves no files if the job fails, or if reading stops early", async () => {
     using folder = new RunFolder({ "in/text.txt": TEXT });
     const options = { inputs: [folder.at("in")], workDirectory: folder.at("work") };

@@ -296,3 +296,12 @@ test("a column that is changed under another name is written with the change", a
   const { bytes } = await outputOf(changed, files, "parquet");
   expect((await outputOf("rows", { in: bytes }, "ndjson")).text).toBe('{"j":{"a":1,"b":2}}\n');
 });
+
+test("the sums of a pivot are exact, unless a function gets them", async () => {
+  const rows = ["9.123456789012345678", "10.000000000000000001"].map((w) => ({ g: 1, k: "x", w }));
+  const files = { in: await tableOf({ g: "int32", k: "string", w: "decimal(38,18)" }, rows) };
+  const pivot = 'rows.groupBy("g").pivot("k", ["x", "y"], (of) => of.sum("w"))';
+  expect((await outputOf(pivot, files)).text).toBe("g,x,y\n1,19.123456789012345679,\n");
+  const later = await outputOf(`${pivot}.map((r) => ({ type: typeof r.x }))`, files);
+  expect(later.text).toBe("type\nnumber\n");
+});

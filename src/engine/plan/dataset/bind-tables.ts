@@ -37,7 +37,12 @@ import {
 import { type EncodedPlan, encodePlan } from "../../query/logical/serialize.ts";
 import { addWriters, type WholeGraph } from "../../query/physical/add-writers.ts";
 import { lower } from "../../query/physical/lower.ts";
-import { functionsAt, type Graph, type Source } from "../../query/physical/operators.ts";
+import {
+  functionsAt,
+  type Graph,
+  type Operator,
+  type Source,
+} from "../../query/physical/operators.ts";
 import { functionsOfCalls } from "../../query/physical/schema/call-results.ts";
 import { castsOf, strayCast } from "../../query/physical/schema/casts.ts";
 import { lineagesOf } from "../../query/physical/schema/function-lineage.ts";
@@ -274,14 +279,20 @@ function seenByFunctions({ operators, outputs }: Graph, destinations: readonly D
     /^(records|sink)$/.test(destinations[index]!.format),
   );
   const seen = new Set(forCode.map(({ of }) => of));
+  // By the sites of its two aggregates. The functions between them are Sheaf's.
+  const pivots = new Map<Site, Operator>();
   for (const it of [...operators].reverse()) {
+    const [first] = "measures" in it ? it.measures : [];
+    if (first?.pivoted !== undefined) pivots.set(it.site, it).set(first.site, it);
+    const pivot = pivots.get(it.site);
+    const isOwn = pivot && inputsOf(it).every(({ site }) => pivots.get(site) === pivot);
     const hasCode =
       functionsAt(it).length > 0 ||
       it.kind === "calls" ||
       it.kind === "repeat" ||
       ("measures" in it && it.measures.some(({ fold }) => fold !== undefined)) ||
       (it.kind === "groups" && typeof it.each === "function");
-    for (const each of [...(hasCode || seen.has(it) ? inputsOf(it) : []), ...it.needs])
+    for (const each of [...((hasCode && !isOwn) || seen.has(it) ? inputsOf(it) : []), ...it.needs])
       seen.add(each);
   }
   return seen;

@@ -175,7 +175,7 @@ export function sharedObjects(root: Expression): Set<Expression> {
       ? []
       : comparesIdentity(e)
         ? childrenOf(e)
-        : sourcesOf(e)) {
+        : placedBy(e)) {
       if (isNewObject(it)) (placed.has(it) ? shared : placed).add(it);
     }
     if (comparesIdentity(e)) for (const it of commonObjects(childrenOf(e))) shared.add(it);
@@ -183,6 +183,17 @@ export function sharedObjects(root: Expression): Set<Expression> {
   for (const { user, at, value } of earlierValues(root))
     if (isNewObject(value) && !keepsNothing(user, at)) shared.add(value);
   return shared;
+}
+
+/** A spread keeps only the values of a literal, so one without new objects may be made again. */
+function placedBy(e: Expression): readonly Expression[] {
+  if (e.kind !== "object") return sourcesOf(e);
+  return e.parts.flatMap(({ name, value }) => (name === undefined && isFlat(value) ? [] : value));
+}
+
+function isFlat(spread: Expression): boolean {
+  if (spread.kind !== "object") return !isNewObject(spread) && sourcesOf(spread).every(isFlat);
+  return placedBy(spread).every((it) => ![...allSourcesOf(it)].some(isNewObject));
 }
 
 /** The operand `at` of a node in the body of a loop, or that body itself. */

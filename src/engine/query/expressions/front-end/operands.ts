@@ -24,6 +24,7 @@ import { assign, update } from "./assignments.ts";
 import { keyOf, nameIn, remove } from "./bindings.ts";
 import { callMethod, callStandard, extremeOf } from "./calls.ts";
 import { presenceOf } from "./choices.ts";
+import { literalOf } from "./collections.ts";
 import { inheritedBy, instanceOf } from "./instances.ts";
 import { append, YIELDED } from "./list-drafts.ts";
 import { listOfSegments, SPREADS } from "./literals.ts";
@@ -202,7 +203,7 @@ export class Operands {
     const parts = node.properties.flatMap((it): Property[] => {
       if (it.type === "SpreadElement") {
         const value = this.#expression(it.argument);
-        return isMissing(value) ? [] : [{ value }];
+        return isMissing(value) ? [] : [{ value: literalOf(this.#machine, value) ?? value }];
       }
       const key = keyOf(this.#machine, it.key, it.computed, this.#frame);
       const [name, value] = [

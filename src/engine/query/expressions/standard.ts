@@ -11,6 +11,7 @@ import { matching } from "./quick/matching.ts";
 import { allMatches } from "./quick/parts.ts";
 import { quickSorted, quickSortedBy } from "./quick/sorts.ts";
 import { parsedQuery, queryParameter, urlParameter, urlPart } from "./quick/urls.ts";
+import { wallTime } from "./quick/wall-clocks.ts";
 import {
   arrayOf,
   BIGINT,
@@ -191,6 +192,7 @@ function requireCurrent(snapshot: { isCurrent(): boolean }): void {
 }
 define(undefined, "requireCurrent", BOOLEAN, never);
 
+define(undefined, "wallTime", NUMBER, never);
 define(undefined, "parsedQuery", DATA, never);
 define(undefined, "urlPart", STRING, never);
 define(undefined, "urlParameter queryParameter", orNull(STRING), never);
@@ -218,6 +220,7 @@ export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
     formattedParts,
     isDate,
     now,
+    wallTime,
     urlPart,
     urlParameter,
     parsedQuery,

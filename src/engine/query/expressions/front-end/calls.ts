@@ -26,7 +26,7 @@ import { copyBy } from "./copies.ts";
 import { append } from "./list-drafts.ts";
 import { isOwnList, methodLoop } from "./list-loops.ts";
 import { ofLiteral, SPREADS } from "./literals.ts";
-import { setInPlace } from "./local-dates.ts";
+import { setInPlace, withWallTime } from "./local-dates.ts";
 import { type Frame, Inexact, isExpression, type Machine, type Value } from "./machine.ts";
 import { assigned } from "./object-drafts.ts";
 import { type Listed, receiverOf } from "./parsed.ts";
@@ -148,7 +148,7 @@ export function callStandard(
   if (literal) return literal;
   if (name === "new RegExp" && args[1] && hasFlag(args[1], /y/))
     return build.owned(build.opaque("has a sticky pattern", args));
-  const made = build.make(call(name, ...args), maker);
+  const made = build.make(call(name, ...(name === "new Date" ? withWallTime(args) : args)), maker);
   // Its parts are calls on the text, so only this step fails for an invalid URL that is not read.
   return name === "new URL" ? build.step(made) : made;
 }

@@ -7,7 +7,7 @@ import type { Node } from "@babel/types";
 import { childrenOf } from "../../../../base/syntax.ts";
 import { call, constant, type Expression, operator } from "../expression.ts";
 import { DATE_SETTERS } from "../standard.ts";
-import { allSourcesOf } from "../walk.ts";
+import { allSourcesOf, isCallOf } from "../walk.ts";
 import { type Frame, Inexact, isExpression, type Machine, type Value } from "./machine.ts";
 import { type Name, receiverOf } from "./parsed.ts";
 
@@ -95,4 +95,13 @@ function nodesIn(root: Node, except?: Node): Node[] {
 function isSetter(call: Node): boolean {
   const { property } = (call as { callee: { property?: Name } }).callee;
   return DATE_SETTERS.test(property?.name ?? "");
+}
+
+/** For the arguments of `new Date`. See `quick/wall-clocks.ts`. */
+export function withWallTime(args: readonly Expression[]): readonly Expression[] {
+  const [date, ...given] = args[0] && isCallOf(args[0], "toLocaleString") ? args[0].args : [];
+  const [locale, options] = given.map((it) => it.kind === "constant" && !it.source && it.value);
+  const [[name, zone] = [], other] = Object.entries(options ?? {});
+  const isIdiom = locale === "en-US" && name === "timeZone" && typeof zone === "string" && !other;
+  return isIdiom && args.length === 1 ? [call("wallTime", date!, constant(zone))] : args;
 }

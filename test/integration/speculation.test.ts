@@ -31,6 +31,8 @@ const RULES = [{ name: "free", test: (r) => !r.n }, { name: "odd", test: (r) => 
 const PATTERNS = { one: /1$/, low: /[2-4]$/ };
 const NAMES = ["none", "one", "two"];
 const ZERO = Decimal.from(0), VAT = { sale: Decimal.from("0.19") }; class Odd extends Error {}
+const fill = (r) => ({ ...r, n: r.n ?? 0 }), cap = (r) => (r.n > 2 ? { ...r, n: 2 } : r);
+function sure(n) { if (n === undefined) throw new Error("none"); return n; }
 function decoded(text) { try { return decodeURIComponent(text); } catch { return "?"; } }
 export default ${query}.write({ format: "ndjson" });`;
   return new RunFolder({ in: `id,kind,n,note,a,b,c,d,e\n${lines.join("")}`, "job.ts": job });
@@ -54,6 +56,10 @@ test.each([
   "rows.map((r) => { const copy = structuredClone(r); copy.n ??= -1; delete copy.note; return copy; })",
   "rows.map((r) => ({ at: new Date(r.id), in: { n: r.n } })).sortBy('at').map((r) => structuredClone(r))",
   "rows.map((r) => Object.freeze({ ...r, twice: 2 * r.id })).filter((r) => r.twice % 3)",
+  "rows.map((r) => ({ ...cap(fill(r)), at: new Date(r.id) }))",
+  "rows.map((r) => { try { return { n: sure(r.n) }; } catch { return { n: -r.id }; } })",
+  "rows.map((r) => { let n = 7; try { n = sure(r.n) + decodeURIComponent(r.note); } catch (e) { n = 0; } return { n }; })",
+  "rows.flatMap((r) => { try { return [{ n: r.id % 3 ? sure(r.n) : 0 }]; } catch { return []; } })",
   "rows.map((r) => Object.assign({ n: 0 }, r, { twice: 2 * r.id }))",
   "rows.map((r) => { r.n ??= 0; r.next = r.n + 1; return r; })",
   'rows.map((r) => { const [, ...rest] = r.note.split("%"); return { pair: [r.kind, ...rest].sort().join() }; })',
@@ -63,6 +69,39 @@ test.each([
   compiled = 0;
   expect((await folder.run(OPTIONS)).text).toBe(expected.text);
   expect(compiled).toBeGreaterThan(ROWS / 3);
+});
+
+test.each([
+  "let n = 0; try { n = 1; n = sure(r.n) + 1; } catch {} return { n };",
+  "const all = []; try { all.push(1); all.push(sure(r.n)); } catch { all.push(0); } return { all };",
+  "try { return { n: sure(r.n) }; } catch (error) { return { n: error.message }; }",
+  "try { try { return { n: sure(r.n) }; } catch ({ message }) { return { n: message }; } } catch { return {}; }",
+  "try { return { n: (r.id % 2 && sure(r.n)) || [r.n].map(sure)[0] }; } catch { return { n: -1 }; }",
+  "try { if (r.id % 3) throw r.id; } catch { return { n: 0 }; } try { return { n: sure(r.n) }; } catch { return {}; }",
+  "for (const n of [r.n, 5]) { try { sure(n); } catch { continue; } return { n }; }",
+])("a handler gets what its block has left: %s", async (body) => {
+  using folder = folderFor(`rows.map((r) => { ${body} })`);
+  const expected = await folder.run({ ...OPTIONS, optimize: false });
+  expect((await folder.run(OPTIONS)).text).toBe(expected.text);
+});
+
+test("a handler does not take what is thrown after its block", async () => {
+  using folder = folderFor(
+    "rows.map((r) => { try { sure(r.id); } catch { return {}; } return { n: sure(r.n) }; })",
+  );
+  expect((await folder.fail({ splitBytes: 2 ** 24 })).error.message).toContain("none");
+});
+
+test.each([
+  'if (r.n === undefined) { count("none"); return []; } return [{ n: r.n }];',
+  'try { return [{ n: sure(r.n) }, { n: 0 }]; } catch { count("none"); return []; }',
+])("a compiled flatMap counts once: %s", async (body) => {
+  using folder = folderFor(`rows.flatMap((r, { count }) => { ${body} })`);
+  const expected = await folder.run({ ...OPTIONS, optimize: false });
+  compiled = 0;
+  const { text, result } = await folder.run(OPTIONS);
+  expect([text, result.counters.user]).toEqual([expected.text, { none: ROWS / 4 }]);
+  expect(compiled).toBeGreaterThanOrEqual(ROWS);
 });
 
 test("a rare branch with an effect has it once", async () => {
@@ -130,7 +169,7 @@ test("the quick methods of a slot give the standard texts, and the standard erro
   );
   using failing = folderFor("rows.map((r) => ({ at: new Date(r.kind).toISOString() }))");
   const { error } = await failing.fail(options);
-  expect(error.message).toMatch(/RangeError: Invalid time value\n.*job\.ts:11/);
+  expect(error.message).toMatch(/RangeError: Invalid time value\n.*job\.ts:13/);
 });
 
 test("a slot hashes a string without a native object, and gives the standard digest", async () => {

@@ -1,8 +1,9 @@
 /** Evaluates the body of a function, exactly or as a survey (`machine.ts`). */
 
-import type { Node, SwitchStatement, VariableDeclaration } from "@babel/types";
+import type { Node, SwitchStatement, TryStatement, VariableDeclaration } from "@babel/types";
 import { childrenOf } from "../../../../base/syntax.ts";
 import { type Expression, operator, UNDEFINED } from "../expression.ts";
+import { caughtIn } from "./caught.ts";
 import { END, type Jumps, LoopStatements } from "./loop-statements.ts";
 import { Inexact, Unreadable, type Value } from "./machine.ts";
 import { type Finishing, isInlineCall, type Name } from "./parsed.ts";
@@ -103,13 +104,28 @@ export class Body extends LoopStatements {
         return jumps.next();
       case "TryStatement":
         if (!machine.isSpeculative || node.finalizer) throw new Inexact("has a try statement");
-        return this.run(node.block, jumps);
+        return this.#try(node, jumps);
       case "EmptyStatement":
       case "FunctionDeclaration":
         return jumps.next();
       default:
         throw new Inexact(`has a ${node.type.replace(/\B[A-Z]/g, " $&").toLowerCase()}`);
     }
+  }
+
+  #try(node: TryStatement, jumps: Jumps): Value {
+    const [{ machine, frame }, { param, body }] = [this, node.handler!];
+    const alone = { ...END, break: END.next, continue: END.next };
+    const caught = caughtIn(machine, frame, () => this.run(node.block, alone));
+    if (!caught || (param && param.type !== "Identifier")) return this.run(node.block, jumps);
+    const unknown = [...caught.assigned, ...(param ? [(param as Name).local!.id] : [])];
+    return this.joining(node, /^(Return|Break|Continue)/, jumps, (inner) => {
+      const handle = () => {
+        for (const id of unknown) frame.locals.set(id, machine.build.opaque("", []));
+        return this.run(body, inner);
+      };
+      return machine.branch(caught.test, frame, handle, () => this.run(node.block, inner));
+    });
   }
 
   #switch({ discriminant, cases }: SwitchStatement, jumps: Jumps): Value {

@@ -48,14 +48,22 @@ export interface FlatMapParts {
 export function flatMapParts(whole: Expression): FlatMapParts | undefined {
   // A part may be evaluated twice, which must not show in a counter or an object's identity.
   const copies = sharedObjects(whole).size > 0;
-  if (has(whole, "count") || (copies && mayCompareObjects(whole))) return undefined;
-  const e = listed(simplify(whole, DATA));
+  const simple = simplify(whole, DATA);
+  if (!countsOnlyInSteps(simple) || (copies && mayCompareObjects(whole))) return undefined;
+  const e = listed(simple);
   const sites = sitesOf(e);
   if (sites.length === 0 || sites.length > SITES_MAX) return undefined;
-  const test = sites.length === 1 ? testOf(e) : undefined;
+  const test = sites.length === 1 && !has(e, "count") ? testOf(e) : undefined;
   return test
     ? { gives: "guarded", e: operator("&&", test, sites[0]!), copies }
     : { gives: "listed", e, copies };
+}
+
+/** A "listed" expression evaluates the steps around its lists once. */
+function countsOnlyInSteps(e: Expression): boolean {
+  if (e.kind === "sequence") return countsOnlyInSteps(resultOf(e));
+  if (e.kind !== "operator" || e.name !== "?:") return !has(e, "count");
+  return !has(e.args[0]!, "count") && branchesOf(e).every(countsOnlyInSteps);
 }
 
 /** The records of a "listed" expression, in the order of the code. */

@@ -74,6 +74,8 @@ test.each([
 test.each([
   "let n = 0; try { n = 1; n = sure(r.n) + 1; } catch {} return { n };",
   "const all = []; try { all.push(1); all.push(sure(r.n)); } catch { all.push(0); } return { all };",
+  "const all = []; try { all.push(1); sure(r.n); } catch {} return { n: all.length };",
+  "let at; try { at = 1; sure(r.n); at = undefined; } catch {} return { at };",
   "try { return { n: sure(r.n) }; } catch (error) { return { n: error.message }; }",
   "try { try { return { n: sure(r.n) }; } catch ({ message }) { return { n: message }; } } catch { return {}; }",
   "try { return { n: (r.id % 2 && sure(r.n)) || [r.n].map(sure)[0] }; } catch { return { n: -1 }; }",

@@ -13,7 +13,7 @@ test.each([
   expect(sharedObjects(e).size).toBe(count);
 });
 
-test("a spread of a constant has its fields", async () => {
+test("a constant that is spread first has its fields", async () => {
   const { e } = await lifted("var USUAL = { n: 1 };", "(r) => ({ ...USUAL, ...r })");
   expect(print(e)).toBe("{ ...{ n: 1 }, ...record }");
 });

@@ -4,10 +4,13 @@
  * microseconds. Any other failure still bails out.
  */
 
+import type { Node } from "@babel/types";
+import { childrenOf as nodesIn } from "../../../../base/syntax.ts";
 import { constant, type Expression, operator, sequence } from "../expression.ts";
 import { SELECTS } from "../standard.ts";
 import { childrenOf, has } from "../walk.ts";
-import { BAILOUT, type Frame, type Machine, type Value } from "./machine.ts";
+import { BAILOUT, type Frame, isExpression, type Machine, type Value } from "./machine.ts";
+import type { Name } from "./parsed.ts";
 
 export interface Caught {
   readonly test: Expression;
@@ -19,7 +22,12 @@ export interface Caught {
 const blocks = new WeakMap<Machine, number>();
 
 /** `run` evaluates the block alone. Undefined if it has no such statement. */
-export function caughtIn(machine: Machine, frame: Frame, run: () => Value): Caught | undefined {
+export function caughtIn(
+  machine: Machine,
+  frame: Frame,
+  node: Node,
+  run: () => Value,
+): Caught | undefined {
   const [before, count] = [frame.locals, (blocks.get(machine) ?? 0) + 1];
   blocks.set(machine, count);
   frame.locals = new Map(before);
@@ -30,12 +38,26 @@ export function caughtIn(machine: Machine, frame: Frame, run: () => Value): Caug
       // What an inner block throws is not for this handler.
       if (blocks.get(machine) !== count || has(block, "opaque", "count")) return undefined;
       const test = throwsIn(block, new Map());
-      const assigned = [...before.keys()].filter((id) => frame.locals.get(id) !== before.get(id));
-      return test && { test, assigned };
+      const written = writtenIn(node);
+      const assigned = [...before].filter(
+        ([id, it]) => written.includes(id) || frame.locals.get(id) !== it,
+      );
+      // No value stands for a list that may lack its last items.
+      if (!test || assigned.some(([, it]) => !isExpression(it))) return undefined;
+      return { test, assigned: assigned.map(([id]) => id) };
     });
   } finally {
     frame.locals = before;
   }
+}
+
+/** The locals in the targets of assignments. A block may give one its old value back. */
+function writtenIn(node: Node, isTarget = false): number[] {
+  const { local } = node as Name;
+  if (local) return isTarget ? [local.id] : [];
+  const target =
+    /^(Assignment|ForIn|ForOf)/.test(node.type) && "left" in node ? node.left : undefined;
+  return nodesIn(node).flatMap((it) => writtenIn(it, isTarget || it === target));
 }
 
 /** Evaluates `e` up to such a statement, and tells if it has come to one. */

@@ -203,7 +203,8 @@ export class Operands {
     const parts = node.properties.flatMap((it): Property[] => {
       if (it.type === "SpreadElement") {
         const value = this.#expression(it.argument);
-        return isMissing(value) ? [] : [{ value: literalOf(this.#machine, value) ?? value }];
+        const defaults = it === node.properties[0] && literalOf(this.#machine, value);
+        return isMissing(value) ? [] : [{ value: defaults || value }];
       }
       const key = keyOf(this.#machine, it.key, it.computed, this.#frame);
       const [name, value] = [

@@ -116,7 +116,7 @@ export class Body extends LoopStatements {
   #try(node: TryStatement, jumps: Jumps): Value {
     const [{ machine, frame }, { param, body }] = [this, node.handler!];
     const alone = { ...END, break: END.next, continue: END.next };
-    const caught = caughtIn(machine, frame, () => this.run(node.block, alone));
+    const caught = caughtIn(machine, frame, node.block, () => this.run(node.block, alone));
     if (!caught || (param && param.type !== "Identifier")) return this.run(node.block, jumps);
     const unknown = [...caught.assigned, ...(param ? [(param as Name).local!.id] : [])];
     return this.joining(node, /^(Return|Break|Continue)/, jumps, (inner) => {

@@ -47,6 +47,32 @@ test.each([
     "a float64; b decimal(9,2)",
   ],
   ["fullJoin(rows, 'id', 'id').map(([a, b]) => ({ d: (a ?? b).d }))", "d day"],
+  [
+    "map((r) => ({ d: r.d || null, p: r.p || 0, id: r.id ?? 0 }))",
+    "d day; p decimal(9,2); id int32",
+  ],
+  ["map((r) => ({ id: r.id > 1 ? r.id : 2 ** 31, half: r.id ?? 0.5 }))", "id int64; half int64"],
+  [
+    "map((r) => ({ a: r.d ?? new Date(0), b: r.id > 1 ? r.d : new Date(5) }))",
+    "a day; b timestamp(us,UTC)",
+  ],
+  [
+    "leftJoin(rows, 'id', 'id').map(([, b]) => ({ on: b && b.d, p: (b ?? {}).p }))",
+    "on day; p decimal(9,2)",
+  ],
+  ["map((r) => { r.on = r.d; delete r.d; return r; })", `${ALL.replace("d day; ", "")}; on day`],
+  ["map((r) => (r.id > 1 ? r : { ...r, d: null }))", ALL],
+  ["concat(rows.map((r) => ({ id: r.id, d: null, p: 7 })))", ALL],
+  ["concat(from([{ id: 9 }]))", ALL],
+  ["concat(from([{ id: 0.5 }]))", ALL.replace("int32", "float64")],
+  [
+    'aggregate((of) => ({ all: of.list("d") })).map(({ all }) => ({ on: all.slice(1).at(-1) }))',
+    "on day",
+  ],
+  [
+    "using({ all: rows.asArray() }).flatMap((r, { all }) => all.filter((x) => x.id > r.id).map((x) => ({ on: x.d })))",
+    "on day",
+  ],
   ["map((r) => structuredClone(r))", ALL],
   ["map((r) => ({ ...structuredClone(r), id: r.id + 1 }))", ALL.replace("int32", "int64")],
   ["map((r) => Object.assign({}, r, { p: 'free' }))", ALL.replace("decimal(9,2)", "string")],
@@ -141,6 +167,25 @@ test.each([
       Array(count).fill("1"),
     );
   }
+});
+
+test.each([
+  ["map((r) => ({ ...r, ['k' + r.t]: 1 + r.t }))", "t time(ms); j json; k5000 int64"],
+  ["map((r) => Object.assign({}, r, { n: 1 }))", "t time(ms); j json; n int64"],
+  ["mapAsync(async (r) => ({ ...r, n: await 1 }))", "t time(ms); j json; n int64"],
+  [
+    'groupBy("t").flatMap((_, all) => [...all].map((r) => ({ ...r, n: { t: r.t + 1 }.t })))',
+    "t time(ms); j json; n int64",
+  ],
+  ["flatMap((r) => { const o = { at: r.t }; o.at /= 1000; return [o]; })", "at int64"],
+  [
+    'groupBy("t").flatMap((key) => { const o = { at: key.t }; o.at /= 1000; return [o]; })',
+    "at int64",
+  ],
+  ['groupBy("t").flatMap((key) => { key.t /= 1000; return [{ at: key.t }]; })', "at int64"],
+])("of a time, %s gives %s", async (call, expected) => {
+  const files = { in: await tableOf({ t: "time(ms)", j: "json" }, [{ t: 5000, j: { a: 1 } }]) };
+  expect(await typesIn(`rows.${call}`, files)).toBe(expected);
 });
 
 const KEPT = "t time(ms); j json; t time(ms); p decimal(9,2)";
@@ -255,6 +300,22 @@ test.each([
     "id int32; d string",
   ],
   ["() => [{ id: 1 }]", "id int64"],
+  [
+    "function* (_, all) { let last; for (const r of all) { yield { on: r.d, was: last?.id ?? 0 }; last = r; } }",
+    "on day; was int32",
+  ],
+  [
+    "(_, all) => { const list = [...all]; return [{ a: list[0].d, b: list.at(-1).d, id: list.length }]; }",
+    "a day; b day; id int64",
+  ],
+  [
+    "function* (_, all) { let v; for (const r of all) { v ??= { from: r.d }; v.to = r.d; } yield v; }",
+    "from day; to day",
+  ],
+  [
+    "(_, all) => { const list = [...all]; for (const r of list) r.id += 1; return list; }",
+    "id int64; d day",
+  ],
   [
     "function* (_, all) { let n = 0; for (const r of all) { r.n = ++n; yield r; } }",
     "id int32; d day; n int64",

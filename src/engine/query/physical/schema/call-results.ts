@@ -7,6 +7,7 @@ import { callOf, type Expression, INPUT, resultOf } from "../../expressions/expr
 import { partsOf } from "../../expressions/loops.ts";
 import { transform } from "../../expressions/walk.ts";
 import type { Operator, OperatorOf } from "../operators.ts";
+import { isLocal } from "./likely-origins.ts";
 
 const NOT_FOLLOWED: Expression = { kind: "opaque", reason: "", args: [INPUT] };
 
@@ -49,10 +50,9 @@ function itemOf(list: Expression): Expression {
       : list.reason === callOf("map") && returnedBy(list.args[1]);
   if (!body) return NOT_FOLLOWED;
   const isOverBatch = list.args[0]!.kind === "input";
-  // The parameter of an opaque callback is a node that has nothing.
   const isRecord = (e: Expression) =>
     e.kind === "opaque"
-      ? isOverBatch && e.reason === "" && e.args.length === 0
+      ? isOverBatch && isLocal(e)
       : (e.kind === "variable" || e.kind === "operator") &&
         /^(item|\[\])$/.test(e.name) &&
         e.args[0]?.kind === "input";

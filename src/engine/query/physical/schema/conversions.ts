@@ -14,26 +14,34 @@ import {
   CHANGES_OBJECT,
   COMPUTED_NAME,
   type Expression,
+  type Property,
   resultOf,
 } from "../../expressions/expression.ts";
 import { SELECTS } from "../../expressions/standard.ts";
-import { has, isCallOf, nodesOf, pathOf } from "../../expressions/walk.ts";
-import type { Conversion } from "./lineage.ts";
+import { has, isCallOf, nodesOf } from "../../expressions/walk.ts";
+import { likelyOrigin, likelyOwner } from "./likely-origins.ts";
+import { type Conversion, isCopied, type Origin } from "./lineage.ts";
 
-export function conversionsIn(root: Expression): Conversion[] {
+/** See `likelyOrigin` for `local`. */
+export function conversionsIn(root: Expression, local?: Origin): Conversion[] {
   return nodesOf(root)
-    .flatMap(assignmentsOf)
+    .flatMap((e) => assignmentsOf(e, local !== undefined))
     .flatMap(([owner, name, value]) => {
-      const path = placeOf(owner);
+      const path = placeOf(owner, local);
       return path === undefined ? [] : conversionsAt([...path, name], value);
     });
 }
 
-/** For a function whose records are not followed: any of its literals may stand for one. */
-export function computedFieldsIn(root: Expression): Conversion[] {
+/** Whether it converts a field that it has copied into a literal, perhaps under another name. */
+export function convertsCopy(root: Expression, local?: Origin): boolean {
   return nodesOf(root)
-    .flatMap((e) => (e.kind === "object" ? fieldsOf(e) : assignmentsOf(e).map(([, ...it]) => it)))
-    .flatMap(([name, value]) => (name === undefined ? [] : conversionsAt([name], value)));
+    .flatMap((e) => assignmentsOf(e, false))
+    .some(([owner, name, value]) => {
+      const literal = withoutAlias(owner);
+      const parts = literal.kind === "object" && !keepsMeaning(value, name) ? literal.parts : [];
+      const isChanged = (it: Property) => it.name !== undefined && it.name === (name ?? it.name);
+      return parts.some((it) => isChanged(it) && isCopied(likelyOrigin(it.value, local)));
+    });
 }
 
 function conversionsAt(path: Conversion["path"], value: Expression): Conversion[] {
@@ -53,18 +61,26 @@ type Assignment = [owner: Expression, ...Field];
 function fieldsOf(whole: Expression): Field[] {
   const e = withoutAlias(whole);
   if (e.kind === "operator" && SELECTS.test(e.name)) return e.args.slice(-2).flatMap(fieldsOf);
-  if (e.kind === "opaque" && e.reason === COMPUTED_NAME) return [[undefined, e.args[1]!]];
+  // It is a new field, unless its value is looked up by name too.
+  if (e.kind === "opaque" && e.reason === COMPUTED_NAME)
+    return nodesOf(e.args[1]!).some(isLookup) ? [[undefined, e.args[1]!]] : [];
   if (e.kind !== "object") return [];
   return e.parts.flatMap(({ name, value }): Field[] =>
     name === undefined ? fieldsOf(value) : [[name, value]],
   );
 }
 
-function assignmentsOf(e: Expression): Assignment[] {
-  // Lineage follows neither `...(test && { name: value })` nor `[name]: value`.
+function isLookup(e: Expression): boolean {
+  return e.kind === "operator" && e.name === "[]";
+}
+
+/** The spreads of a literal count if lineage may not follow them, as for `[name]: value`. */
+function assignmentsOf(e: Expression, isSurveyed: boolean): Assignment[] {
   if (e.kind === "object")
     return e.parts
-      .filter(({ name, value }, at) => at > 0 && name === undefined && !isFollowed(value))
+      .filter(
+        ({ name, value }, at) => at > 0 && name === undefined && (isSurveyed || !isFollowed(value)),
+      )
       .flatMap(({ value }) => fieldsOf(value).map((it): Assignment => [e, ...it]));
   if (e.kind !== "opaque") return [];
   const [owner, key, value] = e.args;
@@ -88,15 +104,17 @@ function withoutAlias(whole: Expression): Expression {
 }
 
 /** The part of the input that an object is, or is a copy of. */
-function placeOf(owner: Expression): Conversion["path"] | undefined {
+function placeOf(owner: Expression, local: Origin | undefined): Conversion["path"] | undefined {
   const e = withoutAlias(owner);
   if (e.kind === "object")
-    return e.parts[0] && !e.parts[0].name ? placeOf(e.parts[0].value) : undefined;
-  if (e.kind === "operator" && /^(\?\?|\|\|)$/.test(e.name)) return placeOf(e.args[0]!);
+    return e.parts[0] && !e.parts[0].name ? placeOf(e.parts[0].value, local) : undefined;
+  if (e.kind === "operator" && /^(\?\?|\|\|)$/.test(e.name)) return placeOf(e.args[0]!, local);
   const isItem = (e.kind === "variable" || e.kind === "operator") && /^(item|\[])$/.test(e.name);
   const outer = e.kind === "field" ? e.of : isItem ? e.args[0]! : undefined;
-  const path = outer && placeOf(outer);
-  return path ? [...path, e.kind === "field" ? e.name : undefined] : pathOf(e);
+  const path = outer && placeOf(outer, local);
+  if (path) return [...path, e.kind === "field" ? e.name : undefined];
+  const likely = likelyOwner(e, local);
+  return likely.kind === "input" ? likely.path : undefined;
 }
 
 /** Whether it is a constant, a field of that name, or a choice among such. */

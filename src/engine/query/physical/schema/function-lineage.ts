@@ -1,7 +1,7 @@
-/** The lineage of an expression. It follows paths, literals, spreads, lookups, `?:` and `??`. */
+/** The lineage of an expression. It follows paths, literals, spreads, lookups and choices. */
 
 import { effectsOf } from "../../expressions/effects.ts";
-import { callOf, type Expression, resultOf } from "../../expressions/expression.ts";
+import { callOf, type Expression, INPUT, resultOf } from "../../expressions/expression.ts";
 import { inputUse } from "../../expressions/field-uses.ts";
 import { addedBy, partsOf } from "../../expressions/loops.ts";
 import { type FieldUse, NO_USES, type Path, type TracedUse } from "../../expressions/uses.ts";
@@ -16,23 +16,24 @@ import {
 } from "../../expressions/walk.ts";
 import type { Graph } from "../operators.ts";
 import { resultsOfCall } from "./call-results.ts";
-import { computedFieldsIn, conversionsIn } from "./conversions.ts";
+import { conversionsIn, convertsCopy } from "./conversions.ts";
+import { copiedFieldsIn, isDefault, isLocal, likelyOrigin } from "./likely-origins.ts";
 import {
   COMPUTED,
   type FunctionLineage,
   input,
+  isCopied,
   type Lineages,
   MISSING,
+  type ObjectPart,
   type Origin,
 } from "./lineage.ts";
 
+const CHOOSES = /^(\?:|\?\?|\|\|)$/;
 const NOT_FOLLOWED: FunctionLineage = {
   ...{ result: COMPUTED, escaped: [], exposed: [] },
   ...{ record: () => COMPUTED, item: () => COMPUTED },
 };
-
-/** Stands for the second argument of a function of groups. */
-const RECORDS: Expression = { kind: "opaque", reason: "", args: [] };
 
 /** `ofCalls` has the expressions of `functionsOfCalls`. */
 export function lineagesOf(
@@ -41,37 +42,60 @@ export function lineagesOf(
 ): Lineages {
   const lineages = new Map(Array.from(expressions, ([f, e]) => [f, functionLineage(e)]));
   for (const it of operators) {
-    if (it.kind === "calls") lineages.set(it, guessed(resultsOfCall(it, ofCalls)));
+    if (it.kind === "calls")
+      lineages.set(it, guessed(resultsOfCall(it, ofCalls), it.batchRecords !== undefined));
     if (it.kind !== "groups" || typeof it.each !== "function") continue;
     lineages.set(it, groupLineage(ofCalls.get(it.each)!, tracedUses.get(it.each)));
   }
   return lineages;
 }
 
-/** The function may also give other items than its records. `e` takes the key for its input. */
-function groupLineage(e: Expression, traced: TracedUse | undefined): FunctionLineage {
-  const except = traced?.passesOnExcept;
-  const copy: Origin = { kind: "object", parts: [{ origin: input(), except: except ?? [] }] };
-  const like = traced?.(NO_USES) === "kept" ? likeRecords([[]]) : COMPUTED;
-  const item = () => (except ? guess(except.length === 0 ? input() : copy) : like);
-  const own = functionLineage(transform(e, (it) => (it.kind === "scope" ? RECORDS : it)));
-  const key = guess(own.item(), own.conversions!.length > 0);
-  return { ...NOT_FOLLOWED, item, key, conversions: computedFieldsIn(e) };
+/** Such a function is mostly opaque, so several guesses are combined. The later ones are surer. */
+function groupLineage(lifted: Expression, traced: TracedUse | undefined): FunctionLineage {
+  const e = transform(lifted, (it) =>
+    it.kind === "input" || it.kind === "scope" ? field(INPUT, it.kind === "input" ? "0" : "1") : it,
+  );
+  const [except, path] = [traced?.passesOnExcept, ["1", "0"]];
+  const record = input(...path);
+  const own = functionLineage(e, record);
+  const named = copiedFieldsIn(e, record);
+  const copies: ObjectPart[] = [
+    { origin: traced?.(NO_USES) === "kept" ? likeRecords([path]) : COMPUTED },
+    ...named,
+    { origin: except ? record : COMPUTED, except: except ?? [] },
+    { origin: own.item() },
+  ].filter(({ origin }) => isCopied(origin));
+  const converted = own.conversions!.flatMap(({ path: [argument, , name] }) => {
+    if (argument !== "1" || name === undefined) return [];
+    return named.find((it) => it.name === name) ?? { name, origin: COMPUTED };
+  });
+  const all: Origin = { kind: "object", parts: [...copies, ...converted] };
+  const item = () => (copies.length === 0 ? COMPUTED : guess(all, convertsCopy(e, record)));
+  return { ...NOT_FOLLOWED, item, conversions: own.conversions };
 }
 
-/** Each result is expected to be the value of one of these. */
-function guessed(results: readonly Expression[]): FunctionLineage {
-  const items = results.map((e) => functionLineage(e).record());
-  return { ...NOT_FOLLOWED, record: () => guess({ kind: "either", items }, true) };
+/** Each result is expected to be the value of one of these. Of a batch, they show only a part. */
+function guessed(results: readonly Expression[], isOfBatch: boolean): FunctionLineage {
+  const all = results.map((e) => functionLineage(e));
+  const mayChange = all.some(
+    (it) => it.conversions!.length > 0 || it.escaped.some((path) => path.length === 0),
+  );
+  const items = all.map((it) => it.record());
+  return {
+    ...NOT_FOLLOWED,
+    record: () => guess({ kind: "either", items }, isOfBatch || mayChange),
+  };
 }
 
-function functionLineage(root: Expression): FunctionLineage {
+/** See `likelyOrigin` for `local`. */
+function functionLineage(root: Expression, local?: Origin): FunctionLineage {
   const escaped = escapedIn(inputUse(root, undefined) ?? NO_USES, []);
   const exposed = effectsOf(root).changes || has(root, "scope") ? escaped : [];
+  const isWeak = convertsCopy(root, local);
   let isOfItems = false;
   const originOf = (whole: Expression): Origin => {
     const e = resultOf(whole);
-    if (isOfItems && e.kind === "opaque" && e.isAlias) return guess(originOf(e.args[0]!));
+    if (isOfItems && e.kind === "opaque" && e.isAlias) return guess(originOf(e.args[0]!), isWeak);
     const path = pathOf(e);
     if (path) return input(...path);
     if (isOfMissing(e)) return MISSING;
@@ -80,6 +104,9 @@ function functionLineage(root: Expression): FunctionLineage {
     if (owner && owner.kind === "input") return input(...owner.path, e.name);
     if (e.kind === "array") return { kind: "tuple", items: e.args.map(originOf) };
     const choices = choicesOf(e);
+    const given = choices?.filter((it) => !isDefault(it));
+    if (given && given.length < choices!.length)
+      return guess({ kind: "either", items: [oneOf(given), MISSING] });
     if (choices) return oneOf(choices);
     if (e.kind === "object") {
       const parts = e.parts.map(({ value, ...part }) => {
@@ -96,18 +123,29 @@ function functionLineage(root: Expression): FunctionLineage {
     const inSide = sidePathOf(e);
     if (inSide && inSide.length > 1) return { kind: "side", path: inSide };
     // What it has copied has escaped, so the writer checks the types.
-    return isChangedCopy(e) ? originOf(e.args[0]!) : COMPUTED;
+    if (isChangedCopy(e)) return originOf(e.args[0]!);
+    const likely = likelyOrigin(e, local);
+    return isCopied(likely)
+      ? guess(likely, isWeak)
+      : likely === MISSING && !has(e, "opaque")
+        ? MISSING
+        : COMPUTED;
   };
   const recordOf = (whole: Expression, origin = originOf(whole)): Origin => {
-    if (origin !== COMPUTED) return origin;
     const e = resultOf(whole);
+    if (origin !== COMPUTED && (origin.kind !== "guess" || e.kind !== "opaque")) return origin;
     // A literal that the function fills may get anything that it has used.
     const made = e.kind === "opaque" && e.isAlias ? root : e;
-    return likeRecords(escapedIn(inputUse(made, "kept") ?? NO_USES, []));
+    const like = likeRecords(escapedIn(inputUse(made, "kept") ?? NO_USES, []));
+    return origin === COMPUTED
+      ? like
+      : guess({ kind: "object", parts: [{ origin: like }, { origin }] });
   };
   const oneOf = (all: readonly Expression[] = []): Origin => {
     const items = all.map((it) => (all.length > 1 && numberIn(it)) || originOf(it));
-    return items.length > 1 ? { kind: "either", items } : (items[0] ?? COMPUTED);
+    return items.length > 1
+      ? { kind: local ? "appended" : "either", items }
+      : (items[0] ?? COMPUTED);
   };
   const originOfItems = (list: Expression): Origin => {
     const seen = { isOpaque: false };
@@ -122,15 +160,23 @@ function functionLineage(root: Expression): FunctionLineage {
     return yields.length > 0 ? guess(oneOf(yields)) : originOfItems(root);
   };
   const result = originOf(root);
-  const conversions = conversionsIn(root);
-  return { result, escaped, exposed, conversions, record: () => recordOf(root, result), item };
+  const conversions = conversionsIn(root, local);
+  const withAssigned = (origin: Origin): Origin => {
+    const assigned =
+      origin.kind === "object" && !isChangedCopy(resultOf(root)) ? [] : copiedFieldsIn(root);
+    return assigned.length === 0
+      ? origin
+      : guess({ kind: "object", parts: [...assigned, { origin }] });
+  };
+  const record = () => withAssigned(recordOf(root, result));
+  return { result, escaped, exposed, conversions, record, item: () => withAssigned(item()) };
 }
 
-/** The values of `?:` or `??`, also in `(a ?? b).name`. */
+/** The values of `?:`, `??` or `||`, also in `(a ?? b).name`. */
 function choicesOf(whole: Expression): Expression[] | undefined {
   const e = resultOf(whole);
   if (e.kind === "field") return choicesOf(e.of)?.map((of) => ({ ...e, of }));
-  if (e.kind !== "operator" || (e.name !== "?:" && e.name !== "??")) return undefined;
+  if (e.kind !== "operator" || !CHOOSES.test(e.name)) return undefined;
   return e.args.slice(-2).filter((it) => resultOf(it).kind !== "throw");
 }
 
@@ -182,7 +228,7 @@ function itemsOf(
   if (e.kind === "array") return e.args;
   if (pathOf(e)) return [field(e, "0")];
   if (isMissing(e)) return [];
-  if (e.kind === "operator" && (e.name === "?:" || e.name === "??")) {
+  if (e.kind === "operator" && CHOOSES.test(e.name)) {
     const [one, other] = e.args.slice(-2).map(inner);
     return one && other && [...one, ...other];
   }
@@ -200,7 +246,8 @@ function itemsOf(
   seen.isOpaque ||= !e.isGenerator;
   const [receiver, callback] = e.args;
   if (e.isAlias || e.isGenerator || e.reason === callOf("filter")) return inner(receiver!);
-  const given = callback?.kind === "opaque" ? callback.args[0] : undefined;
+  const result = callback?.kind === "opaque" ? callback.args[0] : undefined;
+  const given = result && transform(result, (it) => (isLocal(it) ? field(receiver!, "0") : it));
   if (given && e.reason === callOf("flatMap")) return inner(given);
   return given && e.reason === callOf("map") ? [given] : undefined;
 }

@@ -20,7 +20,7 @@ export type Origin =
   | { readonly kind: "side"; readonly path: Path }
   | { readonly kind: "object"; readonly parts: readonly ObjectPart[] }
   | { readonly kind: "tuple"; readonly items: readonly Origin[] }
-  | { readonly kind: "either"; readonly items: readonly Origin[] }
+  | { readonly kind: "either" | "appended"; readonly items: readonly Origin[] }
   /**
    * It seems to be this, but opaque code may have changed or replaced it. A weak guess gives only
    * the types that values can confirm.
@@ -57,13 +57,11 @@ export interface FunctionLineage extends Lineage {
   record(): Origin;
   /** Where the items of the result come from. */
   item(): Origin;
-  /** For a function of groups: the same, with paths that begin at the key. */
-  readonly key?: Origin;
 }
 
 /**
  * By function, and for a function of groups or of calls by its operator. Paths begin at the
- * function's first argument. One that is not listed is taken to only read.
+ * function's first argument, and for groups at the pair of the key and the records. One that is not listed is taken to only read.
  */
 export type Lineages = ReadonlyMap<object, FunctionLineage>;
 
@@ -121,14 +119,19 @@ function ofGroups({ grouping, picked }: OperatorOf<"groups">, lineage?: Function
     const field = picked.fields[names?.indexOf(name) ?? 0];
     return field === undefined ? COMPUTED : input("0", field, ...rest);
   };
-  const [key, item] = [
-    mapped(lineage?.key ?? COMPUTED, inKey),
-    below(at, lineage?.item() ?? COMPUTED),
-  ];
-  const hasKey = originsIn(key).some(({ kind }) => kind === "input");
-  const both: Origin = { kind: "object", parts: [{ origin: key }, { origin: item }] };
-  const result = !hasKey ? item : item === COMPUTED ? key : ({ kind: "guess", of: both } as const);
-  return { result, escaped: [], conversions: conversionsAt(at, lineage) };
+  const result = mapped(lineage?.item() ?? COMPUTED, ([argument, ...path]) => {
+    if (argument === "0") return inKey(path);
+    return /^\d+$/.test(path[0] ?? "") ? input(...at, ...path.slice(1)) : COMPUTED;
+  });
+  const conversions = lineage?.conversions?.flatMap((it): Conversion[] => {
+    const [argument, name, ...rest] = it.path;
+    if (argument === "1") return [{ ...it, path: [...at, ...rest] }];
+    const origins = originsIn(inKey(name === undefined ? [] : [name]));
+    return origins.flatMap((of) =>
+      of.kind === "input" ? { ...it, path: [...of.path, ...rest] } : [],
+    );
+  });
+  return { result, escaped: [], conversions };
 }
 
 function conversionsAt(at: Path, lineage: Lineage | undefined): Conversion[] {
@@ -154,7 +157,7 @@ function resultOf(operator: Operator, call: (by: Picker | undefined) => Origin):
     case "groups":
       return recordOf(operator.picked, "0");
     case "concat":
-      return either(...operator.parents.map((_, port) => input(String(port))));
+      return { kind: "appended", items: operator.parents.map((_, port) => input(String(port))) };
     case "join": {
       const { how, picked } = operator;
       const [left, right] = [recordOf(picked[0], "0"), recordOf(picked[1], "1")];
@@ -223,4 +226,9 @@ export function originsIn(origin: Origin): Origin[] {
           ? [origin.of]
           : [];
   return [origin, ...inner.flatMap(originsIn)];
+}
+
+/** Whether any part of it is a value of the input or of a side. */
+export function isCopied(origin: Origin): boolean {
+  return originsIn(origin).some(({ kind }) => kind === "input" || kind === "side");
 }

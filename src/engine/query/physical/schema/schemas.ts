@@ -10,6 +10,7 @@ import {
   type Field,
   hasDuration,
   isScalar,
+  isWideDecimal,
   memberOf,
   nullable,
   required,
@@ -155,6 +156,8 @@ export function typeOf(origin: Origin, input: DataType): DataType {
     }
     case "either":
       return commonType(origin.items, input);
+    case "appended":
+      return origin.items.map((it) => typeOf(it, input)).reduce(appended);
     case "tuple":
       return required({ kind: "tuple", items: origin.items.map((item) => typeOf(item, input)) });
     case "object":
@@ -174,13 +177,37 @@ function confirmable(type: DataType): DataType {
   return "item" in type ? { ...type, item: confirmable(type.item) } : { ...type, isWeak: true };
 }
 
-/** A decimal stays one beside a number that it holds. */
+/** A type of numbers stays beside a number that it holds. */
 function commonType(items: readonly Origin[], input: DataType): DataType {
   const types = items.map((it) => typeOf(it, input));
-  const decimal = types.find((it) => it.kind === "decimal");
-  const fits = (it: Origin) =>
-    it.kind === "number" && decimal && scalarOf(decimal).store(it.value) !== undefined;
-  return types.filter((_, at) => !fits(items[at]!)).reduce(unify);
+  const own = types.find((it) => it.kind === "decimal" || it.kind === "int" || it.kind === "float");
+  const holds = (value: number) =>
+    own?.kind === "float"
+      ? Math.fround(value) === value && own.bits >= 32
+      : own && scalarOf(own).store(value) !== undefined;
+  return types
+    .filter((_, at) => !(items[at]!.kind === "number" && holds(items[at]!.value)))
+    .reduce(unify);
+}
+
+/** What is appended to a column without a type of its own is expected to have that column's. */
+function appended(a: DataType, b: DataType): DataType {
+  const like = (own: DataType, other: DataType): DataType => {
+    if (
+      own.kind === "unknown" &&
+      !own.partly &&
+      !someType(other, isWideDecimal) &&
+      other.kind !== "null"
+    )
+      return tentative(confirmable(nullable(other)));
+    if (own.kind !== "struct" || other.kind !== "struct") return own;
+    const fields = own.fields.map((it) => ({
+      ...it,
+      type: like(it.type, memberOf(other, it.name)),
+    }));
+    return { ...own, fields };
+  };
+  return unify(like(a, b), like(b, a));
 }
 
 function objectType(parts: readonly ObjectPart[], input: DataType): DataType {
@@ -189,9 +216,10 @@ function objectType(parts: readonly ObjectPart[], input: DataType): DataType {
   for (const { name, origin, except } of parts) {
     const type = typeOf(origin, input);
     if (name !== undefined) {
-      // What the program builds may be null in a file, and a plain null has no type yet.
+      // What the program builds may be null in a file, and a plain null has the type that it replaces.
+      const none = nullable(fields.get(name)?.type ?? UNKNOWN);
       const own =
-        origin.kind === "missing" ? UNKNOWN : origin.kind === "object" ? nullable(type) : type;
+        origin.kind === "missing" ? none : origin.kind === "object" ? nullable(type) : type;
       fields.set(name, { name, type: own });
       continue;
     }

@@ -89,8 +89,11 @@ export type DataType =
         | { readonly kind: "tuple"; readonly items: readonly DataType[] }
         /** A variant or a geometry. Functions get any values, and files have them in `layout`. */
         | { readonly kind: "encoded"; readonly name: string; readonly layout: DataType }
-        /** Only the values tell. Some have the type `partly`, which holds wide decimals. */
-        | { readonly kind: "unknown"; readonly partly?: DataType }
+        /**
+         * Only the values tell. Some have the type `partly`, which holds wide decimals. `isNull` is
+         * for a null that a program has written, which fits any type.
+         */
+        | { readonly kind: "unknown"; readonly partly?: DataType; readonly isNull?: boolean }
       ));
 
 export const UNKNOWN: DataType = { kind: "unknown" };

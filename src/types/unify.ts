@@ -16,8 +16,8 @@ import { typeName } from "./type-names.ts";
 
 /** The narrowest type that holds the values of both exactly; `unknown` if there is none. */
 export function unify(a: DataType, b: DataType): DataType {
-  if (a.kind === "null" && !a.isTentative) return nullable(b);
-  if (b.kind === "null" && !b.isTentative) return nullable(a);
+  if (isNull(a)) return nullable(b);
+  if (isNull(b)) return nullable(a);
   const type = widened(a, b);
   return {
     ...type,
@@ -28,6 +28,12 @@ export function unify(a: DataType, b: DataType): DataType {
     arrow: a.arrow === b.arrow ? a.arrow : undefined,
     geo: a.geo === b.geo ? a.geo : undefined,
   };
+}
+
+function isNull(type: DataType): boolean {
+  return (
+    !type.isTentative && (type.kind === "unknown" ? type.isNull === true : type.kind === "null")
+  );
 }
 
 function widened(a: DataType, b: DataType): DataType {

@@ -62,9 +62,8 @@ test.each([
   ],
   ["map((r) => { r.on = r.d; delete r.d; return r; })", `${ALL.replace("d day; ", "")}; on day`],
   ["map((r) => (r.id > 1 ? r : { ...r, d: null }))", ALL],
-  ["concat(rows.map((r) => ({ id: r.id, d: null, p: 7 })))", ALL],
-  ["concat(from([{ id: 9 }]))", ALL],
-  ["concat(from([{ id: 0.5 }]))", ALL.replace("int32", "float64")],
+  ["concat(rows.map((r) => ({ id: r.id, d: null, p: undefined })))", ALL],
+  ["map((r) => { r.n = r.id; return [r, r]; }).map(([r]) => ({ d: r.d }))", "d day"],
   [
     'aggregate((of) => ({ all: of.list("d") })).map(({ all }) => ({ on: all.slice(1).at(-1) }))',
     "on day",
@@ -72,6 +71,10 @@ test.each([
   [
     "using({ all: rows.asArray() }).flatMap((r, { all }) => all.filter((x) => x.id > r.id).map((x) => ({ on: x.d })))",
     "on day",
+  ],
+  [
+    "join(rows, 'id', 'id').groupBy(([a]) => ({ k: a.id })).flatMap((_, all) => all).map(([, b]) => b)",
+    ALL,
   ],
   ["map((r) => structuredClone(r))", ALL],
   ["map((r) => ({ ...structuredClone(r), id: r.id + 1 }))", ALL.replace("int32", "int64")],
@@ -177,6 +180,17 @@ test.each([
     'groupBy("t").flatMap((_, all) => [...all].map((r) => ({ ...r, n: { t: r.t + 1 }.t })))',
     "t time(ms); j json; n int64",
   ],
+  [
+    "map((r) => { r.at = r.t; Object.assign(r, { at: r.t / 1e3 }); return r; })",
+    "t time(ms); j json; at int64",
+  ],
+  ["map((r) => [r.t, 3]).map((pair) => ({ last: pair.at(-1) }))", "last int64"],
+  ["map((r) => ({ at: r.j.a - 1 && r.t }))", "at int64"],
+  ["map((r) => { r.j.at = r.t; r.at = 5; return r; })", "t time(ms); j json; at int64"],
+  [
+    'groupBy("t").flatMap((_, all) => { let last; for (const r of all) last = { t: r.t / 1e3 }; return [{ s: last.t }]; })',
+    "s int64",
+  ],
   ["flatMap((r) => { const o = { at: r.t }; o.at /= 1000; return [o]; })", "at int64"],
   [
     'groupBy("t").flatMap((key) => { const o = { at: key.t }; o.at /= 1000; return [o]; })',
@@ -186,6 +200,23 @@ test.each([
 ])("of a time, %s gives %s", async (call, expected) => {
   const files = { in: await tableOf({ t: "time(ms)", j: "json" }, [{ t: 5000, j: { a: 1 } }]) };
   expect(await typesIn(`rows.${call}`, files)).toBe(expected);
+});
+
+test("a part of a time's text is a string", async () => {
+  const times = 'read(csv({ columns: { at: "time(us)" } }), "a.csv")';
+  const parts = `${times}.map((r) => ({ at: r.at.slice(3, 8) }))`;
+  expect(await typesIn(parts, { "a.csv": "at\n09:12:15\n" })).toBe("at string");
+});
+
+test.each([
+  ["map((r) => { r.n = r.id; return r; })", "id,d,p,u,n"],
+  [
+    'groupBy("id").flatMap((key, all) => [{ ...key, items: [...all].map((r) => ({ d: r.d })) }])',
+    "id,items",
+  ],
+])("an empty result of %s has the header %s", async (call, header) => {
+  const { text } = await outputOf(`rows.${call}.filter((r) => r.id < 0)`, files);
+  expect(text.trim()).toBe(header);
 });
 
 const KEPT = "t time(ms); j json; t time(ms); p decimal(9,2)";

@@ -118,7 +118,7 @@ function placeOf(owner: Expression, local: Origin | undefined): Conversion["path
 }
 
 /** Whether it is a constant, a field of that name, or a choice among such. */
-function keepsMeaning(whole: Expression, name: string | undefined): boolean {
+export function keepsMeaning(whole: Expression, name: string | undefined): boolean {
   const e = withoutAlias(whole);
   if (e.kind === "operator" && /^(\?:|\?\?|\|\|)$/.test(e.name))
     return e.args.slice(-2).every((it) => keepsMeaning(it, name));

@@ -16,8 +16,8 @@ import {
 } from "../../expressions/walk.ts";
 import type { Graph } from "../operators.ts";
 import { resultsOfCall } from "./call-results.ts";
-import { conversionsIn, convertsCopy } from "./conversions.ts";
-import { copiedFieldsIn, isDefault, isLocal, likelyOrigin } from "./likely-origins.ts";
+import { conversionsIn, convertsCopy, keepsMeaning } from "./conversions.ts";
+import { copiedFields, isDefault, isLocal, likelyOrigin, settingsIn } from "./likely-origins.ts";
 import {
   COMPUTED,
   type FunctionLineage,
@@ -25,10 +25,13 @@ import {
   isCopied,
   type Lineages,
   MISSING,
+  mapped,
   type ObjectPart,
   type Origin,
 } from "./lineage.ts";
 
+/** The index of the record of a group that a variable is taken for. */
+const LOCAL = "1";
 const CHOOSES = /^(\?:|\?\?|\|\|)$/;
 const NOT_FOLLOWED: FunctionLineage = {
   ...{ result: COMPUTED, escaped: [], exposed: [] },
@@ -55,22 +58,29 @@ function groupLineage(lifted: Expression, traced: TracedUse | undefined): Functi
   const e = transform(lifted, (it) =>
     it.kind === "input" || it.kind === "scope" ? field(INPUT, it.kind === "input" ? "0" : "1") : it,
   );
-  const [except, path] = [traced?.passesOnExcept, ["1", "0"]];
-  const record = input(...path);
-  const own = functionLineage(e, record);
-  const named = copiedFieldsIn(e, record);
-  const copies: ObjectPart[] = [
-    { origin: traced?.(NO_USES) === "kept" ? likeRecords([path]) : COMPUTED },
-    ...named,
-    { origin: except ? record : COMPUTED, except: except ?? [] },
-    { origin: own.item() },
-  ].filter(({ origin }) => isCopied(origin));
+  const [except, settings] = [traced?.passesOnExcept, settingsIn(e)];
+  const own = functionLineage(e, input("1", LOCAL));
+  const [followed, named] = [own.item(), copiedFields(settings, input("1", LOCAL))];
   const converted = own.conversions!.flatMap(({ path: [argument, , name] }) => {
     if (argument !== "1" || name === undefined) return [];
     return named.find((it) => it.name === name) ?? { name, origin: COMPUTED };
   });
-  const all: Origin = { kind: "object", parts: [...copies, ...converted] };
-  const item = () => (copies.length === 0 ? COMPUTED : guess(all, convertsCopy(e, record)));
+  // Any literal may be a result. Since they may also be none, they are no header.
+  const likely = except
+    ? named.filter(({ name }) => except.includes(name!))
+    : [{ origin: COMPUTED }, ...named];
+  const parts: ObjectPart[] = [
+    ...(traced?.(NO_USES) === "kept" ? [{ origin: likeRecords([["1", "0"]]) }] : []),
+    ...(except ? [{ origin: input("1", "0"), except }] : []),
+    ...(isCopied(followed) ? [{ origin: followed }] : likely),
+  ];
+  if (!isCopied({ kind: "object", parts })) return NOT_FOLLOWED;
+  const computed = settings.filter(([, name, value]) => !keepsMeaning(value, name));
+  // A variable may also hold an object of the function's own, whose field has a column's name.
+  const all = mapped({ kind: "object", parts: [...parts, ...converted] }, (path) =>
+    path[1] === LOCAL && computed.some(([, name]) => name === path[2]) ? COMPUTED : input(...path),
+  );
+  const item = () => guess(all, convertsCopy(e, input("1", LOCAL)));
   return { ...NOT_FOLLOWED, item, conversions: own.conversions };
 }
 
@@ -144,7 +154,7 @@ function functionLineage(root: Expression, local?: Origin): FunctionLineage {
   const oneOf = (all: readonly Expression[] = []): Origin => {
     const items = all.map((it) => (all.length > 1 && numberIn(it)) || originOf(it));
     return items.length > 1
-      ? { kind: local ? "appended" : "either", items }
+      ? { kind: "either", items, isLoose: local !== undefined }
       : (items[0] ?? COMPUTED);
   };
   const originOfItems = (list: Expression): Origin => {
@@ -161,15 +171,20 @@ function functionLineage(root: Expression, local?: Origin): FunctionLineage {
   };
   const result = originOf(root);
   const conversions = conversionsIn(root, local);
+  /** For a function that gives its record, or a copy, with fields such as `r.day = r.date`. */
   const withAssigned = (origin: Origin): Origin => {
-    const assigned =
-      origin.kind === "object" && !isChangedCopy(resultOf(root)) ? [] : copiedFieldsIn(root);
+    const made = resultOf(root);
+    const own = made.kind === "input" || isChangedCopy(made) ? settingsIn(root) : [];
+    const names = own
+      .filter(([owner, , value]) => owner === made && pathOf(value))
+      .map(([, name]) => name);
+    const assigned = copiedFields(own.filter(([, name]) => names.includes(name)));
     return assigned.length === 0
       ? origin
-      : guess({ kind: "object", parts: [...assigned, { origin }] });
+      : guess({ kind: "object", parts: [{ origin }, ...assigned] });
   };
   const record = () => withAssigned(recordOf(root, result));
-  return { result, escaped, exposed, conversions, record, item: () => withAssigned(item()) };
+  return { result, escaped, exposed, conversions, record, item };
 }
 
 /** The values of `?:`, `??` or `||`, also in `(a ?? b).name`. */

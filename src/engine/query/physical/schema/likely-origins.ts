@@ -7,9 +7,11 @@ import { effectsOf } from "../../expressions/effects.ts";
 import { CHANGES_OBJECT, callOf, type Expression, resultOf } from "../../expressions/expression.ts";
 import { SPREADS } from "../../expressions/front-end/literals.ts";
 import { SELECTS } from "../../expressions/standard.ts";
-import { isMissing, nodesOf, pathOf } from "../../expressions/walk.ts";
+import { isMissing, isSame, nodesOf, pathOf } from "../../expressions/walk.ts";
 import { COMPUTED, input, isCopied, MISSING, type ObjectPart, type Origin } from "./lineage.ts";
 
+/** An index that only a list has a type for, and no tuple. */
+const ANY_ITEM = "4294967295";
 const PICKS = ["[]", "at", "get", "find", "findLast", "pop", "shift", "item"];
 const KEEPS = ["filter", "slice", "sort", "toSorted", "reverse", "toReversed", "values", "concat"];
 /** The names of nodes and the reasons of opaque ones, which give an item or a list of the items. */
@@ -18,6 +20,7 @@ const KEEPS_ITEMS = new Set([
   ...[...KEEPS, ...KEEPS.map(callOf), SPREADS],
   ...["spread", "rest", "sorted", "sortedBy", "reversed", "Array.from", "new Set"],
 ]);
+const ADDS_ITEMS = new Set(["Array.from", "concat", callOf("concat"), SPREADS]);
 
 /** `local` is what a value that is not followed is taken for, if its fields are read. */
 export function likelyOrigin(whole: Expression, local: Origin = COMPUTED): Origin {
@@ -42,6 +45,10 @@ export function likelyOrigin(whole: Expression, local: Origin = COMPUTED): Origi
   if (first === undefined) return COMPUTED;
   if (e.kind === "opaque" && e.isAlias) return of(first);
   if (e.kind === "operator" && SELECTS.test(name)) {
+    // The left of `&&` is a result too, unless it guards the right.
+    const isGuard =
+      resultOf(second!).kind === "object" || nodesOf(second!).some((it) => isSame(it, first));
+    if (name === "&&" && !isGuard) return COMPUTED;
     const items = (name === "&&" ? [second!] : e.args.slice(-2)).filter((it) => !isDefault(it));
     return { kind: "either", items: [...items.map(of), MISSING] };
   }
@@ -49,8 +56,9 @@ export function likelyOrigin(whole: Expression, local: Origin = COMPUTED): Origi
     return { kind: "object", parts: e.args.map((it) => ({ origin: ownerOf(it) })) };
   // In a function that is only surveyed, this is the variable of `for...of`.
   const isTurn = e.kind === "opaque" && name === "" && !second;
-  if (isTurn || PICKS_ITEM.has(name)) return memberOf(of(first), "0");
-  return KEEPS_ITEMS.has(name) && !(second && name === "Array.from") ? of(first) : COMPUTED;
+  if (isTurn || PICKS_ITEM.has(name)) return memberOf(of(first), ANY_ITEM);
+  const isKept = KEEPS_ITEMS.has(name) && !(second && ADDS_ITEMS.has(name));
+  return isKept ? { kind: "list", of: memberOf(of(first), ANY_ITEM) } : COMPUTED;
 }
 
 /** For a value whose fields are read, spread or assigned. */
@@ -77,6 +85,7 @@ export function isDefault(whole: Expression): boolean {
 function memberOf(owner: Origin, name: string): Origin {
   if (owner.kind === "input" || owner.kind === "side")
     return { ...owner, path: [...owner.path, name] };
+  if (owner.kind === "list") return /^\d+$/.test(name) ? owner.of : COMPUTED;
   if (owner.kind === "either")
     return { ...owner, items: owner.items.map((it) => memberOf(it, name)) };
   if (owner.kind !== "object") return owner === MISSING ? MISSING : COMPUTED;
@@ -84,22 +93,24 @@ function memberOf(owner: Origin, name: string): Origin {
   return part === undefined ? MISSING : part.name ? part.origin : memberOf(part.origin, name);
 }
 
-/**
- * The fields to which a function assigns only copies and constants, wherever it does so. With a
- * `local`, its literals count too.
- */
-export function copiedFieldsIn(root: Expression, local?: Origin): ObjectPart[] {
+type Setting = readonly [owner: Expression, name: string, value: Expression];
+
+/** What a function assigns to fields by their names, and what its literals have. */
+export function settingsIn(root: Expression): Setting[] {
+  return nodesOf(root).flatMap((e): Setting[] => {
+    if (e.kind === "object")
+      return e.parts.flatMap((it) => (it.name ? [[e, it.name, it.value]] : []));
+    const [owner, key, value] = e.kind === "opaque" && e.reason === CHANGES_OBJECT ? e.args : [];
+    return key?.kind === "constant" ? [[owner!, String(key.value), value!]] : [];
+  });
+}
+
+/** The fields that get only copies of other values, or none. */
+export function copiedFields(settings: readonly Setting[], local?: Origin): ObjectPart[] {
   const origins = new Map<string, Origin[]>();
-  const note = (name: string, value: Expression) => {
-    if (resultOf(value).kind === "constant" || isDefault(value)) return;
-    origins.set(name, [...(origins.get(name) ?? []), likelyOrigin(value, local)]);
-  };
-  for (const e of nodesOf(root)) {
-    const [, key, value] = e.kind === "opaque" && e.reason === CHANGES_OBJECT ? e.args : [];
-    if (key?.kind === "constant") note(String(key.value), value!);
-    for (const it of local && e.kind === "object" ? e.parts : [])
-      if (it.name) note(it.name, it.value);
-  }
+  for (const [, name, value] of settings)
+    if (!isMissing(resultOf(value)) && !isDefault(value))
+      origins.set(name, [...(origins.get(name) ?? []), likelyOrigin(value, local)]);
   return [...origins].flatMap(([name, items]): ObjectPart[] =>
     items.every(isCopied) ? [{ name, origin: { kind: "either", items: [...items, MISSING] } }] : [],
   );

@@ -20,7 +20,9 @@ export type Origin =
   | { readonly kind: "side"; readonly path: Path }
   | { readonly kind: "object"; readonly parts: readonly ObjectPart[] }
   | { readonly kind: "tuple"; readonly items: readonly Origin[] }
-  | { readonly kind: "either" | "appended"; readonly items: readonly Origin[] }
+  | { readonly kind: "list"; readonly of: Origin }
+  /** With `isLoose`, which is for guesses, a computed choice does not hide the type of the others. */
+  | { readonly kind: "either"; readonly items: readonly Origin[]; readonly isLoose?: boolean }
   /**
    * It seems to be this, but opaque code may have changed or replaced it. A weak guess gives only
    * the types that values can confirm.
@@ -121,7 +123,8 @@ function ofGroups({ grouping, picked }: OperatorOf<"groups">, lineage?: Function
   };
   const result = mapped(lineage?.item() ?? COMPUTED, ([argument, ...path]) => {
     if (argument === "0") return inKey(path);
-    return /^\d+$/.test(path[0] ?? "") ? input(...at, ...path.slice(1)) : COMPUTED;
+    if (path.length === 0) return { kind: "list", of: input(...at) };
+    return /^\d+$/.test(path[0]!) ? input(...at, ...path.slice(1)) : COMPUTED;
   });
   const conversions = lineage?.conversions?.flatMap((it): Conversion[] => {
     const [argument, name, ...rest] = it.path;
@@ -157,7 +160,7 @@ function resultOf(operator: Operator, call: (by: Picker | undefined) => Origin):
     case "groups":
       return recordOf(operator.picked, "0");
     case "concat":
-      return { kind: "appended", items: operator.parents.map((_, port) => input(String(port))) };
+      return either(...operator.parents.map((_, port) => input(String(port))));
     case "join": {
       const { how, picked } = operator;
       const [left, right] = [recordOf(picked[0], "0"), recordOf(picked[1], "1")];
@@ -206,10 +209,10 @@ function below(at: Path, origin: Origin): Origin {
   return mapped(origin, (path) => input(...at, ...path));
 }
 
-function mapped(origin: Origin, ofInput: (path: Path) => Origin): Origin {
+export function mapped(origin: Origin, ofInput: (path: Path) => Origin): Origin {
   const inner = (it: Origin) => mapped(it, ofInput);
   if (origin.kind === "input") return ofInput(origin.path);
-  if (origin.kind === "guess") return { ...origin, of: inner(origin.of) };
+  if (origin.kind === "guess" || origin.kind === "list") return { ...origin, of: inner(origin.of) };
   if ("items" in origin) return { ...origin, items: origin.items.map(inner) };
   if (origin.kind !== "object") return origin;
   return { ...origin, parts: origin.parts.map((it) => ({ ...it, origin: inner(it.origin) })) };

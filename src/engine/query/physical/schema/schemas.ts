@@ -10,7 +10,6 @@ import {
   type Field,
   hasDuration,
   isScalar,
-  isWideDecimal,
   memberOf,
   nullable,
   required,
@@ -37,6 +36,7 @@ import {
 
 /** A type that still changes after so many rounds, as one that nests itself does, is unknown. */
 const ROUNDS_MAX = 4;
+const PLAIN_NULL: DataType = { kind: "unknown", isNull: true };
 
 export class Schemas {
   readonly #operators: readonly Operator[];
@@ -150,14 +150,22 @@ export function typeOf(origin: Origin, input: DataType): DataType {
     case "side":
       return input.kind === "tuple" ? origin.path.reduce(memberOf, input.items.at(-1)!) : UNKNOWN;
     case "guess": {
-      const type = typeOf(origin.of, input);
+      // Guesses are combined as spreads, but the pair of a join is no record.
+      const spreads =
+        origin.of.kind === "object" ? origin.of.parts.filter((it) => it.name === undefined) : [];
+      const other = spreads
+        .map((it) => typeOf(it.origin, input))
+        .findLast((it) => it.kind === "tuple");
+      const type = other ?? typeOf(origin.of, input);
       if (type.kind === "struct" && type.fields.length === 0) return UNKNOWN;
       return tentative(origin.isWeak ? confirmable(type) : type);
     }
     case "either":
-      return commonType(origin.items, input);
-    case "appended":
-      return origin.items.map((it) => typeOf(it, input)).reduce(appended);
+      return commonType(origin.items, input, origin.isLoose ? likeOthers : unify);
+    case "list": {
+      const item = typeOf(origin.of, input);
+      return item.kind === "unknown" ? UNKNOWN : { kind: "list", item };
+    }
     case "tuple":
       return required({ kind: "tuple", items: origin.items.map((item) => typeOf(item, input)) });
     case "object":
@@ -178,7 +186,7 @@ function confirmable(type: DataType): DataType {
 }
 
 /** A type of numbers stays beside a number that it holds. */
-function commonType(items: readonly Origin[], input: DataType): DataType {
+function commonType(items: readonly Origin[], input: DataType, join: typeof unify): DataType {
   const types = items.map((it) => typeOf(it, input));
   const own = types.find((it) => it.kind === "decimal" || it.kind === "int" || it.kind === "float");
   const holds = (value: number) =>
@@ -187,25 +195,21 @@ function commonType(items: readonly Origin[], input: DataType): DataType {
       : own && scalarOf(own).store(value) !== undefined;
   return types
     .filter((_, at) => !(items[at]!.kind === "number" && holds(items[at]!.value)))
-    .reduce(unify);
+    .reduce((a, b) => join(a, b));
 }
 
-/** What is appended to a column without a type of its own is expected to have that column's. */
-function appended(a: DataType, b: DataType): DataType {
+/** A computed value is expected to have the type that its field has in other records. */
+function likeOthers(a: DataType, b: DataType): DataType {
   const like = (own: DataType, other: DataType): DataType => {
-    if (
-      own.kind === "unknown" &&
-      !own.partly &&
-      !someType(other, isWideDecimal) &&
-      other.kind !== "null"
-    )
-      return tentative(confirmable(nullable(other)));
-    if (own.kind !== "struct" || other.kind !== "struct") return own;
-    const fields = own.fields.map((it) => ({
-      ...it,
-      type: like(it.type, memberOf(other, it.name)),
-    }));
-    return { ...own, fields };
+    if (own.kind === "struct" && other.kind === "struct") {
+      const fields = own.fields.map((it) => ({
+        ...it,
+        type: like(it.type, memberOf(other, it.name)),
+      }));
+      return { ...own, fields };
+    }
+    const isOpen = own.kind === "unknown" && !own.partly && !own.isNull && other.kind !== "null";
+    return isOpen ? tentative(confirmable(nullable(other))) : own;
   };
   return unify(like(a, b), like(b, a));
 }
@@ -216,10 +220,9 @@ function objectType(parts: readonly ObjectPart[], input: DataType): DataType {
   for (const { name, origin, except } of parts) {
     const type = typeOf(origin, input);
     if (name !== undefined) {
-      // What the program builds may be null in a file, and a plain null has the type that it replaces.
-      const none = nullable(fields.get(name)?.type ?? UNKNOWN);
+      // What the program builds may be null in a file, and a plain null has no type yet.
       const own =
-        origin.kind === "missing" ? none : origin.kind === "object" ? nullable(type) : type;
+        origin.kind === "missing" ? PLAIN_NULL : origin.kind === "object" ? nullable(type) : type;
       fields.set(name, { name, type: own });
       continue;
     }

@@ -160,11 +160,11 @@ function resolve(origin: Origin, path: Path, scope: Scope): Found {
     case "computed":
     case "number":
     case "guess":
+    case "list":
     case "side":
       return undefined;
     case "input":
       return [{ path: [...origin.path, ...path], isAlone: first === undefined }];
-    case "appended":
     case "either": {
       const found = union(origin.items.map((it) => resolve(it, path, scope)));
       // A twin is copied for every record, also where the other branch was taken.

@@ -1,7 +1,8 @@
 /** The items of a small object, `Map` or `Set` that is a constant, so that loops over them unroll. */
 
 import type { Node } from "@babel/types";
-import { constant, type Expression, isObject } from "../expression.ts";
+import { constant, type Expression, isObject, type Property } from "../expression.ts";
+import { isMissing } from "../walk.ts";
 import { type Machine, UNROLLED_MAX, type Value } from "./machine.ts";
 
 /** A loop over more pairs is not unrolled, since the function might get too large to compile. */
@@ -27,6 +28,11 @@ export function literalOf(machine: Machine, of: Expression): Expression | undefi
   if (entries.some(([name]) => name === "__proto__")) return undefined;
   const parts = entries.map(([name, value]) => ({ name, value: constant(value) }));
   return machine.build.make({ kind: "object", parts });
+}
+
+/** For `...value` in an object. A constant that comes first holds defaults, and gets its names. */
+export function spreadOf(machine: Machine, value: Expression, isFirst: boolean): Property[] {
+  return isMissing(value) ? [] : [{ value: (isFirst && literalOf(machine, value)) || value }];
 }
 
 /** The items of `keys()`, `values()` or `entries()` of a `Map` or a `Set`, or of its iterator. */

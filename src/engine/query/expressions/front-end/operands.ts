@@ -19,12 +19,11 @@ import {
 } from "../expression.ts";
 import { BINARY } from "../operations.ts";
 import { ANY_EFFECTS, NO_EFFECTS } from "../uses.ts";
-import { isMissing } from "../walk.ts";
 import { assign, update } from "./assignments.ts";
 import { keyOf, nameIn, remove } from "./bindings.ts";
 import { callMethod, callStandard, extremeOf } from "./calls.ts";
 import { presenceOf } from "./choices.ts";
-import { literalOf } from "./collections.ts";
+import { spreadOf } from "./collections.ts";
 import { inheritedBy, instanceOf } from "./instances.ts";
 import { append, YIELDED } from "./list-drafts.ts";
 import { listOfSegments, SPREADS } from "./literals.ts";
@@ -201,11 +200,8 @@ export class Operands {
     const { build } = this.#machine;
     let isActive = false;
     const parts = node.properties.flatMap((it): Property[] => {
-      if (it.type === "SpreadElement") {
-        const value = this.#expression(it.argument);
-        const defaults = it === node.properties[0] && literalOf(this.#machine, value);
-        return isMissing(value) ? [] : [{ value: defaults || value }];
-      }
+      if (it.type === "SpreadElement")
+        return spreadOf(this.#machine, this.#expression(it.argument), it === node.properties[0]);
       const key = keyOf(this.#machine, it.key, it.computed, this.#frame);
       const [name, value] = [
         nameIn(key),

@@ -16,6 +16,7 @@ import {
   quickUtc,
 } from "./parsers.ts";
 import { quickFromEntries, quickJoin, quickSplit } from "./parts.ts";
+import { quickWallTime } from "./wall-clocks.ts";
 
 /** Each with the numbers of arguments that it takes. */
 const QUICK_CALLS = new Map<string, readonly [f: unknown, ...counts: number[]]>([
@@ -36,6 +37,8 @@ const QUICK_CALLS = new Map<string, readonly [f: unknown, ...counts: number[]]>(
 export function quickCall({ name, args }: ExpressionOf<"call">): unknown {
   const [f, ...counts] = QUICK_CALLS.get(name) ?? [undefined, -1];
   if (counts.includes(args.length)) return f;
+  if (name === "wallTime" && args[1]!.kind === "constant")
+    return quickWallTime(String(args[1]!.value));
   if (FORMATTERS.test(name) && args.length === 2) return sharedFormatters(name);
   if (!/^(toLocale(Date|Time)?String|localeCompare)$/.test(name)) return undefined;
   const given = args.slice(name === "localeCompare" ? 2 : 1);

@@ -1,7 +1,8 @@
 import fc from "fast-check";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { lifted } from "../../../../../test/support/lifted.ts";
 import { print } from "../print.ts";
+import { quickWallTime, wallTime } from "./wall-clocks.ts";
 
 const ZONES = ["UTC", "America/St_Johns", "Australia/Lord_Howe", "Asia/Kathmandu", "Europe/Berlin"];
 /** The days around a change of their clocks. */
@@ -14,19 +15,17 @@ const CHANGES = [
   "2024-10-26",
 ];
 
-test.each(ZONES)("gives the time that formatting and parsing give in %s", async (local) => {
+test.each(ZONES)("gives the time that formatting and parsing give in %s", (local) => {
   const { TZ } = process.env;
   process.env.TZ = local;
-  vi.resetModules();
-  const { wallTime } = await import("./wall-clocks.ts");
+  const quick = new Map(ZONES.map((it) => [it, quickWallTime(it)]));
   const dates = fc
     .tuple(fc.constantFrom(...CHANGES, "1969-12-30"), fc.nat(3 * 86_400_000))
     .map(([day, ms]) => new Date(Date.parse(day) + ms));
-  const isSame = (date: Date, timeZone: string) =>
-    wallTime(date, timeZone) === new Date(date.toLocaleString("en-US", { timeZone })).getTime();
+  const isSame = (date: Date, zone: string) => quick.get(zone)!(date) === wallTime(date, zone);
   try {
     fc.assert(fc.property(fc.noBias(dates), fc.constantFrom(...ZONES), isSame), { numRuns: 2000 });
-    expect(wallTime(new Date(Number.NaN), "UTC")).toBeNaN();
+    expect(quickWallTime("UTC")(new Date(Number.NaN))).toBeNaN();
   } finally {
     if (TZ === undefined) delete process.env.TZ;
     else process.env.TZ = TZ;

@@ -8,16 +8,14 @@ import { withFormatter } from "./locales.ts";
 const HOUR_MS = 3_600_000;
 const HOURS_MAX = 100_000;
 
-const clocks = new Map<string, (date: Date) => number>();
-
 /** The time of that date. */
 export function wallTime(date: Date, timeZone: string): number {
-  if (!clocks.has(timeZone)) clocks.set(timeZone, wallClockIn({ timeZone }));
-  return clocks.get(timeZone)!(date);
+  return new Date(date.toLocaleString("en-US", { timeZone })).getTime();
 }
 
-function wallClockIn(options: object): (date: Date) => number {
-  const format = withFormatter("toLocaleString", ["en-US", options]) as (date: Date) => string;
+/** Stands for it in one compiled function, since a later run may have another local zone. */
+export function quickWallTime(timeZone: string): (date: Date) => number {
+  const format = withFormatter("toLocaleString", ["en-US", { timeZone }]) as (date: Date) => string;
   const exact = (date: Date) => new Date(format(date)).getTime();
   /** NaN for an hour in which either zone changes its offset. */
   const shifts = new Map<number, number>();

@@ -397,3 +397,12 @@ test("the sums of a pivot are exact, unless a function gets them", async () => {
   const later = await outputOf(`${pivot}.map((r) => ({ type: typeof r.x }))`, files);
   expect(later.text).toBe("type\nnumber\n");
 });
+
+test("a long chain of changed copies is planned at once", async () => {
+  const copies = Array.from(
+    { length: 30 },
+    (_, at) => `const r${at + 1} = { ...r${at} }; r${at + 1}[r0.id] = 1;`,
+  );
+  const chain = `rows.flatMap((r0) => { ${copies.join(" ")} return [r30]; }).select("d")`;
+  expect(await typesIn(chain, files)).toBe("d day");
+});

@@ -21,7 +21,7 @@ export type Origin =
   | { readonly kind: "object"; readonly parts: readonly ObjectPart[] }
   | { readonly kind: "tuple"; readonly items: readonly Origin[] }
   | { readonly kind: "list"; readonly of: Origin }
-  /** With `isLoose`, which is for guesses, a computed choice does not hide the type of the others. */
+  /** With `isLoose`, for guesses, a computed choice does not hide the type of the others. */
   | { readonly kind: "either"; readonly items: readonly Origin[]; readonly isLoose?: boolean }
   /**
    * It seems to be this, but opaque code may have changed or replaced it. A weak guess gives only
@@ -63,7 +63,8 @@ export interface FunctionLineage extends Lineage {
 
 /**
  * By function, and for a function of groups or of calls by its operator. Paths begin at the
- * function's first argument, and for groups at the pair of the key and the records. One that is not listed is taken to only read.
+ * function's first argument, and for groups at the pair of the key and the records. One that is not
+ * listed is taken to only read.
  */
 export type Lineages = ReadonlyMap<object, FunctionLineage>;
 

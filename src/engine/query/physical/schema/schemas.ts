@@ -150,13 +150,8 @@ export function typeOf(origin: Origin, input: DataType): DataType {
     case "side":
       return input.kind === "tuple" ? origin.path.reduce(memberOf, input.items.at(-1)!) : UNKNOWN;
     case "guess": {
-      // Guesses are combined as spreads, but the pair of a join is no record.
-      const spreads =
-        origin.of.kind === "object" ? origin.of.parts.filter((it) => it.name === undefined) : [];
-      const other = spreads
-        .map((it) => typeOf(it.origin, input))
-        .findLast((it) => it.kind === "tuple");
-      const type = other ?? typeOf(origin.of, input);
+      const { of } = origin;
+      const type = of.kind === "object" ? objectType(of.parts, input, true) : typeOf(of, input);
       if (type.kind === "struct" && type.fields.length === 0) return UNKNOWN;
       return tentative(origin.isWeak ? confirmable(type) : type);
     }
@@ -214,9 +209,10 @@ function likeOthers(a: DataType, b: DataType): DataType {
   return unify(like(a, b), like(b, a));
 }
 
-function objectType(parts: readonly ObjectPart[], input: DataType): DataType {
+function objectType(parts: readonly ObjectPart[], input: DataType, isGuess = false): DataType {
   const fields = new Map<string, Field>();
   let [isOpen, isPartial] = [false, false];
+  let pair: DataType | undefined;
   for (const { name, origin, except } of parts) {
     const type = typeOf(origin, input);
     if (name !== undefined) {
@@ -227,6 +223,8 @@ function objectType(parts: readonly ObjectPart[], input: DataType): DataType {
       continue;
     }
     if (origin.kind === "missing") continue;
+    // Guesses are combined as spreads, but the pair of a join is no record.
+    if (isGuess && type.kind === "tuple") pair = type;
     if (type.kind !== "struct" || type.isOpen) {
       isOpen = true;
       isPartial ||= type.kind !== "struct" || type.isPartial === true;
@@ -237,7 +235,7 @@ function objectType(parts: readonly ObjectPart[], input: DataType): DataType {
       fields.set(field.name, before ? { ...before, type: unify(before.type, field.type) } : field);
     }
   }
-  return required({ ...structOf([...fields.values()], isOpen), isPartial });
+  return pair ?? required({ ...structOf([...fields.values()], isOpen), isPartial });
 }
 
 /** The known fields that a spread of such a value copies. */

@@ -6,19 +6,13 @@
  * - `xlsx-reader.ts` makes a record of each row.
  */
 
-import { isRegExp } from "node:util/types";
 import { checkArity } from "../../api/arity.ts";
-import { checkNames, oneOf, optionInvalid } from "../../api/format-options.ts";
 import type { InputFormat, Position } from "../../api/input.ts";
-import { RECORD_BYTES_LIMIT } from "../../base/limits.ts";
-import { show } from "../../base/wording/show.ts";
-import { csvSettings } from "../csv/csv-options.ts";
 import type { CsvColumnTypes, CsvOptions, CsvValue } from "../csv/csv-types.ts";
 import { typesOf } from "../rows/columns.ts";
 import { LazyReader } from "../rows/lazy-reader.ts";
+import { xlsxSettings } from "./xlsx-options.ts";
 import type { XlsxSettings } from "./xlsx-settings.ts";
-
-const SHARED = "header totals skip decimal leadingZeros dates timeZone booleans empty others";
 
 /** Options of `xlsx()`. `decimal` and `dates` apply to numbers and dates that are stored as text. */
 export interface XlsxOptions
@@ -76,20 +70,6 @@ export function xlsx(
 ): InputFormat<Position, unknown> {
   checkArity("xlsx()", arguments, 1);
   return xlsxFormat(xlsxSettings(options));
-}
-
-export function xlsxSettings(options: XlsxOptions & { readonly columns?: unknown }): XlsxSettings {
-  checkNames("xlsx()", options, ["columns", "sheet", "merged", ...SHARED.split(" ")]);
-  const { sheet, merged, ...shared } = options;
-  if (sheet !== undefined && typeof sheet !== "string" && !isRegExp(sheet))
-    throw optionInvalid("xlsx()", `"sheet" is a name or a regular expression, not ${show(sheet)}.`);
-  // The first rows of a sheet are laid out in this grammar, for the detection of the table.
-  const grammar = {
-    ...({ separator: ",", quote: '"', escape: false, comment: false, rowNames: false } as const),
-    ...{ encoding: "utf-8", rowBytesMax: RECORD_BYTES_LIMIT },
-  };
-  const repeats = merged && oneOf("xlsx()", "merged", merged, ["repeat", "first"]);
-  return { ...csvSettings({ ...shared, ...grammar }, undefined, "xlsx"), sheet, merged: repeats };
 }
 
 function xlsxFormat(settings: XlsxSettings): InputFormat<Position, unknown> {

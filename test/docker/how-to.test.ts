@@ -21,13 +21,20 @@ const { blocks } = allPages().find(({ path }) => path === "docs/how-to/docker.md
  */
 const DOCKER_CONFIG = process.env.DOCKER_CONFIG ?? join(homedir(), ".docker");
 
+/** A busy engine may fail to freeze a container, which then still runs. */
+const RETRIED_PAUSE = `docker() {
+  [[ $1 == pause ]] || { command docker "$@"; return; }
+  for _ in 1 2 3 4; do command docker "$@" && return; done
+  command docker "$@"
+}`;
+
 describe.runIf(engine.runs)("the page on containers", () => {
   let home = "";
   // A name of its own, because this machine may already run a cluster.
   const project = `sheaf-how-to-${process.pid}`;
 
   const bash = (script: string) => {
-    const compose = engine.runs ? tolerantCompose(engine.compose) : "";
+    const compose = engine.runs ? `${RETRIED_PAUSE}\n${tolerantCompose(engine.compose)}` : "";
     return spawnSync(
       "bash",
       ["-euo", "pipefail", "-c", `${compose}\n${script.replaceAll("docker compose", "compose")}`],

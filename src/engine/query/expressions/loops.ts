@@ -39,7 +39,7 @@ export interface Turns {
   readonly tail?: string;
 }
 
-/** How it keeps a state. If that takes several variables, its result has them as a list. */
+/** How generated code keeps a state. If that takes several variables, a result lists them. */
 export interface StateStore {
   /** In a turn, `once` gives their names for it. */
   readonly key: object;

@@ -188,11 +188,14 @@ export function sharedObjects(root: Expression): Set<Expression> {
 /** A spread keeps only the values of a literal, so one without new objects may be made again. */
 function placedBy(e: Expression): readonly Expression[] {
   if (e.kind !== "object") return sourcesOf(e);
-  return e.parts.flatMap(({ name, value }) => (name === undefined && isFlat(value) ? [] : value));
+  return e.parts.flatMap(({ name, value }) =>
+    name === undefined && hasNoNewValue(value) ? [] : value,
+  );
 }
 
-function isFlat(spread: Expression): boolean {
-  if (spread.kind !== "object") return !isNewObject(spread) && sourcesOf(spread).every(isFlat);
+function hasNoNewValue(spread: Expression): boolean {
+  if (spread.kind !== "object")
+    return !isNewObject(spread) && sourcesOf(spread).every(hasNoNewValue);
   return placedBy(spread).every((it) => ![...allSourcesOf(it)].some(isNewObject));
 }
 

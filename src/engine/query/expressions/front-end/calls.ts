@@ -47,7 +47,7 @@ const UNSEEN: Effects = { ...ANY_EFFECTS, reads: false };
 const decimalFrom = OWN_FUNCTIONS.get("decimalFrom");
 
 /** Node has these as JavaScript, so their text does not show that they are the standard ones. */
-const OF_NODE: Record<string, unknown> = {
+const NODE_BUILTINS: Record<string, unknown> = {
   structuredClone,
   "new URL": URL,
   "new URLSearchParams": URLSearchParams,
@@ -72,7 +72,7 @@ export function turnBy(machine: Machine, method: "forEach" | "entries", of: Valu
 
 function isNative(name: string): boolean {
   const f = globalNamed(name);
-  return name in OF_NODE ? f === OF_NODE[name] : !isReplaced(f);
+  return name in NODE_BUILTINS ? f === NODE_BUILTINS[name] : !isReplaced(f);
 }
 
 /** The items of `keys()`, `values()` or `entries()`, if they are known. */

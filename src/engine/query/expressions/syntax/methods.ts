@@ -17,7 +17,7 @@ export interface Changes {
 }
 
 /** The class of an instance, and what may change of it on its way. */
-type Origin = readonly [of: Node, paths: Paths];
+type Instance = readonly [of: Node, paths: Paths];
 
 /** So many variables and results may lie between `new` and the call. */
 const DEPTH_MAX = 6;
@@ -50,7 +50,7 @@ export class Methods {
     const value = this.#variables.fixedValueOf(receiver);
     if (isBaseClass(value)) return methodIn(value, name, true, this.#changes.ofClass(value));
     if (!this.#calls.definesMethod(name)) return undefined;
-    const [of, paths] = this.#originOf(receiver, DEPTH_MAX) ?? [];
+    const [of, paths] = this.#instanceOf(receiver, DEPTH_MAX) ?? [];
     const selves = isBaseClass(of) && instancesIn(of, this.#variables);
     if (!selves) return undefined;
     const { parents } = this.#variables;
@@ -61,7 +61,7 @@ export class Methods {
     return methodIn(of, name, false, [...paths!, ...selves.flatMap(this.#changes.used)]);
   }
 
-  #originOf(node: Node, depth: number): Origin | undefined {
+  #instanceOf(node: Node, depth: number): Instance | undefined {
     const variables = this.#variables;
     if (depth === 0) return undefined;
     if (node.type === "NewExpression") {
@@ -71,12 +71,14 @@ export class Methods {
     const variable = variables.named.get(node);
     const declarer = variable?.writes.length === 0 && variables.parents.get(variable.id)!;
     if (declarer && declarer.type === "VariableDeclarator" && declarer.init) {
-      const [of, paths] = this.#originOf(declarer.init, depth - 1) ?? [];
+      const [of, paths] = this.#instanceOf(declarer.init, depth - 1) ?? [];
       return of && [of, [...paths!, ...variable.mentions.flatMap(this.#changes.used)]];
     }
     const f = isCall(node) && this.functionOf(node.callee);
     if (!f || f.async || f.generator) return undefined;
-    const [first, ...others] = this.#calls.resultsOf(f).map((it) => this.#originOf(it, depth - 1));
+    const [first, ...others] = this.#calls
+      .resultsOf(f)
+      .map((it) => this.#instanceOf(it, depth - 1));
     if (!first || others.some((it) => it?.[0] !== first[0])) return undefined;
     return [first[0], [first, ...others].flatMap((it) => it![1])];
   }

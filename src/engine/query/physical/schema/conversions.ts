@@ -63,14 +63,14 @@ function fieldsOf(whole: Expression): Field[] {
   if (e.kind === "operator" && SELECTS.test(e.name)) return e.args.slice(-2).flatMap(fieldsOf);
   // It is a new field, unless its value is looked up by name too.
   if (e.kind === "opaque" && e.reason === COMPUTED_NAME)
-    return nodesOf(e.args[1]!).some(isLookup) ? [[undefined, e.args[1]!]] : [];
+    return nodesOf(e.args[1]!).some(isComputedMember) ? [[undefined, e.args[1]!]] : [];
   if (e.kind !== "object") return [];
   return e.parts.flatMap(({ name, value }): Field[] =>
     name === undefined ? fieldsOf(value) : [[name, value]],
   );
 }
 
-function isLookup(e: Expression): boolean {
+function isComputedMember(e: Expression): boolean {
   return e.kind === "operator" && e.name === "[]";
 }
 

@@ -25,9 +25,9 @@ import {
   isCopied,
   type Lineages,
   MISSING,
-  mapped,
   type ObjectPart,
   type Origin,
+  replaceInputs,
 } from "./lineage.ts";
 
 /** The index of the record of a group that a variable is taken for. */
@@ -77,7 +77,7 @@ function groupLineage(lifted: Expression, traced: TracedUse | undefined): Functi
   if (!isCopied({ kind: "object", parts })) return NOT_FOLLOWED;
   const computed = settings.filter(([, name, value]) => !keepsMeaning(value, name));
   // A variable may also hold an object of the function's own, whose field has a column's name.
-  const all = mapped({ kind: "object", parts: [...parts, ...converted] }, (path) =>
+  const all = replaceInputs({ kind: "object", parts: [...parts, ...converted] }, (path) =>
     path[1] === LOCAL && computed.some(([, name]) => name === path[2]) ? COMPUTED : input(...path),
   );
   const item = () => guess(all, convertsCopy(e, input("1", LOCAL)));

@@ -122,7 +122,7 @@ function ofGroups({ grouping, picked }: OperatorOf<"groups">, lineage?: Function
     const field = picked.fields[names?.indexOf(name) ?? 0];
     return field === undefined ? COMPUTED : input("0", field, ...rest);
   };
-  const result = mapped(lineage?.item() ?? COMPUTED, ([argument, ...path]) => {
+  const result = replaceInputs(lineage?.item() ?? COMPUTED, ([argument, ...path]) => {
     if (argument === "0") return inKey(path);
     if (path.length === 0) return { kind: "list", of: input(...at) };
     return /^\d+$/.test(path[0]!) ? input(...at, ...path.slice(1)) : COMPUTED;
@@ -207,11 +207,11 @@ function aggregated({ grouping, measures, picked }: OperatorOf<"aggregate" | "wi
 
 /** The origin of a function's result, if its argument is the value at this path. */
 function below(at: Path, origin: Origin): Origin {
-  return mapped(origin, (path) => input(...at, ...path));
+  return replaceInputs(origin, (path) => input(...at, ...path));
 }
 
-export function mapped(origin: Origin, ofInput: (path: Path) => Origin): Origin {
-  const inner = (it: Origin) => mapped(it, ofInput);
+export function replaceInputs(origin: Origin, ofInput: (path: Path) => Origin): Origin {
+  const inner = (it: Origin) => replaceInputs(it, ofInput);
   if (origin.kind === "input") return ofInput(origin.path);
   if (origin.kind === "guess" || origin.kind === "list") return { ...origin, of: inner(origin.of) };
   if ("items" in origin) return { ...origin, items: origin.items.map(inner) };

@@ -1,6 +1,6 @@
 /**
  * For `new Date(date.toLocaleString("en-US", { timeZone }))`, which gives a date whose local getters
- * show the clock of that zone. To format and parse takes over 2 µs, so the shift of each hour is kept.
+ * show the clock of that zone. To format and parse takes over 2 µs, so each hour's shift is kept.
  */
 
 import { withFormatter } from "./locales.ts";

@@ -186,6 +186,7 @@ test.each([
   ],
   ["map((r) => [r.t, 3]).map((pair) => ({ last: pair.at(-1) }))", "last int64"],
   ["map((r) => ({ at: r.j.a - 1 && r.t }))", "at int64"],
+  ["map((r) => { r.t /= 1e3; r.at = r.t; return r; })", "t int64; j json; at int64"],
   ["map((r) => { r.j.at = r.t; r.at = 5; return r; })", "t time(ms); j json; at int64"],
   [
     'groupBy("t").flatMap((_, all) => { let last; for (const r of all) last = { t: r.t / 1e3 }; return [{ s: last.t }]; })',
@@ -197,6 +198,19 @@ test.each([
     "at int64",
   ],
   ['groupBy("t").flatMap((key) => { key.t /= 1000; return [{ at: key.t }]; })', "at int64"],
+  ...[
+    "const out = [...all].map((r) => ({ at: r.t })); for (const i of [0]) out[i].at /= 1e3; return out",
+    "let last; for (const r of all) last = { at: r.t }; last.at /= 1e3; return [last]",
+    "let o; for (const r of all) { o ??= {}; o.at = r.t; } return [Object.fromEntries(Object.entries(o).map(([k, v]) => [k, v / 1e3]))]",
+    "class S { constructor(o) { this.at = o.at / 1e3; } } const out = []; for (const r of all) out.push({ at: r.t }); return out.map((o) => ({ ...new S(o) }))",
+    "const out = []; for (const r of all) for (const x of JSON.parse('[{\\\"t\\\":3}]')) out.push({ at: x.t }); return out",
+  ].map((body) => [`groupBy("t").flatMap((_, all) => { ${body}; })`, "at int64"]),
+  ...["for (let i = 0; i < l.length; i++) l[i] /= 1e3", "l[0] /= 1e3", "l.push(l.length)"].map(
+    (change) => [
+      `aggregate((of) => ({ ts: of.list("t") })).map(({ ts }) => { const l = [...ts]; ${change}; return { at: l.at(-1) }; })`,
+      "at int64",
+    ],
+  ),
 ])("of a time, %s gives %s", async (call, expected) => {
   const files = { in: await tableOf({ t: "time(ms)", j: "json" }, [{ t: 5000, j: { a: 1 } }]) };
   expect(await typesIn(`rows.${call}`, files)).toBe(expected);

@@ -122,6 +122,8 @@ export function call(name: string, ...args: Expression[]): Expression {
 export const CHANGES_OBJECT = "changes an object";
 /** That of `{ [key]: value }`. Its arguments are the key and the value. */
 export const COMPUTED_NAME = "has a computed property name";
+/** That of `new`. */
+export const MAKES_INSTANCE = "makes an instance of a class";
 
 /** The reason of an opaque call of a method. Its arguments begin with the receiver. */
 export function callOf(method: string): string {

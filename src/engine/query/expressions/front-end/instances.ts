@@ -4,13 +4,11 @@
  */
 
 import type { Node } from "@babel/types";
-import { type Expression, UNDEFINED } from "../expression.ts";
+import { type Expression, MAKES_INSTANCE, UNDEFINED } from "../expression.ts";
 import { ANY_EFFECTS } from "../uses.ts";
 import { captured } from "./bindings.ts";
 import { instanceMembersOf, prototypesOf } from "./captured.ts";
 import type { Frame, Instance, Machine, Selection, Value } from "./machine.ts";
-
-const INSTANCE = "makes an instance of a class";
 
 export function instanceOf(
   machine: Machine,
@@ -24,7 +22,7 @@ export function instanceOf(
     if (machine.construct(instance, args)) return instance;
   }
   return build.opaque(
-    INSTANCE,
+    MAKES_INSTANCE,
     [of, ...args].map((it) => machine.settle(it)),
     ANY_EFFECTS,
   );
@@ -32,7 +30,7 @@ export function instanceOf(
 
 export function escaped({ build }: Machine, { maker }: Instance | Selection): Expression {
   build.letEscape(maker);
-  return build.opaque(INSTANCE, [], ANY_EFFECTS);
+  return build.opaque(MAKES_INSTANCE, [], ANY_EFFECTS);
 }
 
 export function memberOfInstance(machine: Machine, instance: Instance, name: string): Value {

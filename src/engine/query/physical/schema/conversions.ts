@@ -13,14 +13,16 @@ import {
 import {
   CHANGES_OBJECT,
   COMPUTED_NAME,
+  callOf,
   type Expression,
-  type Property,
   resultOf,
 } from "../../expressions/expression.ts";
 import { SELECTS } from "../../expressions/standard.ts";
 import { has, isCallOf, nodesOf } from "../../expressions/walk.ts";
-import { likelyOrigin, likelyOwner } from "./likely-origins.ts";
+import { isLocal, likelyOrigin, likelyOwner } from "./likely-origins.ts";
 import { type Conversion, isCopied, type Origin } from "./lineage.ts";
+
+const ADDS_TO_LIST = new Set(["push", "unshift", "splice", "fill"].map(callOf));
 
 /** See `likelyOrigin` for `local`. */
 export function conversionsIn(root: Expression, local?: Origin): Conversion[] {
@@ -32,16 +34,29 @@ export function conversionsIn(root: Expression, local?: Origin): Conversion[] {
     });
 }
 
-/** Whether it converts a field that it has copied into a literal, perhaps under another name. */
+/** Whether it converts a value that it has copied into a literal or a list, under any name. */
 export function convertsCopy(root: Expression, local?: Origin): boolean {
-  return nodesOf(root)
-    .flatMap((e) => assignmentsOf(e, false))
-    .some(([owner, name, value]) => {
-      const literal = withoutAlias(owner);
-      const parts = literal.kind === "object" && !keepsMeaning(value, name) ? literal.parts : [];
-      const isChanged = (it: Property) => it.name !== undefined && it.name === (name ?? it.name);
-      return parts.some((it) => isChanged(it) && isCopied(likelyOrigin(it.value, local)));
-    });
+  const nodes = nodesOf(root);
+  const isCopy = (e: Expression) => isCopied(likelyOrigin(e, local));
+  const holdsCopies = (e: Expression) => likelyOrigin(e, local).kind === "list" && isCopy(e);
+  const addsOthers = (e: Expression) =>
+    e.kind === "opaque" &&
+    ADDS_TO_LIST.has(e.reason) &&
+    holdsCopies(e.args[0]!) &&
+    !e.args.slice(1).every(isCopy);
+  const converts = ([owner, name, value]: Assignment): boolean => {
+    if (keepsMeaning(value, name)) return false;
+    if (holdsCopies(owner)) return name !== "length" && !isCopy(value);
+    const own = withoutAlias(owner);
+    // An owner that is not followed may be any literal that it, or a variable in it, is made of.
+    const within = own.kind === "object" ? [own] : nodesOf(own);
+    const mayBeAny = name !== undefined && own.kind !== "object" && within.some(isLocal);
+    return (mayBeAny ? nodes : within)
+      .flatMap((e) => (e.kind === "object" ? e.parts : []))
+      .filter((it) => it.name !== undefined && it.name === (name ?? it.name))
+      .some((it) => isCopy(it.value) || isLocal(it.value));
+  };
+  return nodes.some((e) => addsOthers(e) || assignmentsOf(e, false).some(converts));
 }
 
 function conversionsAt(path: Conversion["path"], value: Expression): Conversion[] {

@@ -1,13 +1,20 @@
 /** The lineage of an expression. It follows paths, literals, spreads, lookups and choices. */
 
 import { effectsOf } from "../../expressions/effects.ts";
-import { callOf, type Expression, INPUT, resultOf } from "../../expressions/expression.ts";
+import {
+  callOf,
+  type Expression,
+  INPUT,
+  MAKES_INSTANCE,
+  resultOf,
+} from "../../expressions/expression.ts";
 import { inputUse } from "../../expressions/field-uses.ts";
 import { addedBy, partsOf } from "../../expressions/loops.ts";
 import { type FieldUse, NO_USES, type Path, type TracedUse } from "../../expressions/uses.ts";
 import {
   field,
   has,
+  isCallOf,
   isMissing,
   makesList,
   nodesOf,
@@ -60,7 +67,12 @@ function groupLineage(lifted: Expression, traced: TracedUse | undefined): Functi
   );
   const [except, settings] = [traced?.passesOnExcept, settingsIn(e)];
   const own = functionLineage(e, input("1", LOCAL));
-  const [followed, named] = [own.item(), copiedFields(settings, input("1", LOCAL))];
+  const [followed, nodes] = [own.item(), nodesOf(e)];
+  const isRebuilt = nodes.some(rebuilds);
+  const named = copiedFields(settings, input("1", LOCAL)).map((it) => ({
+    ...it,
+    origin: weakIf(it.origin, isRebuilt),
+  }));
   const converted = own.conversions!.flatMap(({ path: [argument, , name] }) => {
     if (argument !== "1" || name === undefined) return [];
     return named.find((it) => it.name === name) ?? { name, origin: COMPUTED };
@@ -77,11 +89,24 @@ function groupLineage(lifted: Expression, traced: TracedUse | undefined): Functi
   if (!isCopied({ kind: "object", parts })) return NOT_FOLLOWED;
   const computed = settings.filter(([, name, value]) => !keepsMeaning(value, name));
   // A variable may also hold an object of the function's own, whose field has a column's name.
-  const all = replaceInputs({ kind: "object", parts: [...parts, ...converted] }, (path) =>
-    path[1] === LOCAL && computed.some(([, name]) => name === path[2]) ? COMPUTED : input(...path),
-  );
+  const hasOthers = isRebuilt || nodes.some((it) => isCallOf(it, "JSON.parse"));
+  const all = replaceInputs({ kind: "object", parts: [...parts, ...converted] }, (path) => {
+    if (path[1] !== LOCAL) return input(...path);
+    const isComputed = computed.some(([, name]) => name === path[2]);
+    return isComputed ? COMPUTED : weakIf(input(...path), hasOthers);
+  });
   const item = () => guess(all, convertsCopy(e, input("1", LOCAL)));
   return { ...NOT_FOLLOWED, item, conversions: own.conversions };
+}
+
+/** Whether it makes an object whose fields no literal shows. */
+function rebuilds(e: Expression): boolean {
+  if (e.kind !== "opaque" || e.reason !== MAKES_INSTANCE) return isCallOf(e, "Object.fromEntries");
+  return e.args.slice(1).some((it) => it.kind === "opaque" || it.kind === "object");
+}
+
+function weakIf(origin: Origin, isWeak: boolean): Origin {
+  return isWeak ? guess(origin, true) : origin;
 }
 
 /** Each result is expected to be the value of one of these. Of a batch, they show only a part. */
@@ -175,8 +200,10 @@ function functionLineage(root: Expression, local?: Origin): FunctionLineage {
   const withAssigned = (origin: Origin): Origin => {
     const made = resultOf(root);
     const own = made.kind === "input" || isChangedCopy(made) ? settingsIn(root) : [];
+    const isAsRead = ([field]: Path) =>
+      own.every(([, name, value]) => name !== field || keepsMeaning(value, name));
     const names = own
-      .filter(([owner, , value]) => owner === made && pathOf(value))
+      .filter(([owner, , value]) => owner === made && pathOf(value) && isAsRead(pathOf(value)!))
       .map(([, name]) => name);
     const assigned = copiedFields(own.filter(([, name]) => names.includes(name)));
     return assigned.length === 0

@@ -48,6 +48,7 @@ export type FastPath =
   | `logged ${"doubles" | "items" | "numbers" | "times" | "longs" | "texts"}`
   | "longs"
   | "map fields"
+  | "medium texts"
   | "merged choices"
   | "merged digits"
   | "merged distinct"

@@ -5,6 +5,8 @@
  */
 
 import type { ByteWriter } from "../../base/bytes/bytes.ts";
+import { compiled } from "../../base/compiled.ts";
+import { noteFastPath } from "../../base/fast-paths.ts";
 
 /**
  * From this length on, the native encoder is faster. A call costs about 45 ns for any length; the
@@ -24,6 +26,10 @@ const EXACT_ROOM_CHARS_MIN = 16 * 1024;
  * otherwise.
  */
 const SHORT_READ_BYTES_MAX = 12;
+/** Up to this length, one call with all characters takes at most half the time of a native one. */
+const MEDIUM_READ_BYTES_MAX = 40;
+/** A length gets its own function after this many texts, which pay for compiling it. */
+const NATIVE_READS_MAX = 20_000;
 
 /** The character that a decoder writes for invalid bytes. */
 const REPLACEMENT = "\u{fffd}";
@@ -100,6 +106,8 @@ export function readWtf8(bytes: Buffer, start: number, end: number): string {
     for (let i = start; i < end; i++) bits |= bytes[i]!;
     if (bits < 0x80) return readAscii(bytes, start, end);
   }
+  const ascii = length > SHORT_READ_BYTES_MAX ? mediumAscii(bytes, start, length) : undefined;
+  if (ascii !== undefined) return ascii;
   const text = bytes.toString("utf8", start, end);
   return text.includes(REPLACEMENT) ? readSurrogates(bytes, start, end) : text;
 }
@@ -108,7 +116,8 @@ export function readWtf8(bytes: Buffer, start: number, end: number): string {
 export function readAscii(bytes: Buffer, start: number, end: number): string {
   const length = end - start;
   if (length <= 8) return shortAscii(bytes, start, length);
-  if (length > SHORT_READ_BYTES_MAX) return bytes.toString("latin1", start, end);
+  if (length > SHORT_READ_BYTES_MAX)
+    return mediumAscii(bytes, start, length) ?? bytes.toString("latin1", start, end);
   return shortAscii(bytes, start, 8) + shortAscii(bytes, start + 8, length - 8);
 }
 
@@ -163,6 +172,31 @@ function shortAscii(b: Buffer, i: number, length: number): string {
         b[i + 7]!,
       );
   }
+}
+
+type ReadAscii = (bytes: Buffer, start: number) => string | undefined;
+
+/** By the length of the text. */
+const mediumReads = new Int32Array(MEDIUM_READ_BYTES_MAX + 1);
+const mediumReaders = new Array<ReadAscii | undefined>(MEDIUM_READ_BYTES_MAX + 1).fill(undefined);
+
+/** As `shortAscii`, with generated calls. Undefined for a rare length, or beyond ASCII. */
+function mediumAscii(bytes: Buffer, start: number, length: number): string | undefined {
+  if (length > MEDIUM_READ_BYTES_MAX) return undefined;
+  const read = mediumReaders[length];
+  if (read !== undefined) return read(bytes, start);
+  if (++mediumReads[length]! === NATIVE_READS_MAX) mediumReaders[length] = asciiReader(length);
+  return undefined;
+}
+
+function asciiReader(length: number): ReadAscii | undefined {
+  noteFastPath("medium texts", length);
+  const units = Array.from({ length }, (_, at) => `u${at}`);
+  const code = `return (bytes, at) => {
+    const ${units.map((unit, at) => `${unit} = bytes[at + ${at}]`)};
+    return (${units.join(" | ")}) < 0x80 ? fromUnits(${units}) : undefined;
+  };`;
+  return compiled<(make: typeof fromUnits) => ReadAscii>(["fromUnits"], code)?.(fromUnits);
 }
 
 /** Decodes text with lone surrogates: the bytes between them are plain UTF-8. */

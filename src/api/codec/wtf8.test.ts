@@ -1,0 +1,27 @@
+import { expect, test } from "vitest";
+import { onFastPath } from "../../../test/support/fast-paths.ts";
+import { ByteWriter } from "../../base/bytes/bytes.ts";
+import { readWtf8, writeWtf8 } from "./wtf8.ts";
+
+test("a frequent length gets its own reader, which leaves all but ASCII to the decoder", () => {
+  const lengths: number[] = [];
+  onFastPath("medium texts", (length) => lengths.push(length));
+  const writer = new ByteWriter();
+  const copy = (text: string) => {
+    writer.position = 3;
+    writeWtf8(writer, text);
+    return readWtf8(writer.bytes, 3, writer.position);
+  };
+  for (let length = 12; length <= 41; length++) {
+    const ascii = "0123456789abcdefghijklmnopqrstuvwxyz\0\x7f ~ABC".slice(-length);
+    for (let i = 0; i < 20_000; i++) copy(ascii);
+    const others = ["é", "\ud800", "\u{1f600}"].flatMap((it) =>
+      Array.from(ascii.slice(Buffer.byteLength(it) - 1), (_, at) => {
+        return ascii.slice(0, at) + it + ascii.slice(at + Buffer.byteLength(it));
+      }),
+    );
+    expect([ascii, ...others].map(copy)).toEqual([ascii, ...others]);
+  }
+  // Other tests of this process may have made some.
+  expect(lengths.length).toBeGreaterThan(20);
+});

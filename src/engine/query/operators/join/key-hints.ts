@@ -1,6 +1,10 @@
-/** A Bloom filter with one bit for each key of an index. It answers most misses from the caches. */
+/**
+ * Spares the probes of a large index their cache misses. A Bloom filter with one bit for each key
+ * answers most probes that have no match, and the others read ahead.
+ */
 
-import type { JoinKeys } from "./join-keys.ts";
+import { hashWords } from "../../../../base/bytes/hash.ts";
+import { type JoinKeys, joinKeys } from "./join-keys.ts";
 
 function hintOf(low: number, high: number, shift: number): number {
   return ((Math.imul(low, 0x9e3779b1) + Math.imul(high, 0x85ebca6b)) >>> shift) | 0;
@@ -34,4 +38,21 @@ export function selectHinted(
     count += (hints[bit >> 5]! >> bit) & 1;
   }
   return count;
+}
+
+export const AHEAD_ROWS = 128;
+/** V8 would drop reads whose values go nowhere. */
+const ahead = new Int32Array(AHEAD_ROWS);
+
+/** Reads the first slot of each key, and then its row. In such short loops, the misses overlap. */
+export function readAhead(table: readonly Int32Array[], rows: Int32Array, first: number): void {
+  const [heads, lows, others] = table as [Int32Array, Int32Array, Int32Array];
+  const [mask, end] = [heads.length - 1, Math.min(rows.length, first + AHEAD_ROWS)];
+  for (let i = first; i < end; i++)
+    ahead[i - first] = hashWords(joinKeys.lows[rows[i]!]!, joinKeys.highs[rows[i]!]!) & mask;
+  for (let i = 0; i < end - first; i++) ahead[i] = heads[ahead[i]!]!;
+  for (let i = 0; i < end - first; i++) {
+    const row = ahead[i]! - 1 - ((ahead[i]! - 1) >> 31);
+    ahead[i] = lows[row]! ^ others[2 * row]!;
+  }
 }

@@ -11,7 +11,7 @@ import type { BatchKeyTable, SharedKeys } from "../../../../kernels/batch-key-ta
 import type { Budget } from "../vectors/store.ts";
 import { INTEGER, type JoinKeys, joinKeys, TEXT } from "./join-keys.ts";
 import { selectForm } from "./key-hashes.ts";
-import { hintsOf, selectHinted } from "./key-hints.ts";
+import { AHEAD_ROWS, hintsOf, readAhead, selectHinted } from "./key-hints.ts";
 import {
   countBits,
   findKeys,
@@ -251,8 +251,10 @@ export class KeyIndex {
   /** Keeps those of the first `length` rows that match. Neighbours often have the same key. */
   #findWords(keys: JoinKeys, length: number, firsts: Int32Array, rows: Int32Array): number {
     const { forms, lows, highs } = keys;
+    const table = this.count > CACHED_RANGE_MAX && [this.#heads, this.#lows, this.#others!];
     let count = 0;
     for (let i = 0, form = -1, low = 0, high = 0, first = -1; i < length; i++) {
+      if (i % AHEAD_ROWS === 0 && table) readAhead(table, rows.subarray(0, length), i);
       const row = rows[i]!;
       if (lows[row] !== low || highs[row] !== high || forms[row] !== form) {
         form = forms[row]!;

@@ -6,6 +6,7 @@
  * and its arrays are valid until the reader is called again. They may be in the slot's memory.
  */
 
+import { copyOfBytes } from "../base/bytes/copy-bytes.ts";
 import { dateAt } from "../base/fine-date.ts";
 import { dateOfNanos, lacksLong, wordsOf } from "../base/longs.ts";
 import type { NodeBuffer } from "../base/platform-types.ts";
@@ -113,6 +114,34 @@ export interface ValueColumn {
   readonly days?: Float64Array | undefined;
   /** Set if the values are such bigints or dates. */
   readonly longs?: Longs | undefined;
+  /** Set if the values are these integers, as numbers where that is safe. `NO_LONG` is missing. */
+  readonly wholes?: BigInt64Array | undefined;
+  /** Set if the values are Uint8Arrays with these bytes. */
+  readonly binary?: ByteStrings | undefined;
+  /** Set if the values stand for such decimals. */
+  readonly wide?: WideDecimals | undefined;
+  /** Set if each value is the exact sum of its row in these arrays, or missing if that has NaN. */
+  readonly addends?: readonly Float64Array[] | undefined;
+}
+
+/** Any bytes, in the layout of texts. */
+export type ByteStrings = Pick<TextColumn, "bytes" | "places" | "codes">;
+
+export function columnOfBytes(binary: ByteStrings): ValueColumn {
+  const { bytes, places, codes } = binary;
+  const at = (row: number) => {
+    const place = 2 * (codes === undefined ? row : codes[row]!);
+    const length = places[place + 1]!;
+    return length < 0 ? undefined : copyOfBytes(bytes, places[place]!, length);
+  };
+  return { kind: "values", at, isData: true, binary };
+}
+
+export interface WideDecimals {
+  /** Big-endian integers of one width, with at most `precision` digits. */
+  readonly digits: ByteStrings;
+  readonly precision: number;
+  readonly scale: number;
 }
 
 export interface Items {

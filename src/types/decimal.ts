@@ -161,7 +161,7 @@ export function decimalOf(value: unknown): Decimal | undefined {
   if (value instanceof Decimal) return value;
   if (typeof value === "bigint" || Number.isSafeInteger(value))
     return new Decimal(BigInt(value as number), 0);
-  const short = typeof value === "number" ? shortDecimal(value) : shortText(value);
+  const short = typeof value === "number" ? shortDecimal(value) : plainText(value);
   if (short !== undefined) return short;
   const isSpelt = typeof value === "string" || typeof value === "number";
   const match = isSpelt ? DECIMAL.exec(String(value)) : null;
@@ -188,19 +188,24 @@ function shortDecimal(value: number): Decimal | undefined {
 const [MINUS, POINT, ZERO] = [0x2d, 0x2e, 0x30];
 
 /** For a text such as "-12.50", without a regular expression. */
-function shortText(text: unknown): Decimal | undefined {
-  if (typeof text !== "string" || text.length > EXACT_DIGITS) return undefined;
+function plainText(text: unknown): Decimal | undefined {
+  if (typeof text !== "string" || text.length > DECIMAL_DIGITS_MAX) return undefined;
   const first = Number(text.charCodeAt(0) === MINUS);
   let digits = 0;
   let point = -1;
   for (let at = first; at < text.length; at++) {
     const unit = text.charCodeAt(at);
     if (unit === POINT && point < 0 && at > first) point = at;
-    else if (unit >= ZERO && unit <= ZERO + 9) digits = 10 * digits + unit - ZERO;
+    else if (unit >= ZERO && unit <= ZERO + 9) digits = 10 * digits + (unit - ZERO);
     else return undefined;
   }
   if (text.length === first) return undefined;
-  return new Decimal(BigInt(first ? -digits : digits), point < 0 ? 0 : text.length - 1 - point);
+  const scale = point < 0 ? 0 : text.length - 1 - point;
+  if (Number.isSafeInteger(digits)) return new Decimal(BigInt(first ? -digits : digits), scale);
+  return new Decimal(
+    BigInt(point < 0 ? text : text.slice(0, point) + text.slice(point + 1)),
+    scale,
+  );
 }
 
 /** The digits of a decimal at another scale; undefined if it would have to be rounded. */

@@ -37,6 +37,13 @@ export function copyBytes(
   return position + length;
 }
 
+/** A new array. Unlike `slice`, it makes no view, and no Buffer of a Buffer. */
+export function copyOfBytes(source: Uint8Array, start: number, length: number): Uint8Array {
+  const copy = new Uint8Array(length);
+  copyBytes(source, start, start + length, copy, 0);
+  return copy;
+}
+
 function overlaps(one: Uint8Array, at: number, other: Uint8Array, otherAt: number, length: number) {
   const distance = one.byteOffset + at - other.byteOffset - otherAt;
   return Math.abs(distance) < length && one.buffer === other.buffer;

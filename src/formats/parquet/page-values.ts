@@ -11,8 +11,9 @@ import type { DataType } from "../../types/data-type.ts";
 import type { TimeZone } from "../../types/time-zones.ts";
 import type { TypeName } from "../../types/type-names.ts";
 import { exactColumn } from "../rows/exact-columns.ts";
+import { type BytesRule, bytesRuleOf } from "./byte-pieces.ts";
 import { CodedNumbers, decimalPiece, FlagPiece, type Piece, ValuePiece } from "./column-piece.ts";
-import { copyLongs, fitRule, type LongRule, longPiece, longRuleOf } from "./long-pieces.ts";
+import { copyLongs, type LongRule, longPiece, longRuleOf, ruleFor } from "./long-pieces.ts";
 import { type ChunkPages, hasIndices, type RowsPage } from "./pages/chunk-pages.ts";
 import { ByteArrays, FixedValues, type StoredValues } from "./pages/decode-values.ts";
 import type { Rooms } from "./pages/rooms.ts";
@@ -48,6 +49,7 @@ export class PageValues {
   readonly #zone: TimeZone | undefined;
   readonly #isText: boolean;
   readonly #longs: LongRule | undefined;
+  readonly #bytes: BytesRule | undefined;
   #dictionary: ColumnDictionary | undefined;
   /** The converted entries that rows may share: no objects, which `map` could change. */
   #shared: unknown[] | undefined;
@@ -64,6 +66,7 @@ export class PageValues {
     this.#rule = isMoved && !zone ? undefined : numberRuleOf(leaf, isFine ? undefined : kind);
     this.#isText = convert === textOf || convert === textType.usual;
     this.#longs = isMoved ? undefined : longRuleOf(leaf, isFine ? undefined : kind);
+    this.#bytes = readAs ? undefined : bytesRuleOf(leaf, convert, kind);
   }
 
   async open(pages: ChunkPages, page: RowsPage): Promise<void> {
@@ -148,10 +151,17 @@ export class PageValues {
         stored.bytes.subarray(8 * from, 8 * (from + count)),
         room.float64s(rows),
       );
-      if (fitRule(this.#longs, words, count)) {
+      const rule = ruleFor(this.#longs, words, count);
+      if (rule !== undefined) {
         if (mayLack) spreadPairs(words, count, levels, NO_HIGH);
-        return longPiece(this.#longs, words, mayLack);
+        return longPiece(rule, words, mayLack);
       }
+    }
+    const places = this.#bytes && room.int32s(2 * rows);
+    const bytes = places && this.#bytes!.place(stored, from, from + count, places);
+    if (places && bytes) {
+      if (mayLack) spreadPairs(places, count, levels, -1);
+      return this.#bytes!.pieceOf({ bytes, places }, mayLack);
     }
     const values = new Array<unknown>(rows);
     for (let row = 0, index = from; row < rows; row++) {
@@ -201,16 +211,21 @@ export class PageValues {
         });
       }
       const words = longs && copyLongs(stored.bytes.subarray(0, 8 * size), numbers);
-      if (!words || !fitRule(longs, words, size)) return dictionary(oneByOne);
-      clearLong(words, size);
-      return dictionary((codes, mayLack) => {
-        const values = gather(words, codes);
-        return values === undefined ? oneByOne(codes) : longPiece(longs, values, mayLack);
-      });
+      const own = words && ruleFor(longs, words, size);
+      if (words && own) {
+        clearLong(words, size);
+        return dictionary((codes, mayLack) => {
+          const values = gather(words, codes);
+          return values === undefined ? oneByOne(codes) : longPiece(own, values, mayLack);
+        });
+      }
     }
-    if (!(stored instanceof ByteArrays && this.#isText)) return dictionary(oneByOne);
     const places = entries.int32s(2 * size + 2);
     places.set([0, -1], 2 * size);
+    const bytes = this.#bytes?.place(stored, 0, size, places);
+    if (bytes)
+      return dictionary((codes, lacks) => this.#bytes!.pieceOf({ bytes, places, codes }, lacks));
+    if (!(stored instanceof ByteArrays && this.#isText)) return dictionary(oneByOne);
     const texts = textsOf(stored, 0, size, places);
     return dictionary(texts ? (codes, mayLack) => new TextPiece(texts, codes, mayLack) : oneByOne);
   }

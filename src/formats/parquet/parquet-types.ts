@@ -6,8 +6,9 @@
  */
 
 import type { SchemaElement } from "hyparquet";
-import { unconvertDecimal, unconvertFloat16 } from "hyparquet-writer/src/unconvert.js";
+import { unconvertFloat16 } from "hyparquet-writer/src/unconvert.js";
 import type { ScalarKind, ScalarType, TimeUnit } from "../../types/data-type.ts";
+import { writeBigEndian } from "../../types/wide-decimals.ts";
 import { int96Bytes } from "./values/times.ts";
 
 type Leaf = Omit<SchemaElement, "name"> & {
@@ -41,9 +42,13 @@ const LEAVES: { readonly [Kind in ScalarKind]: (type: ScalarType<Kind>) => Leaf 
     const logical_type = { type: "DECIMAL", precision, scale } as const;
     const annotation = { converted_type: "DECIMAL", precision, scale, logical_type } as const;
     if (precision <= 18) return { type: precision <= 9 ? "INT32" : "INT64", ...annotation };
-    const bytes = fixed(Math.ceil((precision * Math.log2(10) + 1) / 8));
-    const element = { ...bytes, name: "" };
-    return { ...bytes, ...annotation, pack: (it) => unconvertDecimal(element, BigInt(it)) };
+    const width = Math.ceil((precision * Math.log2(10) + 1) / 8);
+    const pack = (digits: number | bigint) => {
+      const bytes = new Uint8Array(width);
+      writeBigEndian(BigInt(digits), bytes, 0, width);
+      return bytes;
+    };
+    return { ...fixed(width), ...annotation, pack };
   },
   string: () => ({ type: "BYTE_ARRAY", converted_type: "UTF8", logical_type: { type: "STRING" } }),
   uuid: () => ({ ...fixed(16), logical_type: { type: "UUID" } }),

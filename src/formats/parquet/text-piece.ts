@@ -107,7 +107,7 @@ export function textsOf(
   const bytes = page.subarray(first, bounds[to]);
   if (bytes.length > constants.MAX_STRING_LENGTH) return undefined;
   const count = to - from;
-  const lengthBits = placeAll(bounds.subarray(from, to + 1), gap, places);
+  const lengthBits = placeArrays(bounds.subarray(from, to + 1), gap, places);
   // All texts are checked at once. Meanwhile the lengths between them must look like ASCII.
   const hidesLengths = gap > 0 && lengthBits >= 0x80;
   if (hidesLengths) writeLengths(bytes, places, count, 0);
@@ -132,7 +132,7 @@ export function uuidTextsOf(stored: Uint8Array, places: Int32Array, room: Room):
 }
 
 /** Returns the bits that any length has. */
-function placeAll(bounds: Int32Array, gap: number, places: Int32Array): number {
+export function placeArrays(bounds: Int32Array, gap: number, places: Int32Array): number {
   const kernel = kernelOf(bounds, places);
   if (kernel)
     return kernel.placeTexts(bounds.byteOffset, bounds.length - 1, gap, places.byteOffset);

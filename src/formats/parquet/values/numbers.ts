@@ -1,6 +1,7 @@
 /** Converts Parquet's integers and decimals, and refuses those that JavaScript would round. */
 
 import { EXACT_DIGITS } from "../../../types/decimal.ts";
+import { readBigEndian } from "../../../types/wide-decimals.ts";
 import { UnfitValue } from "./unfit-value.ts";
 
 const ZERO = 0x30;
@@ -32,12 +33,7 @@ export function wholeFloat(stored: number): number | UnfitValue | undefined {
 
 /** The digits of a decimal, without its point. Bytes are big-endian. */
 export function unscaledOf(stored: number | bigint | Buffer): bigint {
-  if (typeof stored !== "object") return BigInt(stored);
-  const head = stored.length % 4 || Math.min(4, stored.length);
-  let unscaled = head === 0 ? 0n : BigInt(stored.readIntBE(0, head));
-  for (let at = head; at < stored.length; at += 4)
-    unscaled = (unscaled << 32n) | BigInt(stored.readUInt32BE(at));
-  return unscaled;
+  return typeof stored === "object" ? readBigEndian(stored, 0, stored.length) : BigInt(stored);
 }
 
 /** The digits of a decimal, with `scale` of them after the point. */
@@ -58,15 +54,16 @@ export function decimalInt(text: string): number | UnfitValue {
 }
 
 export function decimalNumber(text: string): number | UnfitValue {
-  const number = Number(text);
-  if (text.length <= EXACT_DIGITS || (isWhole(text) && Number.isSafeInteger(number))) return number;
+  if (text.length <= EXACT_DIGITS) return Number(text);
   let [first, last] = [0, text.length - 1];
   // The sign and the point come before the zero in ASCII.
   while (text.charCodeAt(first) <= ZERO) first++;
   while (text.charCodeAt(last) <= ZERO) last--;
   const point = text.indexOf(".");
   const digits = last + 1 - first - Number(point > first && point < last);
-  return digits <= EXACT_DIGITS ? number : MANY_DIGITS;
+  const isExact =
+    digits <= EXACT_DIGITS || ((last < point || point < 0) && Number.isSafeInteger(Number(text)));
+  return isExact ? Number(text) : MANY_DIGITS;
 }
 
 /** A number if that is exact; otherwise a bigint, or the text if the type has a fraction. */

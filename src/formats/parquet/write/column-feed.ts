@@ -4,11 +4,12 @@
  */
 
 import {
+  type ByteStrings,
   type Column,
+  columnOfLongs,
   FLAGS,
   longsOf,
   type NumberColumn,
-  type TextColumn,
   valueAt,
   withoutNull,
 } from "../../../api/batch.ts";
@@ -23,6 +24,7 @@ import { typeName } from "../../../types/type-names.ts";
 import { leafOf } from "../parquet-types.ts";
 import type { Feeding } from "./cell-groups.ts";
 import { type ColumnCells, NumberCells, TextCells } from "./cells.ts";
+import { storedBytesOf } from "./stored-bytes.ts";
 import { uuidFeeding } from "./uuid-feeding.ts";
 
 /** For numbers that become whole cells: the factor, and how far from zero they may be. */
@@ -94,7 +96,10 @@ export class ColumnFeed {
     if (plain.kind === "text" && this.#type.kind === "string")
       return this.#texts(cells, plain, all);
     if (plain.kind === "text" && this.#type.kind === "uuid") return uuidFeeding(cells, plain, all);
-    return this.#wideDecimals(cells, plain, all) ?? this.#oneByOne(source, all);
+    const digits = this.#wideDecimals(cells, plain, all);
+    const stored = digits ? undefined : storedBytesOf(plain, all, this.#type);
+    if (stored) noteFastPath("copied bytes", all.length);
+    return digits ?? (stored && this.#texts(cells, stored, all)) ?? this.#oneByOne(source, all);
   }
 
   /** For a type of more than 18 digits, such as that of a sum. */
@@ -113,7 +118,9 @@ export class ColumnFeed {
     };
   }
 
-  #longs(cells: NumberCells, source: Column): Feeding | undefined {
+  #longs(cells: NumberCells, given: Column): Feeding | undefined {
+    const wholes = given.kind === "values" && given.wholes;
+    const source = wholes ? columnOfLongs("bigint", wholes) : given;
     const [longs, mayLack] = [longsOf(source), source.kind !== "bigint"];
     const pair = longs && `${longs.kind} ${typeName(this.#type).replace(",UTC", "")}`;
     if (pair !== "bigint int64" && pair !== "date timestamp(ns)") return undefined;
@@ -170,7 +177,7 @@ export class ColumnFeed {
     };
   }
 
-  #texts(cells: TextCells, source: TextColumn, all: Int32Array): Feeding | undefined {
+  #texts(cells: TextCells, source: ByteStrings, all: Int32Array): Feeding | undefined {
     const kernel = kernelOf(all, cells.levels);
     const copy = kernel && (source.codes ? this.#copyDictionary(source) : this.#copy(source, all));
     if (kernel === undefined || copy === undefined) return undefined;
@@ -190,7 +197,7 @@ export class ColumnFeed {
     };
   }
 
-  #copyDictionary({ bytes, places }: TextColumn): Copy | undefined {
+  #copyDictionary({ bytes, places }: ByteStrings): Copy | undefined {
     if (bytes.length > TEXT_BYTES_MAX) return undefined;
     if (this.#dictionary?.source !== places) {
       const copy = { bytes: this.#bytes.copyOf(bytes), places: this.#values.copyOf(places) };
@@ -199,7 +206,7 @@ export class ColumnFeed {
     return this.#dictionary;
   }
 
-  #copy(source: TextColumn, all: Int32Array): Copy | undefined {
+  #copy(source: ByteStrings, all: Int32Array): Copy | undefined {
     this.#dictionary = undefined;
     const places = this.#values.copyOf(source.places.subarray(0, 2 * all.at(-1)! + 2));
     const range = this.#codes.int32s(2);

@@ -48,8 +48,9 @@ export function parquetEncoder(
       const groups = new RecordGroups(elements);
       const { memory, cells } = groups;
       const feeds = cells.map((own, i): NamedFeed => {
-        const { name, type } = columns[i]!;
-        const feed = new ColumnFeed(memory, type, own, stores[i]!, size);
+        const { name, type, isVerbatim } = columns[i]!;
+        const stored = isVerbatim && type.kind === "json" ? ({ kind: "bytes" } as const) : type;
+        const feed = new ColumnFeed(memory, stored, own, stores[i]!, size);
         const shredder =
           own instanceof NestedCells ? new NestedFeed(memory, columns[i]!, own, size) : undefined;
         return {

@@ -10,6 +10,7 @@ import {
   type NumberColumn,
 } from "../../../../api/batch.ts";
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { SLICE_ROWS } from "../../../../kernels/row-lists.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import { asKeyColumn, nearestOf } from "../batches/columns.ts";
@@ -80,6 +81,7 @@ export class MeasureInput {
   /** False if the measure must get the records of this batch one by one. */
   addTo(to: BatchInputs, given: Column): boolean {
     const [measure, index, { bytes, states }] = [this.#measure, this.#index, this.#parts];
+    if (given.kind === "values" && given.addends) return this.#addsParts(to, given.addends);
     const { column, exact, mixed } = this.#normalized(given, to.rows);
     if (this.#logs(to, column)) return true;
     const needsAccumulator = ranksMissing(measure, column, to.rows);
@@ -98,6 +100,17 @@ export class MeasureInput {
     } else if (measure.by === undefined) to.addresses[index] = 0;
     else if (accumulatorTakes(measure, column)) to.others[index] = column;
     else return false;
+    return true;
+  }
+
+  /** A sum is exact, so it can take its values in parts. */
+  #addsParts(to: BatchInputs, addends: readonly Float64Array[]): boolean {
+    const { bytes, states } = this.#parts;
+    const addresses = addends.map((it) => bytes.placeRows(it));
+    if (addresses.includes(undefined)) return false;
+    for (const at of addresses)
+      to.adders.push((first, count) => states.addToSums(this.#index, first, count, at!));
+    noteFastPath("split addends", to.rows.length);
     return true;
   }
 

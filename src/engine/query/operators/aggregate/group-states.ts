@@ -186,11 +186,16 @@ export class GroupStates {
         this.#functions[kernel](count, LIST.entries, offset, rows, values);
         continue;
       }
-      this.#addRests(this.#functions.sum(count, LIST.entries, offset, rows, values, RESTS));
+      this.addToSums(index, rows, count, values);
       if (kernel !== "squares") continue;
       const squares = offset + 8 * (COUNT + SUM);
       this.#addRests(this.#functions.squares(count, LIST.entries, squares, rows, values, RESTS));
     }
+  }
+
+  addToSums(measure: number, rows: number, count: number, values: number): void {
+    const offset = this.#offsets[measure]!;
+    this.#addRests(this.#functions.sum(count, LIST.entries, offset, rows, values, RESTS));
   }
 
   /** `ranks` is the address of their `ranksOfScales`. */

@@ -5,11 +5,13 @@ import {
   type Column,
   type ValueColumn,
   valueAt,
+  type WideDecimals,
   withoutNull,
 } from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { Staging, spanOf } from "../../../../kernels/staging.ts";
 import { EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
+import { splitBigEndian } from "../../../../types/wide-decimals.ts";
 import type { Cast } from "../../physical/operators.ts";
 import { converterOf } from "../../physical/schema/casts.ts";
 
@@ -28,6 +30,8 @@ export function castColumn(given: Column, rows: Int32Array, cast: Cast | null | 
   if (cast.to === "stray" && !mayHaveStrays(withoutNull(column), rows, cast.scales)) return column;
   const convert = converterOf(cast);
   const byRow: ValueColumn = { kind: "values", at: (row) => convert(valueAt(column, row)) };
+  if (cast.to === "unscaled" && column.kind === "values" && column.isPrimitive)
+    return { ...byRow, addends: addendsOf(column.wide, rows, cast.scale) };
   if (cast.to !== "unscaled" || column.kind !== "number" || cast.scale >= EXACT_POWERS.length)
     return byRow;
   if (!results.has(cast)) results.set(cast, new Float64Array(BATCH_ROWS_MAX));
@@ -43,6 +47,23 @@ export function castColumn(given: Column, rows: Int32Array, cast: Cast | null | 
   if (zeros === 0) return unscaled;
   noteFastPath("padded decimals", rows.length);
   return { ...byRow, padded: { unscaled, zeros } };
+}
+
+function addendsOf(
+  wide: WideDecimals | undefined,
+  rows: Int32Array,
+  scale: number,
+): Float64Array[] | undefined {
+  if (wide?.scale !== scale) return undefined;
+  const { bytes, places, codes } = wide.digits;
+  const addends = [0, 1, 2].map(() => new Float64Array((rows.at(-1) ?? 0) + 1).fill(Number.NaN));
+  for (let i = 0; i < rows.length; i++) {
+    const at = 2 * (codes === undefined ? rows[i]! : codes[rows[i]!]!);
+    const length = places[at + 1]!;
+    if (length > 16) return undefined;
+    if (length > 0) splitBigEndian(bytes, places[at]!, places[at]! + length, addends, rows[i]!);
+  }
+  return addends;
 }
 
 function mayHaveStrays(column: Column, rows: Int32Array, scales: readonly number[]): boolean {

@@ -8,6 +8,7 @@ import {
   BATCH_ROWS_MAX,
   type Column,
   columnOfBigints,
+  columnOfBytes,
   columnOfDecimals,
   columnOfFlags,
   columnOfLongs,
@@ -31,6 +32,7 @@ import {
   decoderAt,
   findItems,
   indicesLacking,
+  readByteStrings,
   readNumbers,
   readShapes,
   readTexts,
@@ -112,6 +114,7 @@ export class ColumnDecoder {
       column = this.#lists(decoder);
     } else if (tag === TAG.shortText || tag === TAG.text) column = this.#texts();
     else if (tag === TAG.false || tag === TAG.true) column = this.#flags();
+    else if (tag === TAG.bytes) column = this.#bytes();
     else if (tag === TAG.decimal) column = this.#decimals();
     else if (tag === TAG.int64) column = this.#bigints();
     else if (isNumberTag(tag)) column = this.#numbers("number");
@@ -307,6 +310,13 @@ export class ColumnDecoder {
       return length < 0 ? undefined : recent.read(bytes, start, start + length);
     };
     return { kind: "text", bytes, places, at };
+  }
+
+  #bytes(): Column | undefined {
+    const [{ bytes }, { places }, rows] = [this.#reader, this.#room, this.#rows];
+    if (!readByteStrings(this.#reader, this.cursors, this.#moved, rows, places)) return undefined;
+    noteFastPath("decoded bytes", rows.length);
+    return columnOfBytes({ bytes, places });
   }
 
   /** A value is decoded when it is asked for. Most then die young, and some are never made. */

@@ -6,6 +6,7 @@
 import {
   type Batch,
   type Column,
+  columnOfLongs,
   type Decimals,
   type Fields,
   type InnerColumns,
@@ -146,12 +147,14 @@ export function scalarKindOf(column: Column): Exclude<Column["kind"], "values"> 
 }
 
 /**
- * The simplest column with the same keys: null has that of `undefined`, and such a decimal that of
- * its nearest number.
+ * The simplest column with the same keys: null has that of `undefined`, such a decimal that of its
+ * nearest number, and an integer that of its bigint.
  */
 export function asKeyColumn(given: Column, rows: Int32Array): Column {
   const column = withoutNull(given);
-  return column.kind === "values" && column.decimals ? nearestOf(column.decimals, rows) : column;
+  if (column.kind !== "values") return column;
+  if (column.wholes) return columnOfLongs("bigint", column.wholes);
+  return column.decimals ? nearestOf(column.decimals, rows) : column;
 }
 
 /** Whether its values are keys of one type, which kernels can write, or are missing. */

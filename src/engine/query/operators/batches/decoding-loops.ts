@@ -4,7 +4,7 @@ import type { RecordShapes, Shape } from "../../../../api/batch.ts";
 import type { ByteReader } from "../../../../base/bytes/bytes.ts";
 import { SHAPES_MAX, ShapeTable } from "../../../../formats/rows/record-shapes.ts";
 import { type RecordDecoder, readNumber } from "../encoding/record-decoder.ts";
-import { SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
+import { PLAIN_BYTES, SHAPES, SMALL_NUMBERS, TAG } from "../encoding/record-format.ts";
 
 /** That of all records, or by row, if the tasks that wrote them have other numbers for shapes. */
 export type Decoders = RecordDecoder | readonly RecordDecoder[];
@@ -192,4 +192,26 @@ export function swapCursors(cursors: Int32Array, indices: Int32Array, others: In
     cursors[indices[i]!] = others[i]!;
     others[i] = cursor;
   }
+}
+
+/** As `readTexts`, for Uint8Arrays. */
+export function readByteStrings(
+  reader: ByteReader,
+  cursors: Int32Array,
+  moved: Int32Array,
+  rows: Int32Array,
+  places: Int32Array,
+): boolean {
+  const { bytes } = reader;
+  for (let i = 0; i < rows.length; i++) {
+    const at = cursors[i]!;
+    const isMissing = bytes[at] === TAG.undefined;
+    if (!isMissing && (bytes[at] !== TAG.bytes || bytes[at + 1] !== PLAIN_BYTES)) return false;
+    reader.position = at + (isMissing ? 1 : 2);
+    const length = isMissing ? -1 : readNumber(reader);
+    places[2 * rows[i]!] = reader.position;
+    places[2 * rows[i]! + 1] = length;
+    moved[i] = reader.position + Math.max(0, length);
+  }
+  return true;
 }

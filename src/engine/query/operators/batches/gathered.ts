@@ -1,7 +1,9 @@
 /** Makes the columns of rows that are repeated or reordered. */
 
 import {
+  type ByteStrings,
   type Column,
+  columnOfBytes,
   columnOfDecimals,
   columnOfFlags,
   columnOfLongs,
@@ -40,13 +42,14 @@ export function gathered(column: Column, from: Int32Array, buffers: Buffers = NE
       : columnOfLongs(longs.kind, values);
   }
   if (column.kind === "values") {
-    const { inner, isPrimitive, flags, decimals } = column;
+    const { inner, isPrimitive, flags, decimals, binary } = column;
     if (decimals !== undefined)
       return columnOfDecimals(
         gathered(decimals.unscaled, from, buffers) as NumberColumn,
         decimals.scale,
       );
     if (flags !== undefined) return columnOfFlags(intsAt(flags, from, buffers));
+    if (binary !== undefined) return columnOfBytes(gatheredStrings(binary, from, buffers));
     if (inner) return columnOf(gatheredFields(inner, from, buffers));
     const some = someOf(column);
     const at = Object.assign((i: number) => column.at(from[i]!), {
@@ -60,15 +63,20 @@ export function gathered(column: Column, from: Int32Array, buffers: Buffers = NE
     return { kind: "values", at, isPrimitive, isData: isData(column), items, findItems, nonNull };
   }
   if (column.kind === "text") {
-    const { bytes, places, codes } = column;
-    const at = (i: number) => column.at(from[i]!);
-    if (codes) return { kind: "text", bytes, places, codes: intsAt(codes, from, buffers), at };
-    return { kind: "text", bytes, places: pairsAt(places, from, buffers), codes: undefined, at };
+    const { bytes, places, codes } = gatheredStrings(column, from, buffers);
+    return { kind: "text", bytes, places, codes, at: (i) => column.at(from[i]!) };
   }
   const { kind, values: all, mayLack } = column as NumberColumn;
   const values = new Float64Array(buffers.takeBuffer(8 * length), 0, length);
   gatherDoubles(all, from, rowRange(0, length), values);
   return { kind, values, mayLack };
+}
+
+function gatheredStrings(all: ByteStrings, from: Int32Array, buffers: Buffers): ByteStrings {
+  const { bytes, places, codes } = all;
+  return codes
+    ? { bytes, places, codes: intsAt(codes, from, buffers) }
+    : { bytes, places: pairsAt(places, from, buffers), codes: undefined };
 }
 
 function gatheredFields(fields: InnerColumns, from: Int32Array, buffers: Buffers): InnerColumns {

@@ -65,7 +65,8 @@ export function valueParts(given: Column, rows: Int32Array, encoder: RecordEncod
   const [fields, some] = [fieldsOf(column), someOf(column)];
   const shaped = some && shapedParts(some, rows, encoder);
   if (shaped) return shaped;
-  const isUneven = itemsOf(column) ?? innerOf(column)?.present;
+  const isUneven =
+    itemsOf(column) ?? innerOf(column)?.present ?? (column.kind === "values" && column.binary);
   const encoded = isUneven && encodedColumn(rows, cellEncoder(column, encoder));
   if (encoded) return [{ column: encoded, form: FORM.raw }];
   const length = fields?.columns.length ?? 0;

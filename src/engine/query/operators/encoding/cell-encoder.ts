@@ -1,9 +1,9 @@
-/** Encodes lists and optional records from their columns, as `record-encoder.ts` would. */
+/** Encodes lists, bytes and optional records from their columns, as `record-encoder.ts` would. */
 
 import { type Column, valueAt } from "../../../../api/batch.ts";
 import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { type RecordEncoder, SHORT_TEXT_CHARS_MAX, writeNumber } from "./record-encoder.ts";
-import { SHAPES, TAG } from "./record-format.ts";
+import { PLAIN_BYTES, SHAPES, TAG } from "./record-format.ts";
 
 type EncodeCell = (to: ByteWriter, row: number) => void;
 
@@ -34,7 +34,19 @@ export function cellEncoder(column: Column, encoder: RecordEncoder): EncodeCell 
     };
   }
   if (column.kind !== "values") return plainly;
-  const { items, inner, flags } = column;
+  const { items, inner, flags, binary } = column;
+  if (binary !== undefined) {
+    const { bytes, places, codes } = binary;
+    return (to, row) => {
+      const at = 2 * (codes === undefined ? row : codes[row]!);
+      const length = places[at + 1]!;
+      if (length < 0) return to.writeByte(TAG.undefined);
+      to.writeByte(TAG.bytes);
+      to.writeByte(PLAIN_BYTES);
+      writeNumber(to, length);
+      to.writeBytes(bytes, places[at]!, places[at]! + length);
+    };
+  }
   if (flags !== undefined) return (to, row) => to.writeByte(FLAG_TAGS[flags[row]!]!);
   if (items !== undefined) {
     const [{ places }, item] = [items, cellEncoder(items.column, encoder)];

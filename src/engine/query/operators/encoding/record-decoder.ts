@@ -9,6 +9,7 @@ import type { Site } from "../../../../api/dataset/nodes.ts";
 import { assert } from "../../../../base/assert.ts";
 import { ByteViews } from "../../../../base/bytes/byte-views.ts";
 import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { copyOfBytes } from "../../../../base/bytes/copy-bytes.ts";
 import { dateAt, FineDate } from "../../../../base/fine-date.ts";
 import { Decimal } from "../../../../types/decimal.ts";
 import { RecordEncoder } from "./record-encoder.ts";
@@ -176,10 +177,10 @@ export function readNumber(reader: ByteReader): number {
 function readBytes(reader: ByteReader): ArrayBufferView {
   const kind = BYTE_ARRAYS[reader.bytes[reader.position++]!];
   const length = readNumber(reader);
-  const { buffer } = new Uint8Array(
-    reader.bytes.subarray(reader.position, reader.position + length),
-  );
+  const bytes = copyOfBytes(reader.bytes, reader.position, length);
   reader.position += length;
+  if (kind === Uint8Array) return bytes;
+  const buffer = bytes.buffer as ArrayBuffer;
   return kind === Buffer ? Buffer.from(buffer) : new (kind as Uint8ArrayConstructor)(buffer);
 }
 

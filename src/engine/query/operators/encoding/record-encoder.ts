@@ -9,6 +9,7 @@ import type { Shape } from "../../../../api/batch.ts";
 import { isWellFormed, writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
+import { bytesOf, copyBytes } from "../../../../base/bytes/copy-bytes.ts";
 import { compiled } from "../../../../base/compiled.ts";
 import { FineDate, restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { RECORD_DEPTH_MAX } from "../../../../base/limits.ts";
@@ -296,10 +297,11 @@ function writeBigint(writer: ByteWriter, value: bigint): void {
 function writeBytes(writer: ByteWriter, view: ArrayBufferView, prototype: unknown): void {
   const kind = BYTE_ARRAYS.findIndex((each) => each.prototype === prototype);
   if (kind === -1) throw new Unfit();
+  // Asking a small array for its buffer moves its bytes out of the heap, which takes 300 ns.
+  const bytes = view instanceof Uint8Array ? view : bytesOf(view);
   writer.writeByte(TAG.bytes);
   writer.writeByte(kind);
-  writeNumber(writer, view.byteLength);
-  writer.reserve(view.byteLength);
-  writer.bytes.set(new Uint8Array(view.buffer, view.byteOffset, view.byteLength), writer.position);
-  writer.position += view.byteLength;
+  writeNumber(writer, bytes.length);
+  writer.reserve(bytes.length);
+  writer.position = copyBytes(bytes, 0, bytes.length, writer.bytes, writer.position);
 }

@@ -74,6 +74,8 @@ export const BYTE_ARRAYS: readonly { readonly prototype: ArrayBufferView }[] = [
   ...[Uint16Array, Uint32Array, Uint8ClampedArray, BigInt64Array, BigUint64Array],
 ];
 
+export const PLAIN_BYTES: number = BYTE_ARRAYS.indexOf(Uint8Array);
+
 /** Thrown inside an encoder for a value that is no record. `unfitRecord` then finds the place. */
 export class Unfit extends Error {}
 

@@ -37,8 +37,9 @@ export function copyBytes(
   return position + length;
 }
 
-/** A new array. Unlike `slice`, it makes no view, and no Buffer of a Buffer. */
+/** A new array, also of a Buffer, whose `slice` would be a view. */
 export function copyOfBytes(source: Uint8Array, start: number, length: number): Uint8Array {
+  if (length >= LOOP_BYTES_MAX) return new Uint8Array(source.subarray(start, start + length));
   const copy = new Uint8Array(length);
   copyBytes(source, start, start + length, copy, 0);
   return copy;

@@ -58,10 +58,21 @@ export function bytesRuleOf(
         made = { places, values: new Array(places.length / 2) };
       const shared = isUsual ? made?.values : undefined;
       const entryOf = shared ? (code: number) => (shared[code] ??= decimalAt(code)) : decimalAt;
-      const at = codes ? (row: number) => entryOf(codes[row]!) : decimalAt;
+      const ownAt = isUsual ? rememberingLast(decimalAt) : decimalAt;
+      const at = codes ? (row: number) => entryOf(codes[row]!) : ownAt;
       const wide = { digits, precision, scale };
       return { kind: "values", at, isPrimitive: isUsual, isData: true, wide };
     }),
+  };
+}
+
+/** A join asks for a row once for each of its matches. */
+function rememberingLast(at: (row: number) => unknown): (row: number) => unknown {
+  let [last, value]: [number, unknown] = [-1, undefined];
+  return (row) => {
+    if (row !== last) value = at(row);
+    last = row;
+    return value;
   };
 }
 

@@ -1,6 +1,7 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { MIB } from "../base/limits.ts";
-import { isSwitchedOff, SlotMemory } from "./slot-memory.ts";
+import { code } from "./generated/sort.ts";
+import { borrowSlotMemory, isSwitchedOff, returnSlotMemory, SlotMemory } from "./slot-memory.ts";
 
 test.each([
   [224, 128],
@@ -13,4 +14,14 @@ test.each([
   expect(groupsRoom.end - groupsRoom.start).toBe(groups * MIB);
   expect(buffer.byteLength).toBeGreaterThan((isSwitchedOff() ? mergeRoom : groupsRoom).end);
   expect(buffer.byteLength).toBeLessThan(2048 * MIB);
+});
+
+test("a memory is not reused once the kernels are switched on or off", () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  for (const setting of ["on", "off", "on"]) {
+    vi.stubEnv("SHEAF_KERNELS", setting);
+    const memory = borrowSlotMemory(16 * MIB);
+    returnSlotMemory(memory);
+    expect(memory.kernel(code) === undefined).toBe(setting === "off");
+  }
 });

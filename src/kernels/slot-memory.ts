@@ -80,6 +80,7 @@ export class SlotMemory {
   isBlockLent = false;
   /** Set in the caller's thread, where tables stay small, because emptying one cannot pause. */
   readonly isPaced: boolean = lenderNow() !== ofThread;
+  readonly isSwitchedOff: boolean = isSwitchedOff();
 
   /**
    * `former` is a memory that nobody uses any more: its pages are reused if its size is suitable.
@@ -180,7 +181,7 @@ export class SlotMemory {
 
   #allocate(): SharedArrayBuffer {
     const pages = Math.ceil((this.mergeRoom.end + READ_BEYOND_BYTES) / PAGE_BYTES);
-    if (!isSwitchedOff()) {
+    if (!this.isSwitchedOff) {
       const former = this.#former;
       const all = this.groupsRoom.end / PAGE_BYTES + 1;
       this.#former = undefined;
@@ -264,7 +265,7 @@ export async function withOwnMemory<T>(attempt: () => Promise<T>): Promise<T> {
 export function borrowSlotMemory(bytes: number): SlotMemory {
   const lender = lenderNow();
   if (!lender.isIdle) lender.memory = new SlotMemory(bytes);
-  else if (lender.memory?.wantedBytes !== bytes)
+  else if (lender.memory?.wantedBytes !== bytes || lender.memory.isSwitchedOff !== isSwitchedOff())
     lender.memory = new SlotMemory(bytes, lender.memory);
   lender.isIdle = false;
   return lender.memory;

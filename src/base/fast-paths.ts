@@ -91,6 +91,7 @@ export type FastPath =
   | "keyed records"
   | "read fields"
   | "matched bytes"
+  | "single bytes"
   | "split addends"
   | "stored bytes"
   | "substrings"

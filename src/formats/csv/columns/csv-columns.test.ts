@@ -3,6 +3,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { EXACT_TEXTS, misspelt } from "../../../../test/support/exact-texts.ts";
+import { onFastPath } from "../../../../test/support/fast-paths.ts";
 import { valueAt } from "../../../api/batch.ts";
 import type { InputFile } from "../../../api/input.ts";
 import { zeroTaskCounters } from "../../../api/results/counters.ts";
@@ -175,7 +176,10 @@ test.each(["windows-1251", "shift_jis", "utf-8"])(
       settings,
     );
     const memory = borrowSlotMemory(2 ** 24);
-    const unit = fc.constantFrom("a", "a long word", "\xc3\xa9", "\xc3\xa9", "\x83\x5c", '""');
+    const foreign = ["\xc3\xa9", "\xc3\xa9", "\x83\x5c", "\xb1", "\xc4\xc5", "\xa0", "\x98"];
+    const unit = fc.constantFrom("a", "a long word", '""', ...foreign);
+    let converted = 0;
+    onFastPath("single bytes", () => converted++);
     const cell = fc.string({ unit, maxLength: 3 }).map((it) => (/"|^a/.test(it) ? `"${it}"` : it));
     const readers = [0, 1].map(() => new FileRows(layout, settings, zeroTaskCounters()));
     let inColumns = 0;
@@ -200,9 +204,11 @@ test.each(["windows-1251", "shift_jis", "utf-8"])(
         });
         expect(fast).toEqual(plain);
       }),
-      { numRuns: 60 },
+      { numRuns: 200 },
     );
     returnSlotMemory(memory);
-    if (process.env.SHEAF_KERNELS !== "off") expect(inColumns).toBeGreaterThan(20);
+    if (process.env.SHEAF_KERNELS === "off") return;
+    expect(inColumns).toBeGreaterThan(20);
+    expect(converted > 0).toBe(encoding !== "utf-8");
   },
 );

@@ -3,8 +3,9 @@
 import { isAscii, isUtf8 } from "node:buffer";
 import type { TextColumn as Texts } from "../../../api/batch.ts";
 import { copyBytes } from "../../../base/bytes/copy-bytes.ts";
+import { noteFastPath } from "../../../base/fast-paths.ts";
 import { textColumn } from "../../rows/column-texts.ts";
-import { ForeignCells, isForeign } from "../cells/foreign-cells.ts";
+import { ForeignCells, isForeign, SingleBytes } from "../cells/foreign-cells.ts";
 import { BLANK } from "../csv-grammar.ts";
 import { DECODED, DECODED_END, MARKS, type PieceCells, type ReadColumn } from "./piece-cells.ts";
 
@@ -16,6 +17,7 @@ export class TextColumns {
   /** Those of the option `empty`. */
   readonly #emptyWords: readonly Buffer[];
   readonly #foreign = new Map<ReadColumn, ForeignCells>();
+  #singles: SingleBytes | undefined;
   /** Whether the bytes of the piece are the UTF-8 of its texts. */
   #isPlain = true;
   #hasEscapes = false;
@@ -112,6 +114,11 @@ export class TextColumns {
       const start = this.#cells.startOf(row, column.field);
       const end = this.#cells.endOf(row, column.field);
       if (!isForeign(block, start, end)) continue;
+      const converted = this.#converted(places, row, to);
+      if (converted > to) {
+        to = converted;
+        continue;
+      }
       const text = known.get(block, start, end);
       if (text !== undefined && to + text.length < DECODED_END) {
         places[2 * row] = to;
@@ -125,6 +132,21 @@ export class TextColumns {
       to = decodedEnd.value;
     }
     decodedEnd.value = to;
+  }
+
+  /** Moves a text that the kernel has found to `to`, as UTF-8. Returns its end, or -1. */
+  #converted(places: Int32Array, row: number, to: number): number {
+    const { whole, layout } = this.#cells;
+    const [start, length] = [places[2 * row]!, places[2 * row + 1]!];
+    const isDecoded = start >= DECODED && start < DECODED_END;
+    if (isDecoded || length < 0 || layout.isPadded || to + 3 * length >= DECODED_END) return -1;
+    this.#singles ??= new SingleBytes(layout.encoding.decode);
+    const end = this.#singles.convert(whole, start, start + length, to);
+    if (end < 0) return end;
+    noteFastPath("single bytes", 1);
+    places[2 * row] = to;
+    places[2 * row + 1] = end - to;
+    return end;
   }
 }
 

@@ -162,11 +162,13 @@ const SCALARS: { readonly [Kind in ScalarKind]: (type: ScalarType<Kind>) => Scal
 
   interval() {
     const store = (value: unknown) => {
-      const { months, days, milliseconds, ...others } = value as Record<string, unknown>;
+      const { months, days, milliseconds } = value as Record<string, unknown>;
       const parts = [months, days, milliseconds] as number[];
       const fits = parts.every((part) => typeof part === "number" && part >>> 0 === part);
-      const isAll = fits && Object.keys(others).length === 0;
-      return isAll ? new Uint8Array(Uint32Array.from(parts).buffer) : undefined;
+      if (!fits || Object.keys(value as object).length > parts.length) return undefined;
+      const bytes = new Uint8Array(12);
+      for (let at = 0; at < 12; at++) bytes[at] = parts[at >> 2]! >> (8 * (at & 3));
+      return bytes;
     };
     const [words, parse] = ["{ months, days, milliseconds }", (it: unknown) => store(it) && it];
     return { name: "interval", words, store, parse, isMutable: true };

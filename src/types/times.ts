@@ -13,7 +13,7 @@ const CYCLE_MS = 146_097 * DAY_MS;
 
 const TIMESTAMP =
   /^(\d{4}|[-+]\d{6,12})-(\d\d)-(\d\d)(?:[T ]([\d:.]+) ?(?:(Z|UTC)|([-+])(\d\d):?([0-5]\d)?)?)?$/;
-const CLOCK = /^(\d\d?):([0-5]\d)(?::([0-5]\d)(?:\.(\d{1,9})\d*)?)?$/;
+const CLOCK = /^\d\d?:[0-5]\d(?::[0-5]\d(?:\.\d+)?)?$/;
 
 /** The number of a day in the years from 1, where 1970-01-01 is 0. */
 export function epochDay(year: number, month: number, day: number): number {
@@ -39,19 +39,30 @@ export function civilOf(day: number, parts: Int32Array): void {
 
 /** The nanoseconds since midnight of `10:30` or `10:30:00.123456`. */
 export function clockNanos(text: string): number | undefined {
-  const [, hours, minutes, seconds = "0", fraction = ""] = CLOCK.exec(text) ?? [];
-  const whole = (Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds);
-  const nanos = whole * 1e9 + Number(fraction.padEnd(9, "0"));
+  if (!CLOCK.test(text)) return undefined;
+  const colon = text.indexOf(":");
+  const minutes = digitsAt(text, 0, colon) * 60 + digitsAt(text, colon + 1, 2);
+  const nanos = (minutes * 60 + digitsAt(text, colon + 4, 2)) * 1e9 + digitsAt(text, colon + 7, 9);
   return nanos <= DAY_MS * 1e6 ? nanos : undefined;
 }
+
+/** The number that so many digits spell. Those beyond the end of the text are zeros. */
+function digitsAt(text: string, start: number, count: number): number {
+  let number = 0;
+  for (let at = start; at < start + count; at++)
+    number = 10 * number + (at < text.length ? text.charCodeAt(at) - 0x30 : 0);
+  return number;
+}
+
+const TWO_DIGITS = Array.from({ length: 60 }, (_, it) => String(it).padStart(2, "0"));
 
 /** `10:30:00.000`, with all digits of the unit, so that the strings sort by time. */
 export function clockText(ticks: number, unit: TimeUnit): string {
   const perSecond = 1000 * TICKS_PER_MS[unit];
   const seconds = Math.floor(ticks / perSecond);
-  const parts = [seconds / 3600, (seconds / 60) % 60, seconds % 60];
-  const clock = parts.map((part) => String(Math.floor(part)).padStart(2, "0")).join(":");
-  return `${clock}.${String(perSecond + (ticks % perSecond)).slice(1)}`;
+  const clock = `${TWO_DIGITS[(seconds / 3600) | 0]}:${TWO_DIGITS[((seconds / 60) | 0) % 60]}`;
+  const fraction = String(perSecond + ticks - seconds * perSecond).slice(1);
+  return `${clock}:${TWO_DIGITS[seconds % 60]}.${fraction}`;
 }
 
 /** Whether an ISO 8601 timestamp ends with `Z` or an offset. */

@@ -55,8 +55,8 @@ type Rows = ReturnType<typeof fromCsv>;
 beforeAll(() => run(fromCsv(), { output: path, slots: 1, mapTasks: 1 }));
 afterAll(() => folder[Symbol.dispose]());
 
-function counted(wanted: FastPath): { rows: number } {
-  const taken = { rows: 0 };
+function counted(wanted: FastPath) {
+  const taken = { path: wanted, rows: 0 };
   onFastPath(wanted, (rows) => {
     taken.rows += rows;
   });
@@ -91,9 +91,12 @@ const QUERIES: Record<string, [(rows: Rows) => unknown, ...FastPath[]]> = {
   ],
   groups: [
     (rows) =>
-      rows
-        .groupBy("few")
-        .aggregate((of) => ({ hashes: of.countDistinct("hash"), most: of.max("hash") })),
+      rows.groupBy("few").aggregate((of) => ({
+        hashes: of.countDistinct("hash"),
+        most: of.max("hash"),
+        least: of.min("wide"),
+        huge: of.max("huge"),
+      })),
   ],
   "a function that changes its bytes": [
     (rows) => rows.map(({ id, tag }) => ({ id, tag: tag?.fill(id), first: tag?.[0] })),
@@ -109,7 +112,7 @@ describe.each(["declared", "undeclared"] as const)("of %s columns", (name) => {
       return readFileSync(output);
     };
     const fast = await written(folder.at("fast.parquet"));
-    for (const { rows } of taken) expect(rows).toBeGreaterThan(ROWS / 2);
+    for (const { path, rows } of taken) expect(rows, path).toBeGreaterThan(ROWS / 2);
     vi.stubEnv("SHEAF_KERNELS", "off");
     expect(fast).toEqual(await written(folder.at("plain.parquet")).finally(vi.unstubAllEnvs));
     const { output } = await testDataset(query(from(await fromCsv().toArray(OPTIONS))), {});

@@ -14,6 +14,7 @@ const NINE = 0x39;
 /** The number of digits of 2^53 - 1, which is 9007199254740991. */
 const DIGITS = 16;
 const LARGEST_SAFE = String(Number.MAX_SAFE_INTEGER);
+const LONG_INTEGER = /^-?[1-9]\d{15,}$/;
 
 /** The characters that can precede and follow an integer that is a JSON value. */
 const BEFORE = /[\s:,[]/;
@@ -64,6 +65,7 @@ export function parseExactly(
   make: (digits: string) => unknown,
   takesWords = false,
 ): unknown {
+  if (LONG_INTEGER.test(given) && !Number.isSafeInteger(Number(given))) return make(given);
   // The mark is a series of NUL characters that is longer than any in the text. In JSON, this
   // escape is the only way to write a NUL. So only a string that was marked here can begin with the
   // mark.

@@ -14,7 +14,7 @@ const DATE_MS_MAX = BigInt(DATE_DAYS_MAX) * DAY_MS;
 /** The calendar repeats itself after 400 years. */
 const CYCLE_MS = 146_097n * DAY_MS;
 /** The Julian day of 1970-01-01. */
-const EPOCH_DAY = 2_440_588n;
+export const EPOCH_DAY = 2_440_588n;
 
 const NO_DATE = new UnfitValue(
   "is infinity, or outside the range of a Date",

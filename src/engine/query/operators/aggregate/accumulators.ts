@@ -11,6 +11,7 @@ import { join } from "node:path";
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import { type ByteReader, ByteWriter, compareBytes } from "../../../../base/bytes/bytes.ts";
 import { nanosOf } from "../../../../base/fine-date.ts";
+import { Decimal } from "../../../../types/decimal.ts";
 import type { Accumulator, StateReader, StateWriter } from "../../aggregates/aggregate.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import { PIECE_BYTES } from "../../aggregates/values/grouped-values.ts";
@@ -144,6 +145,8 @@ function compare(a: unknown, b: unknown, site: Site): number {
     return a === 0 && b === 0 ? Math.sign(1 / a) - Math.sign(1 / b) : a - b;
   if (a instanceof Date && b instanceof Date && !Number.isNaN(a.getTime() - b.getTime()))
     return a.getTime() - b.getTime() || nanosOf(a) - nanosOf(b);
+  if (a instanceof Decimal && b instanceof Decimal) return a.compare(b);
+  if (typeof a === "bigint" && typeof b === "bigint") return Number(a > b) - Number(a < b);
   if (typeof a === "string" && typeof b === "string") {
     if (a === b) return 0;
     let at = 0;

@@ -219,6 +219,9 @@ export function unscaledAt({ unscaled, scale: own }: Decimal, scale: number): bi
 export function exactNumber(decimal: Decimal): number | undefined {
   const short = shortNumber(decimal);
   if (short !== undefined) return short;
+  // A number prints at most 17 digits, and the logarithm may be off by one.
+  const zeros = Math.floor(Math.log10(Math.abs(Number(decimal.unscaled)))) - 17;
+  if (zeros > 0 && zeros < 300 && decimal.unscaled % powerOfTen(zeros) !== 0n) return undefined;
   const number = decimal.toNumber();
   return decimalOf(number)?.equals(decimal) ? number : undefined;
 }

@@ -122,3 +122,17 @@ test("zeros that pad a fraction change neither the number of a decimal nor its e
   );
   expect(short).toBeGreaterThan(100);
 });
+
+test("the decimal of any number is that number, and with one more digit none", () => {
+  const numbers = fc.double({ noNaN: true, noDefaultInfinity: true });
+  fc.assert(
+    fc.property(numbers, fc.integer({ min: 18, max: 40 }), (number, zeros) => {
+      const { unscaled, scale } = Decimal.from(number);
+      const padded = unscaled * 10n ** BigInt(zeros);
+      expect(exactNumber(new Decimal(padded, scale + zeros))).toBe(number + 0);
+      if (number !== 0)
+        expect(exactNumber(new Decimal(padded + 1n, scale + zeros))).toBeUndefined();
+    }),
+    { numRuns: 1000 },
+  );
+});

@@ -153,3 +153,20 @@ test("a decimal with more digits than its declared type is refused", async () =>
   const narrow = from(parquet({ columns: { wide: "decimal(30,18)?" } }), { path });
   await expect(narrow.toArray(OPTIONS)).rejects.toThrow('does not fit "decimal(30,18)"');
 });
+
+test("a small integer is one key among large ones and among small ones", async () => {
+  const small = fromCsv().map(({ id, key }) => ({ key, hash: BigInt(id % 50) }));
+  const mixed = small.map((it) => ({ ...it, hash: it.hash % 2n ? it.hash : 2n ** 60n + it.hash }));
+  const paths = [folder.at("small.parquet"), folder.at("mixed.parquet")];
+  await run(small, { ...OPTIONS, output: paths[0]! });
+  await run(mixed, { ...OPTIONS, output: paths[1]! });
+  const taken = counted("mixed longs");
+  const both = from(parquet<{ key: number; hash: number | bigint }>(), { path: paths });
+  const distinct = both.aggregate((of) => ({ hashes: of.countDistinct("hash") }));
+  expect(await distinct.toArray(OPTIONS)).toEqual([{ hashes: 75 }]);
+  expect(await both.groupBy("hash").count().toArray(OPTIONS)).toHaveLength(75);
+  expect(await both.distinct("hash").toArray(OPTIONS)).toHaveLength(75);
+  const odd = both.semiJoin(from(parquet(), { path: paths[1]! }), "hash", "hash" as never);
+  expect(await odd.toArray(OPTIONS)).toHaveLength(1.5 * ROWS);
+  expect(taken.rows).toBeGreaterThan(ROWS);
+});

@@ -26,7 +26,7 @@ const EXACT_ROOM_CHARS_MIN = 16 * 1024;
  * otherwise.
  */
 const SHORT_READ_BYTES_MAX = 12;
-/** Up to this length, one call with all characters takes at most half the time of a native one. */
+/** Up to this length, one call with all characters is faster than a native one. */
 const MEDIUM_READ_BYTES_MAX = 40;
 /** A length gets its own function after this many texts, which pay for compiling it. */
 const NATIVE_READS_MAX = 20_000;

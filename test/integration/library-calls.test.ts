@@ -1,8 +1,7 @@
 /** A function that calls a library leaves the operators around it their batches. */
 
 import { expect, test } from "vitest";
-import type { FastPath } from "../../src/base/fast-paths.ts";
-import { onFastPath } from "../support/fast-paths.ts";
+import { counted } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const ROWS = 3000;
@@ -17,14 +16,6 @@ let calls = 0;
 const seen = new Set();
 export default ${query};`;
   return new RunFolder({ in: `id,file,price\n${lines.join("")}`, "job.ts": job });
-}
-
-function counted(path: FastPath) {
-  const count = { rows: 0 };
-  onFastPath(path, (rows) => {
-    count.rows += rows;
-  });
-  return count;
 }
 
 test.each([

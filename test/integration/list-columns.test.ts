@@ -4,19 +4,10 @@ import fc from "fast-check";
 import { type Dataset, from, ndjson, parquet, run, text } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
-import type { FastPath } from "../../src/base/fast-paths.ts";
-import { onFastPath } from "../support/fast-paths.ts";
+import { counted } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const ONE_TASK = { inline: true, mapTasks: 1, partitions: 1 } as const;
-
-function counted(path: FastPath): { rows: number } {
-  const count = { rows: 0 };
-  onFastPath(path, (rows) => {
-    count.rows += rows;
-  });
-  return count;
-}
 
 const item = fc.record({
   n: fc.nat(9),

@@ -5,8 +5,7 @@ import fc from "fast-check";
 import { csv, type Dataset, Decimal, from, parquet, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import type { FastPath } from "../../src/base/fast-paths.ts";
-import { onFastPath } from "../support/fast-paths.ts";
+import { counted } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const ROWS = 20_000;
@@ -51,14 +50,6 @@ const table = () => from(parquet({ columns }), { path: folder.at("a.parquet") })
 
 beforeAll(() => run(fromCsv(), { output: folder.at("a.parquet"), slots: 1, mapTasks: 1 }));
 afterAll(() => folder[Symbol.dispose]());
-
-function counted(path: FastPath): { rows: number } {
-  const taken = { rows: 0 };
-  onFastPath(path, (rows) => {
-    taken.rows += rows;
-  });
-  return taken;
-}
 
 function textOf(records: readonly unknown[]): string[] {
   const spell = (_: string, it: unknown) => (typeof it === "bigint" ? `${it}n` : (it ?? `${it}`));

@@ -6,7 +6,7 @@ import { csv, Decimal, from, parquet, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { FastPath } from "../../src/base/fast-paths.ts";
-import { onFastPath } from "../support/fast-paths.ts";
+import { counted } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const ROWS = 12_000;
@@ -54,14 +54,6 @@ type Rows = ReturnType<typeof fromCsv>;
 
 beforeAll(() => run(fromCsv(), { output: path, slots: 1, mapTasks: 1 }));
 afterAll(() => folder[Symbol.dispose]());
-
-function counted(wanted: FastPath) {
-  const taken = { path: wanted, rows: 0 };
-  onFastPath(wanted, (rows) => {
-    taken.rows += rows;
-  });
-  return taken;
-}
 
 /** A number, a bigint, a string of digits and a Decimal are alike if their values are. */
 function textOf(records: readonly unknown[]): string[] {

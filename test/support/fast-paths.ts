@@ -13,3 +13,12 @@ export function onFastPath(wanted: FastPath, onRows: (rows: number) => void): vo
     if (path === wanted) onRows(rows);
   });
 }
+
+/** The rows that the path takes from now on. */
+export function counted(path: FastPath): { readonly path: FastPath; rows: number } {
+  const count = { path, rows: 0 };
+  onFastPath(path, (rows) => {
+    count.rows += rows;
+  });
+  return count;
+}

@@ -165,7 +165,8 @@ const SCALARS: { readonly [Kind in ScalarKind]: (type: ScalarType<Kind>) => Scal
       const { months, days, milliseconds } = value as Record<string, unknown>;
       const parts = [months, days, milliseconds] as number[];
       const fits = parts.every((part) => typeof part === "number" && part >>> 0 === part);
-      if (!fits || Object.keys(value as object).length > parts.length) return undefined;
+      const isPart = (name: string) => /^(months|days|milliseconds)$/.test(name);
+      if (!fits || !Object.keys(value as object).every(isPart)) return undefined;
       const bytes = new Uint8Array(12);
       for (let at = 0; at < 12; at++) bytes[at] = parts[at >> 2]! >> (8 * (at & 3));
       return bytes;

@@ -161,8 +161,8 @@ export function decimalOf(value: unknown): Decimal | undefined {
   if (value instanceof Decimal) return value;
   if (typeof value === "bigint" || Number.isSafeInteger(value))
     return new Decimal(BigInt(value as number), 0);
-  const short = typeof value === "number" ? shortDecimal(value) : plainText(value);
-  if (short !== undefined) return short;
+  const quick = typeof value === "number" ? shortDecimal(value) : plainDecimal(value);
+  if (quick !== undefined) return quick;
   const isSpelt = typeof value === "string" || typeof value === "number";
   const match = isSpelt ? DECIMAL.exec(String(value)) : null;
   if (match === null) return undefined;
@@ -188,7 +188,7 @@ function shortDecimal(value: number): Decimal | undefined {
 const [MINUS, POINT, ZERO] = [0x2d, 0x2e, 0x30];
 
 /** For a text such as "-12.50", without a regular expression. */
-function plainText(text: unknown): Decimal | undefined {
+function plainDecimal(text: unknown): Decimal | undefined {
   if (typeof text !== "string" || text.length > DECIMAL_DIGITS_MAX) return undefined;
   const first = Number(text.charCodeAt(0) === MINUS);
   let digits = 0;
@@ -202,10 +202,8 @@ function plainText(text: unknown): Decimal | undefined {
   if (text.length === first) return undefined;
   const scale = point < 0 ? 0 : text.length - 1 - point;
   if (Number.isSafeInteger(digits)) return new Decimal(BigInt(first ? -digits : digits), scale);
-  return new Decimal(
-    BigInt(point < 0 ? text : text.slice(0, point) + text.slice(point + 1)),
-    scale,
-  );
+  const whole = point < 0 ? text : text.slice(0, point) + text.slice(point + 1);
+  return new Decimal(BigInt(whole), scale);
 }
 
 /** The digits of a decimal at another scale; undefined if it would have to be rounded. */

@@ -5,6 +5,13 @@ const ROOM_BYTES = 32;
 const room = new Uint8Array(ROOM_BYTES);
 const words = new DataView(room.buffer);
 
+/** Copies an integer to the room, and extends its sign to this size. */
+function widen(bytes: Uint8Array, start: number, end: number, size: number): void {
+  const sign = end > start && bytes[start]! >= 0x80 ? 0xff : 0;
+  for (let at = 0, from = end - size; at < size; at++, from++)
+    room[at] = from < start ? sign : bytes[from]!;
+}
+
 /** The integer in bytes[start, end). */
 export function readBigEndian(bytes: Uint8Array, start: number, end: number): bigint {
   if (end - start > ROOM_BYTES) {
@@ -12,9 +19,7 @@ export function readBigEndian(bytes: Uint8Array, start: number, end: number): bi
     return (readBigEndian(bytes, start, end - ROOM_BYTES) << BigInt(8 * ROOM_BYTES)) | low;
   }
   const size = Math.max(8, (end - start + 7) & -8);
-  const sign = end > start && bytes[start]! >= 0x80 ? 0xff : 0;
-  for (let at = 0, from = end - size; at < size; at++, from++)
-    room[at] = from < start ? sign : bytes[from]!;
+  widen(bytes, start, end, size);
   let whole = words.getBigInt64(0);
   for (let at = 8; at < size; at += 8) whole = (whole << 64n) | words.getBigUint64(at);
   return whole;
@@ -48,9 +53,7 @@ export function splitBigEndian(
   to: readonly Float64Array[],
   row: number,
 ): void {
-  const sign = bytes[start]! >= 0x80 ? 0xff : 0;
-  for (let at = 0, from = end - 16; at < 16; at++, from++)
-    room[at] = from < start ? sign : bytes[from]!;
+  widen(bytes, start, end, 16);
   to[0]![row] = (words.getInt32(0) * 2 ** 16 + words.getUint16(4)) * 2 ** 80;
   to[1]![row] = (words.getUint16(6) * 2 ** 32 + words.getUint32(8)) * 2 ** 32;
   to[2]![row] = words.getUint32(12);

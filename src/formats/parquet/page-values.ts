@@ -1,7 +1,7 @@
 /**
- * The values of a leaf's current page. Numbers, dates, texts and booleans become pieces without an
- * object for any value. Other values, pieces with an unusual one, and numbers without kernels are
- * converted one by one.
+ * The values of a leaf's current page. Numbers, dates, texts, booleans, bytes and wide decimals
+ * become pieces without an object for any value. Other values, pieces with an unusual one, and
+ * numbers without kernels are converted one by one.
  */
 
 import { FLAGS, type NumberColumn } from "../../api/batch.ts";

@@ -96,10 +96,15 @@ export class ColumnFeed {
     if (plain.kind === "text" && this.#type.kind === "string")
       return this.#texts(cells, plain, all);
     if (plain.kind === "text" && this.#type.kind === "uuid") return uuidFeeding(cells, plain, all);
-    const digits = this.#wideDecimals(cells, plain, all);
-    const stored = digits ? undefined : storedBytesOf(plain, all, this.#type);
-    if (stored) noteFastPath("copied bytes", all.length);
-    return digits ?? (stored && this.#texts(cells, stored, all)) ?? this.#oneByOne(source, all);
+    const binary = this.#wideDecimals(cells, plain, all) ?? this.#storedBytes(cells, plain, all);
+    return binary ?? this.#oneByOne(source, all);
+  }
+
+  #storedBytes(cells: TextCells, source: Column, all: Int32Array): Feeding | undefined {
+    const stored = storedBytesOf(source, all, this.#type);
+    const feeding = stored && this.#texts(cells, stored, all);
+    if (feeding) noteFastPath("copied bytes", all.length);
+    return feeding;
   }
 
   /** For a type of more than 18 digits, such as that of a sum. */

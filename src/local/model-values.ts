@@ -4,7 +4,7 @@ import { ExactSum } from "../api/aggregates/exact-sum.ts";
 import type { MeasureNode, Picker, SortOrder } from "../api/dataset/nodes.ts";
 import { compareUtf8 } from "../base/bytes/compare-utf8.ts";
 import { nanosOf } from "../base/fine-date.ts";
-import { numberOf } from "../engine/query/aggregates/aggregate.ts";
+import { interpolate, numberOf } from "../engine/query/aggregates/aggregate.ts";
 import { type Exact, isExact, plus, totalOf } from "../engine/query/aggregates/exact/totals.ts";
 import { Decimal, decimalOf } from "../types/decimal.ts";
 
@@ -149,7 +149,7 @@ export function measured(measure: MeasureNode, records: readonly unknown[]): unk
         .sort(compare);
       const at = measure.share! * (values.length - 1);
       const [low, high] = [values[Math.floor(at)], values[Math.ceil(at)]];
-      return low === undefined || low === high ? high : low + (high! - low) * (at % 1);
+      return low === undefined ? undefined : interpolate(low, high!, at % 1);
     }
     case "min":
       return present.sort(compareSigned)[0];

@@ -157,3 +157,12 @@ export function numberOf(value: unknown, { kind, site }: MeasureNode): number | 
   const message = `of.${kind}() takes numbers, and got ${show(value)}. ${advice}`;
   throw errorAt(site, new SheafError("VALUE_INVALID", message));
 }
+
+/** The number that lies this share of the way from `low` to `high`, as a quantile has it. */
+export function interpolate(low: number, high: number, share: number): number {
+  if (low === high) return high;
+  // The distance may be infinite, which would make NaN or Infinity of any result.
+  return Number.isFinite(high - low)
+    ? low + (high - low) * share
+    : low * (1 - share) + high * share;
+}

@@ -6,6 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import type { MeasureNode } from "../../../api/dataset/nodes.ts";
 import { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
 import { KeptValues } from "../operators/shuffle/kept-values.ts";
+import { interpolate } from "./aggregate.ts";
 import { quantile } from "./quantile.ts";
 
 test("a quantile is that of the sorted values, also if they are in a file", () => {
@@ -46,10 +47,21 @@ test("a quantile is that of the sorted values, also if they are in a file", () =
       const sorted = Float64Array.from(lists.flat(), (it) => it + 0).sort();
       const at = share * (sorted.length - 1);
       const [low, high] = [sorted[Math.floor(at)]!, sorted[Math.ceil(at)]!];
-      expect(reduced.finish()).toBe(low === high ? low : low + (high - low) * (at % 1));
+      expect(reduced.finish()).toBe(interpolate(low, high, at % 1));
       reduced.close!();
       expect(readdirSync(folder)).toEqual([]);
     }),
     { numRuns: 60 },
   );
+});
+
+test.each([
+  [1, 4, 2.5],
+  [-Infinity, 1, -Infinity],
+  [1, Infinity, Infinity],
+  [-1.7e308, 1.7e308, 0],
+  [-Infinity, Infinity, NaN],
+  [1, NaN, NaN],
+])("the median of %d and %d is %d", (low, high, median) => {
+  expect(interpolate(low, high, 0.5)).toBe(median);
 });

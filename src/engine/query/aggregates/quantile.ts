@@ -15,6 +15,7 @@ import {
   type Accumulator,
   type AggregateContext,
   type AggregateFunction,
+  interpolate,
   numberOf,
   type Spill,
   type StateReader,
@@ -125,7 +126,7 @@ class Quantile implements Accumulator {
     const at = share * (count - 1);
     const low = this.#ranked(Math.floor(at));
     const high = at % 1 === 0 ? low : this.#after(Math.floor(at));
-    return low === high ? high : low + (high - low) * (at % 1);
+    return interpolate(low, high, at % 1);
   }
 
   /** NaN comes after all numbers. */

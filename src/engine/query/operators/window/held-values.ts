@@ -6,7 +6,7 @@
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { sizeInWords } from "../../../../base/wording/size.ts";
-import { type Accumulator, numberOf } from "../../aggregates/aggregate.ts";
+import { type Accumulator, interpolate, numberOf } from "../../aggregates/aggregate.ts";
 import { writeKey } from "../encoding/keys.ts";
 import { refusedAt } from "../flow-task.ts";
 import { RankedNumbers } from "./ranked-numbers.ts";
@@ -87,8 +87,7 @@ function sortedValues(measure: MeasureNode, checkSize: (bytes: number) => void):
       if (count + nans === 0) return undefined;
       const at = measure.share! * (count + nans - 1);
       const ranked = (rank: number) => (rank < count ? values.at(rank) : Number.NaN);
-      const [low, high] = [ranked(Math.floor(at)), ranked(Math.ceil(at))];
-      return low === high ? high : low + (high - low) * (at % 1);
+      return interpolate(ranked(Math.floor(at)), ranked(Math.ceil(at)), at % 1);
     },
   };
 }

@@ -266,6 +266,7 @@ function converted(held: unknown, kind: TypeName): unknown {
     case "int":
       return Number.isSafeInteger(held) ? held : undefined;
     case "number":
+      if (typeof held === "bigint") return doubleOf(held);
       return typeof held === "number" ? held : undefined;
     case "float":
       return typeof held === "number" || typeof held === "bigint" ? Number(held) : undefined;
@@ -279,6 +280,13 @@ function converted(held: unknown, kind: TypeName): unknown {
     default:
       return undefined;
   }
+}
+
+/** The double that equals the integer, or that is written with its digits. */
+function doubleOf(integer: bigint): number | undefined {
+  const number = Number(integer);
+  if (!Number.isFinite(number)) return undefined;
+  return BigInt(number) === integer || `${number}` === `${integer}` ? number : undefined;
 }
 
 /** The value of a type that JSON does not have, from a string or a number. */

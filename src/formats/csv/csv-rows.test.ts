@@ -101,6 +101,13 @@ describe("csv({ columns })", () => {
     ]);
   });
 
+  test("the error for a separator in the only column names the option that reads it", async () => {
+    const [text, columns] = ["a\nx|y\nz|w\n", { a: "string" }];
+    expect((await readCsv(text, { columns })).errors[0]).toContain('csv({ separator: "," })');
+    const { rows } = await readCsv(text, { columns, separator: "," });
+    expect(rows).toEqual([{ a: "x|y" }, { a: "z|w" }]);
+  });
+
   test("the error for a too long row names the option", async () => {
     const text = `a,b\n1,${"x".repeat(50)}\n2,y\n`;
     const { rows, errors } = await readCsv(text, { columns: { a: "int" }, rowBytesMax: 40 });

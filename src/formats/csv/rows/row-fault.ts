@@ -4,7 +4,7 @@
  */
 
 import { counted } from "../../../base/wording/numbers.ts";
-import { BLANK, type CsvGrammar, TAB } from "../csv-grammar.ts";
+import { BLANK, COMMA, type CsvGrammar, TAB } from "../csv-grammar.ts";
 import type { HeadRow } from "../layout/head-rows.ts";
 import { hasEscapes, isFull, isTotalLabel, isUnit } from "../lines/line-forms.ts";
 
@@ -73,6 +73,7 @@ export function wrongWidth(
   if (mayBeEscaped && grammar.escaping === -1) {
     ways.push('If a backslash escapes them: csv({ quote: false, escape: "\\\\" }).');
   }
+  if (width === 1 && separator !== COMMA) ways.push('If it is text: csv({ separator: "," }).');
   if (cells.length === width + 1 && firstRow?.cells.length === width + 1) {
     ways.push("If the header does not name the first column: csv({ rowNames: true }).");
   }

@@ -21,6 +21,7 @@ export type FastPath =
   | "compiled loop"
   | "computed nulls"
   | "copied bytes"
+  | "copied times"
   | "decimal digits"
   | "decoded bytes"
   | "decoded optionals"

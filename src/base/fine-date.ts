@@ -41,23 +41,47 @@ export function copyDate(date: Date): Date {
 export const FRACTIONS_END_MS: number = 2 ** 42;
 
 /**
- * A date as batches, keys and records hold it: milliseconds, with the microseconds as a fraction if
- * the date lies between 1970 and 2109. `restNanos` gives what this number lacks.
+ * Tables mark "no end" with `9999-12-31 23:59:59.999999`. So from 2109 until this time, the last
+ * microsecond of a millisecond has a fraction too. It is small, so that no division rounds it up.
+ */
+const LAST_MICROS_END_MS = 2 ** 48;
+const LAST_MICRO_FRACTION = 0.25;
+
+/**
+ * A date as batches, keys and records hold it: milliseconds, with a fraction for the microseconds
+ * if `timeWith` has one. `restNanos` gives what this number lacks.
  */
 export function timeValue(date: Date): number {
-  const ms = date.getTime();
-  const nanos = nanosOf(date) - restNanos(date);
-  return nanos === 0 ? ms : (ms * 1000 + nanos / 1000) / 1000;
+  return timeWith(date.getTime(), (nanosOf(date) - restNanos(date)) / 1000);
 }
 
 export function restNanos(date: Date): number {
   if (!(date instanceof FineDate)) return 0;
-  const ms = date.getTime();
-  return ms >= 0 && ms < FRACTIONS_END_MS ? date.nanos % 1000 : date.nanos;
+  const { nanos } = date;
+  return Number.isNaN(timeWith(date.getTime(), Math.floor(nanos / 1000))) ? nanos : nanos % 1000;
+}
+
+/** The `timeValue` of a millisecond and the microseconds after it; NaN if no number holds it. */
+export function timeWith(ms: number, micros: number): number {
+  if (micros === 0) return ms;
+  if (ms >= 0 && ms < FRACTIONS_END_MS) return (ms * 1000 + micros) / 1000;
+  const isLast = micros === 999 && ms > 0 && ms < LAST_MICROS_END_MS;
+  return isLast ? ms + LAST_MICRO_FRACTION : Number.NaN;
+}
+
+/** The microseconds after the millisecond of a `timeValue`. */
+export function microsOf(time: number): number {
+  const micros = Math.round((time - Math.floor(time)) * 1000);
+  return micros > 0 && time >= FRACTIONS_END_MS ? 999 : micros;
+}
+
+/** False if the fraction of a `timeValue` is only a mark, which gives wrong distances. */
+export function isExactTime(time: number): boolean {
+  return time < FRACTIONS_END_MS || Number.isInteger(time);
 }
 
 /** The inverse of `timeValue`. */
 export function dateAt(time: number): Date {
   const ms = Math.floor(time);
-  return time > ms ? new FineDate(ms, Math.round((time - ms) * 1000) * 1000) : new Date(time);
+  return time > ms ? new FineDate(ms, microsOf(time) * 1000) : new Date(time);
 }

@@ -3,7 +3,7 @@
  * bigints, or the nanoseconds since 1970 of dates before 2109, whose `timeValue` has microseconds.
  */
 
-import { FineDate, FRACTIONS_END_MS } from "./fine-date.ts";
+import { FineDate, FRACTIONS_END_MS, microsOf } from "./fine-date.ts";
 
 /** Stands for a missing value. */
 export const NO_LONG: bigint = -(2n ** 63n);
@@ -67,5 +67,5 @@ export function setNanos(words: Int32Array, row: number, ms: number, nanos: numb
 export function setTime(words: Int32Array, row: number, time: number): boolean {
   if (Number.isNaN(time)) clearLong(words, row);
   const ms = Math.floor(time);
-  return Number.isNaN(time) || setNanos(words, row, ms, Math.round((time - ms) * 1000) * 1000);
+  return Number.isNaN(time) || setNanos(words, row, ms, microsOf(time) * 1000);
 }

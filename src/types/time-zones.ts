@@ -3,7 +3,7 @@
  * slow, so it is asked once for each day. No zone changes its offset twice within a day.
  */
 
-import { FineDate, FRACTIONS_END_MS, nanosOf } from "../base/fine-date.ts";
+import { FineDate, microsOf, nanosOf, timeWith } from "../base/fine-date.ts";
 import { show } from "../base/wording/show.ts";
 import { DATE_MS_MAX, DAY_MS } from "./times.ts";
 
@@ -61,10 +61,7 @@ export class TimeZone {
 
   /** As `place`, for a `timeValue`. NaN if such a number cannot hold the result. */
   placeValue(clock: number): number {
-    const ms = this.instantOf(Math.floor(clock));
-    const micros = Math.round((clock - Math.floor(clock)) * 1000);
-    if (micros === 0) return ms;
-    return ms >= 0 && ms < FRACTIONS_END_MS ? (ms * 1000 + micros) / 1000 : Number.NaN;
+    return timeWith(this.instantOf(Math.floor(clock)), microsOf(clock));
   }
 
   #offsetsOf(day: number): DayOffsets {

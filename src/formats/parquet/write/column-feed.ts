@@ -148,12 +148,12 @@ export class ColumnFeed {
     const fits =
       most === undefined
         ? /^number float(32|64)$/.test(pair)
-        : kernel.areWhole(from, all.byteOffset, all.length, most);
+        : kernel.areWhole(from, all.byteOffset, all.length, most, factor);
+    if (fits && source.kind === "date") noteFastPath("copied times", all.length);
     if (fits) return { add: (rows) => cells.addNumbers(kernel, from, rows, factor) };
     const scaling = scalingOf(source.kind, this.#type);
     if (scaling === undefined || !scale(numbers, all, ...scaling)) return undefined;
-    const rest = pair === "date timestamp(ns)" ? 1000 : 1;
-    return { add: (rows) => cells.addNumbers(kernel, from, rows, rest) };
+    return { add: (rows) => cells.addNumbers(kernel, from, rows, 1) };
   }
 
   #oneByOne(source: Column, all: Int32Array): Feeding | undefined {
@@ -272,10 +272,9 @@ function numbersOf(source: Column, rows: Int32Array, type: DataType): NumberColu
 
 type Scaling = readonly [factor: number, divisor: number, end: number];
 
-/** How the numbers of a batch become days, microseconds, or the digits of decimals. */
+/** How the numbers of a batch become days, or the digits of decimals. */
 function scalingOf(kind: Column["kind"], type: DataType): Scaling | undefined {
   if (kind === "date" && type.kind === "day") return [1, DAY_MS, 2 ** 31];
-  if (kind === "date" && type.kind === "timestamp" && type.unit !== "ms") return [1000, 1, 2 ** 52];
   if (kind !== "number" || type.kind !== "decimal") return undefined;
   return [Number(`1e${type.scale}`), 1, Number(`1e${Math.min(type.precision, EXACT_DIGITS)}`)];
 }

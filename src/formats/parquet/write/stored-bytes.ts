@@ -1,6 +1,7 @@
 /** Finds what the cells of bytes, wide decimals and INT96 hold, without an array for any row. */
 
 import { type ByteStrings, type Column, valueAt } from "../../../api/batch.ts";
+import { microsOf } from "../../../base/fine-date.ts";
 import type { DataType, ScalarType } from "../../../types/data-type.ts";
 import { scalarOf } from "../../../types/scalars.ts";
 import { DAY_MS } from "../../../types/times.ts";
@@ -63,7 +64,7 @@ function int96Of(times: Float64Array, rows: Int32Array): ByteStrings {
     const row = rows[i]!;
     const ms = Math.floor(times[row]!);
     const day = Math.floor(ms / DAY_MS);
-    const nanos = (ms - day * DAY_MS) * 1e6 + Math.round((times[row]! - ms) * 1000) * 1000;
+    const nanos = (ms - day * DAY_MS) * 1e6 + microsOf(times[row]!) * 1000;
     words[3 * i] = nanos;
     words[3 * i + 1] = nanos / 2 ** 32;
     words[3 * i + 2] = day + epoch;

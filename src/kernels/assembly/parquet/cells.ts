@@ -7,19 +7,20 @@
  */
 
 import { copyBytes } from "../parts/copy-bytes";
+import { microsOf } from "../parts/time-values";
 
-/** Whether each number is missing, or whole and no further from zero than `most`. */
-export function areWhole(values: usize, rows: usize, count: u32, most: f64): bool {
+/** Whether each number is missing, or no further from zero than `most` and fit for `addNumbers`. */
+export function areWhole(values: usize, rows: usize, count: u32, most: f64, factor: i32): bool {
   for (const stop = rows + 4 * count; rows < stop; rows += 4) {
     const value = load<f64>(values + 8 * load<u32>(rows));
-    if (floor(value) < value || abs(value) > most) return false;
+    if ((floor(value) < value && factor < 1000) || abs(value) > most) return false;
   }
   return true;
 }
 
 /**
- * Returns the end of the cells. Doubles become integers, times `factor`, unless that is 0. NaN is a
- * null.
+ * Returns the end of the cells. Doubles become integers, times `factor`, unless that is 0. With 1000
+ * or more, they are `timeValue`s. NaN is a null.
  */
 export function addNumbers(
   values: usize,
@@ -32,7 +33,10 @@ export function addNumbers(
   for (let i: u32 = 0; i < count; i++) {
     const value = load<f64>(values + 8 * load<u32>(rows + 4 * i));
     const level = u32(!Number.isNaN(value));
-    store<i64>(to, factor === 0 ? reinterpret<i64>(value) : <i64>value * factor);
+    let cell = factor === 0 ? reinterpret<i64>(value) : <i64>value * factor;
+    if (factor >= 1000 && floor(value) < value)
+      cell += inline.always(microsOf(value)) * (factor / 1000);
+    store<i64>(to, cell);
     store<u8>(levels + i, level);
     to += 8 * level;
   }

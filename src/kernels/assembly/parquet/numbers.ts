@@ -5,6 +5,7 @@
  */
 
 import { pinned } from "../parts/pinned";
+import { timeWith } from "../parts/time-values";
 
 const SAFE_MAX: i64 = 0x1f_ffff_ffff_ffff;
 const DAY_MS: i64 = 86_400_000;
@@ -119,8 +120,9 @@ export function fromFloat(at: usize, to: usize, count: u32, width: u32, areWhole
 /** Stores the `timeValue` of `base/fine-date.ts`. False if that would lack digits. */
 function storeFine(to: usize, ms: i64, nanos: i64): bool {
   const micros = nanos / 1000;
-  store<f64>(to, <f64>(ms * 1000 + micros) / 1000);
-  return ms >> 42 === 0 && nanos > 0 && micros * 1000 === nanos;
+  const time = inline.always(timeWith(ms, micros));
+  store<f64>(to, time);
+  return !Number.isNaN(time) && nanos > 0 && micros * 1000 === nanos;
 }
 
 /** The milliseconds of times. Unless `mayRound` is set, microseconds are their fraction. */

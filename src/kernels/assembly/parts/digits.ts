@@ -3,6 +3,8 @@
  * after its text, and may overwrite 32 more bytes.
  */
 
+import { microsOf } from "./time-values";
+
 const ZERO = 0x30;
 const MINUS = 0x2d;
 const POINT = 0x2e;
@@ -143,7 +145,7 @@ export function writeTime(at: usize, time: f64): usize {
   writePair(at + 16, 0x3a, clock >> 48);
   store<u8>(at, POINT, 19);
   store<u32>(at, ((eightDigits(ms % 1000) >> 40) as u32) | 0x5a303030, 20);
-  const micros = nearest((time - floor(time)) * 1000) as u32;
+  const micros = inline.always(microsOf(time));
   if (micros === 0) return at + 24;
   store<u32>(at, ((eightDigits(micros) >> 40) as u32) | 0x5a303030, 23);
   return at + 27;

@@ -1,10 +1,10 @@
 /** Parses the spellings of ISO 8601 on which `timeOf` of CSV and `dateOf` of JSON agree. */
 
+import { FRACTIONS_END_MS, timeWith } from "./time-values";
+
 const ONES: u64 = u64.MAX_VALUE / 0xff;
 /** For each month, two bits: its days beyond 28. */
 const EXTRA_DAYS: u32 = 0x3bbeecc;
-/** As in `fine-date.ts`. */
-const FRACTIONS_END_MS: i64 = 1 << 42;
 const LETTERS_UTC: u32 = 0x435455;
 const NO_OFFSET = i32.MIN_VALUE;
 
@@ -84,8 +84,7 @@ function withClock(midnight: i64, from: usize, end: usize, keepsNanos: bool): f6
   if (east === NO_OFFSET) return NaN;
   const ms = midnight + (((seconds as i32) - 60 * east) as i64) * 1000 + nanos / 1000000;
   const micros = (nanos / 1000) % 1000;
-  if (micros === 0) return ms as f64;
-  return ms >= 0 && ms < FRACTIONS_END_MS ? ((ms * 1000 + micros) as f64) / 1000 : NaN;
+  return micros === 0 ? (ms as f64) : inline.always(timeWith(ms, micros));
 }
 
 /** The minutes of `+02`, `-0230`, `+02:30` or `UTC`, which may follow a blank. */

@@ -5,6 +5,7 @@
 
 import { withoutNull } from "../../../../api/batch.ts";
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
+import { isExactTime } from "../../../../base/fine-date.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import type { Vector } from "../vectors/vector.ts";
 import type { GroupRows } from "./group-rows.ts";
@@ -124,8 +125,10 @@ function moving(
     const { columns, start } = rows.blockAt(at);
     const column = withoutNull(columns[key]!);
     // The sink has checked their type.
-    if (column.kind === "number" || column.kind === "date")
-      return column.values[rows.start + at - start]!;
+    if (column.kind === "number" || column.kind === "date") {
+      const value = column.values[rows.start + at - start]!;
+      if (column.kind === "number" || isExactTime(value)) return value;
+    }
     return positionOf(rows.valueAt(key, at), measure);
   };
   const valueAt = (at: number) => rows.valueAt(input, at);

@@ -6,7 +6,7 @@
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../../api/defined-in.ts";
 import { jobInvalid } from "../../../../base/error.ts";
-import { nanosOf, restNanos, timeValue } from "../../../../base/fine-date.ts";
+import { isExactTime, nanosOf, restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { show } from "../../../../base/wording/show.ts";
 import { Decimal, shortNumber } from "../../../../types/decimal.ts";
 import { refusedAt } from "../flow-task.ts";
@@ -21,7 +21,7 @@ export function positionOf(key: unknown, { frame, site }: MeasureNode): Position
     const decimal = typeof key === "bigint" ? new Decimal(key, 0) : key;
     if (decimal instanceof Decimal) return shortNumber(decimal) ?? decimal;
   } else if (key instanceof Date && !Number.isNaN(key.getTime())) {
-    if (restNanos(key) === 0) return timeValue(key);
+    if (restNanos(key) === 0 && isExactTime(timeValue(key))) return timeValue(key);
     return new Decimal(BigInt(key.getTime()) * 1_000_000n + BigInt(nanosOf(key)), 6);
   }
   const wanted = frame === "range" ? "numbers" : "dates";

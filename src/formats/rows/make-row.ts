@@ -36,8 +36,31 @@ export function rowMaker(names: readonly string[]): MakeRow {
  */
 const samples = new WeakMap<MakeRow, Row[]>();
 
+/** With so many names, rows may be sparse: each has few of them, and a hidden class of its own. */
+const SPARSE_NAMES_MIN = 24;
+/** After a row that has most names, so many more are expected to. */
+const DENSE_ROWS = 256;
+
 /** Returns the function that gives a new list of a row's own values, in the order of the names. */
 export function rowValues(names: readonly string[]): (row: Row) => unknown[] {
+  const lookUpAll = denseValues(names);
+  const places = new Map(names.map((name, index) => [name, index]));
+  if (places.size < Math.max(SPARSE_NAMES_MIN, names.length)) return lookUpAll;
+  const none: unknown[] = names.map(() => undefined);
+  let denseRows = 0;
+  return (row) => {
+    if (denseRows-- > 0 || Object.getPrototypeOf(row) !== Object.prototype) return lookUpAll(row);
+    const [own, values] = [Object.getOwnPropertyNames(row), none.slice()];
+    denseRows = 2 * own.length > names.length ? DENSE_ROWS : 0;
+    for (const name of own) {
+      const place = places.get(name);
+      if (place !== undefined) values[place] = row[name];
+    }
+    return values;
+  };
+}
+
+function denseValues(names: readonly string[]): (row: Row) => unknown[] {
   const values = names.map((name) => {
     const key = JSON.stringify(name);
     return name in Object.prototype

@@ -1,5 +1,5 @@
 /**
- * Collects computed texts as their bytes. A loop appends the parts of each, and changes ASCII in
+ * Collects computed texts as their bytes. A loop appends the parts of each, and mostly changes it in
  * place, so that it makes no string (`text-writer.ts`).
  */
 
@@ -13,12 +13,13 @@ import { DAY_MS } from "../../../../../types/times.ts";
 import { digitsOf } from "../../../expressions/quick/fixed-string.ts";
 import { dayText } from "../../../expressions/quick/iso-string.ts";
 import { TextBytes } from "../../batches/text-bytes.ts";
+import { type CaseChange, changeCase } from "./change-case.ts";
 import type { Replacer } from "./replacer.ts";
 import { isSpace } from "./text-functions.ts";
 
-export type Edit = "toLowerCase" | "toUpperCase" | "trim" | "slice";
+export type Edit = CaseChange | "trim" | "slice";
 
-const [MINUS, ZERO, CASE_BIT] = [0x2d, 0x30, 0x20];
+const [MINUS, ZERO] = [0x2d, 0x30];
 const [POINT, COLON, Z] = [0x2e, 0x3a, 0x5a];
 /** So many digits fit an int32. */
 const INT_DIGITS = 9;
@@ -115,15 +116,15 @@ export class ResultTexts {
   /** Calls a method of the text that was added from `start` on. Its arguments are integers. */
   edit(start: number, name: Edit, from = 0, end: number = 2 ** 30): void {
     const { bytes, position } = this.to;
-    let bits = 0;
-    for (let at = start; at < position; at++) bits |= bytes[at]!;
-    if (bits >= 0x80) {
-      this.to.position = start;
-      this.addValue(readWtf8(bytes, start, position)[name](from, end));
-    } else if (name === "slice")
-      this.#keep(start, placeOfIndex(start, position, from), placeOfIndex(start, position, end));
-    else if (name === "trim") this.#trim(start);
-    else changeCase(bytes, start, position, name === "toLowerCase" ? 0x41 : 0x61);
+    const isDone =
+      name === "slice"
+        ? this.#slice(start, from, end)
+        : name === "trim"
+          ? this.#trim(start)
+          : changeCase(bytes, start, position, name);
+    if (isDone) return;
+    this.to.position = start;
+    this.addValue(readWtf8(bytes, start, position)[name](from, end));
   }
 
   replace(start: number, replacer: Replacer): void {
@@ -133,13 +134,28 @@ export class ResultTexts {
     this.addValue(replacer.ofString(text));
   }
 
-  #trim(start: number): void {
+  /** False unless the text is ASCII. */
+  #slice(start: number, from: number, end: number): boolean {
+    const { bytes, position } = this.to;
+    let bits = 0;
+    for (let at = start; at < position; at++) bits |= bytes[at]!;
+    if (bits >= 0x80) return false;
+    this.#keep(start, placeOfIndex(start, position, from), placeOfIndex(start, position, end));
+    return true;
+  }
+
+  /** False if it may begin or end with white space beyond ASCII. */
+  #trim(start: number): boolean {
     const { bytes } = this.to;
     let first = start;
     let end = this.to.position;
     while (first < end && isSpace(bytes[first]!)) first++;
     while (first < end && isSpace(bytes[end - 1]!)) end--;
+    let last = end - 1;
+    while (last > first && bytes[last]! >> 6 === 2) last--;
+    if (first < end && (mayLeadSpace(bytes[first]!) || mayLeadSpace(bytes[last]!))) return false;
     this.#keep(start, first, end);
+    return true;
   }
 
   #keep(start: number, first: number, end: number): void {
@@ -168,8 +184,7 @@ export function placeOfIndex(start: number, end: number, index: number): number 
   return index < 0 ? Math.max(start, end + index) : Math.min(end, start + index);
 }
 
-/** Of the 26 letters from `first` on. */
-function changeCase(bytes: Uint8Array, start: number, end: number, first: number): void {
-  for (let at = start; at < end; at++)
-    bytes[at]! ^= CASE_BIT * Number((bytes[at]! - first) >>> 0 < 26);
+/** Whether white space beyond ASCII has this first byte. */
+function mayLeadSpace(byte: number): boolean {
+  return byte >= 0xc2 && (byte === 0xc2 || byte === 0xef || (byte >= 0xe1 && byte <= 0xe3));
 }

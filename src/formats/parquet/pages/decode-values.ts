@@ -7,6 +7,7 @@
 import type { Encoding, SchemaElement } from "hyparquet";
 import { deltaBinaryUnpack } from "hyparquet/src/delta.js";
 import { readVarInt, readZigZagBigInt } from "hyparquet/src/thrift.js";
+import { ByteCopier } from "../../../base/bytes/copy-bytes.ts";
 import type { Room } from "../../../kernels/page-memory.ts";
 import { kernelOf } from "../../../kernels/page-memory.ts";
 import { decodeRuns, endsEarly } from "./decode-runs.ts";
@@ -114,7 +115,7 @@ export function decodeValues(
     }
     case "DELTA_LENGTH_BYTE_ARRAY": {
       const lengths = deltas(new Int32Array(count));
-      return byteArrays(bytes.subarray(reader.offset), count, (index) => lengths[index]!);
+      return byteArrays(bytes.subarray(reader.offset), lengths);
     }
     case "DELTA_BYTE_ARRAY": {
       const prefixes = deltas(new Int32Array(count));
@@ -178,10 +179,10 @@ function withFirstValue(numbers: Int32Array, view: DataView): Int32Array {
 }
 
 /** Byte arrays that follow each other without gaps. */
-function byteArrays(bytes: Buffer, count: number, lengthOf: (index: number) => number): ByteArrays {
-  const bounds = new Int32Array(count + 1);
-  for (let index = 0, at = 0; index < count; index++) {
-    const length = lengthOf(index);
+function byteArrays(bytes: Buffer, lengths: Int32Array): ByteArrays {
+  const bounds = new Int32Array(lengths.length + 1);
+  for (let index = 0, at = 0; index < lengths.length; index++) {
+    const length = lengths[index]!;
     at += length;
     if (length < 0 || at > bytes.length) throw endsEarly();
     bounds[index + 1] = at;
@@ -192,17 +193,27 @@ function byteArrays(bytes: Buffer, count: number, lengthOf: (index: number) => n
 /** Each value is a prefix of the value before it, and then a suffix of its own. */
 function withPrefixes(bytes: Buffer, prefixes: Int32Array, lengths: Int32Array): StoredValues {
   const count = lengths.length;
-  const suffixes = byteArrays(bytes, count, (index) => lengths[index]!);
-  const lengthOf = (index: number): number => (prefixes[index] ?? 0) + (lengths[index] ?? 0);
-  const joined = Buffer.allocUnsafe(lengths.reduce((sum, _, index) => sum + lengthOf(index), 0));
-  for (let index = 0, at = 0; index < count; at += lengthOf(index++)) {
-    const prefix = prefixes[index]!;
-    const before = lengthOf(index - 1);
+  const bounds = new Int32Array(count + 1);
+  let [size, suffixBytes] = [0, 0];
+  for (let index = 0, before = 0; index < count; index++) {
+    const [prefix, length] = [prefixes[index]!, lengths[index]!];
     if (prefix < 0 || prefix > before) throw new Error("a prefix is longer than its value");
-    joined.copyWithin(at, at - before, at - before + prefix);
-    joined.set(suffixes.at(index), at + prefix);
+    suffixBytes += length;
+    if (length < 0 || suffixBytes > bytes.length) throw endsEarly();
+    before = prefix + length;
+    size += before;
+    bounds[index + 1] = size;
   }
-  return byteArrays(joined, count, lengthOf);
+  if (size >= 2 ** 31) throw new Error("a page has more than 2 GB of values");
+  const joined = Buffer.allocUnsafe(size);
+  const [ofPrefixes, ofSuffixes] = [new ByteCopier(joined), new ByteCopier(joined)];
+  for (let index = 0, before = 0, from = 0; index < count; index++) {
+    const at = ofPrefixes.copy(joined, before, before + prefixes[index]!, bounds[index]!);
+    ofSuffixes.copy(bytes, from, from + lengths[index]!, at);
+    from += lengths[index]!;
+    before = bounds[index]!;
+  }
+  return new ByteArrays(joined, bounds, 0);
 }
 
 /** The page has the first byte of all values, then their second byte, and so on. */

@@ -4,7 +4,6 @@
  */
 
 import {
-  BATCH_ROWS_MAX,
   type BigintColumn,
   columnOfDecimals,
   FLAGS,
@@ -148,14 +147,20 @@ function constantPieces(value: unknown): (rows: number) => Piece {
     return (length) => new ValuePiece(Array.from({ length }, () => copyDate(value)));
   if ((typeof value === "number" || value instanceof Date) && !Number.isNaN(Number(value))) {
     const kind = value instanceof Date ? "date" : "number";
-    const values = new Float64Array(BATCH_ROWS_MAX).fill(Number(value));
-    return (rows) => ({ kind, values: values.subarray(0, rows), mayLack: false });
+    let values = new Float64Array(0);
+    return (rows) => {
+      if (values.length < rows) values = new Float64Array(rows).fill(Number(value));
+      return { kind, values: values.subarray(0, rows), mayLack: false };
+    };
   }
   const bytes = typeof value === "string" ? Buffer.from(value) : undefined;
   if (bytes !== undefined && bytes.toString() === value) {
     const texts = new Texts(bytes, Int32Array.of(0, bytes.length), false);
-    const codes = new Int32Array(BATCH_ROWS_MAX);
-    return (rows) => new TextPiece(texts, codes.subarray(0, rows), false);
+    let codes = new Int32Array(0);
+    return (rows) => {
+      if (codes.length < rows) codes = new Int32Array(rows);
+      return new TextPiece(texts, codes.subarray(0, rows), false);
+    };
   }
   // Each row gets an object of its own, which `map` may change.
   if (value instanceof Buffer) {

@@ -186,6 +186,10 @@ test.each([
   ],
   ["map((r) => [r.t, 3]).map((pair) => ({ last: pair.at(-1) }))", "last int64"],
   ["map((r) => ({ at: r.j.a - 1 && r.t }))", "at int64"],
+  [
+    'map((r) => { const o = { at: r.t }; Reflect.set(o, "at", o.at / 1e3); return o; })',
+    "at int64",
+  ],
   ["map((r) => { r.t /= 1e3; r.at = r.t; return r; })", "t int64; j json; at int64"],
   ["map((r) => { r.j.at = r.t; r.at = 5; return r; })", "t time(ms); j json; at int64"],
   [
@@ -201,6 +205,9 @@ test.each([
   ...[
     "const out = [...all].map((r) => ({ at: r.t })); for (const i of [0]) out[i].at /= 1e3; return out",
     "let last; for (const r of all) last = { at: r.t }; last.at /= 1e3; return [last]",
+    "const o = {}; for (const r of all) o.at = r.t; for (const k in o) o[k] /= 1e3; return [o]",
+    "let o; for (const r of all) o = { at: r.t }; const z = {}; for (const [k, v] of Object.entries(o)) z[k] = Math.round(v / 1e3); return [z]",
+    "let o; for (const r of all) o = { at: r.t }; return [Object.entries(o).reduce((z, [k, v]) => ({ ...z, [k]: v / 1e3 }), {})]",
     "let o; for (const r of all) { o ??= {}; o.at = r.t; } return [Object.fromEntries(Object.entries(o).map(([k, v]) => [k, v / 1e3]))]",
     "class S { constructor(o) { this.at = o.at / 1e3; } } const out = []; for (const r of all) out.push({ at: r.t }); return out.map((o) => ({ ...new S(o) }))",
     "const out = []; for (const r of all) for (const x of JSON.parse('[{\\\"t\\\":3}]')) out.push({ at: x.t }); return out",

@@ -56,7 +56,21 @@ export function convertsCopy(root: Expression, local?: Origin): boolean {
       .filter((it) => it.name !== undefined && it.name === (name ?? it.name))
       .some((it) => isCopy(it.value) || isLocal(it.value));
   };
-  return nodes.some((e) => addsOthers(e) || assignmentsOf(e, false).some(converts));
+  return nodes.some(
+    (e) => addsOthers(e) || scalesAnyField(e) || assignmentsOf(e, false).some(converts),
+  );
+}
+
+/** Whether a field with a computed name gets a product or a quotient, as in a change of units. */
+function scalesAnyField(e: Expression): boolean {
+  const isScaled = (whole: Expression): boolean => {
+    const it = withoutAlias(whole);
+    if (it.kind === "operator" && /^[*/]$/.test(it.name)) return true;
+    const passes = it.kind === "call" || (it.kind === "operator" && SELECTS.test(it.name));
+    return passes && it.args.some(isScaled);
+  };
+  if (e.kind === "opaque" && e.reason === COMPUTED_NAME) return isScaled(e.args[1]!);
+  return changesOf(e).some(([, name, value]) => name === undefined && isScaled(value));
 }
 
 function conversionsAt(path: Conversion["path"], value: Expression): Conversion[] {
@@ -97,9 +111,15 @@ function assignmentsOf(e: Expression, isSurveyed: boolean): Assignment[] {
         ({ name, value }, at) => at > 0 && name === undefined && (isSurveyed || !isFollowed(value)),
       )
       .flatMap(({ value }) => fieldsOf(value).map((it): Assignment => [e, ...it]));
+  return changesOf(e);
+}
+
+function changesOf(e: Expression): Assignment[] {
   if (e.kind !== "opaque") return [];
-  const [owner, key, value] = e.args;
-  if (e.reason === CHANGES_OBJECT)
+  // As `Reflect.set(owner, key, value)`.
+  const isSet = e.reason === callOf("set") && e.args.length === 4;
+  const [owner, key, value] = e.args.slice(Number(isSet));
+  if (e.reason === CHANGES_OBJECT || isSet)
     return [[owner!, key!.kind === "constant" ? String(key!.value) : undefined, value!]];
   if (e.reason !== "calls Object.assign()") return [];
   const fields = e.args.slice(1).flatMap(fieldsOf);

@@ -108,6 +108,12 @@ export function readWtf8(bytes: Buffer, start: number, end: number): string {
   }
   const ascii = length > SHORT_READ_BYTES_MAX ? mediumAscii(bytes, start, length) : undefined;
   if (ascii !== undefined) return ascii;
+  const isUsual =
+    length <= SHORT_READ_BYTES_MAX || (length <= MEDIUM_READ_BYTES_MAX && mediumReaders[length]);
+  return (isUsual && shortText(bytes, start, end)) || readNatively(bytes, start, end);
+}
+
+function readNatively(bytes: Buffer, start: number, end: number): string {
   const text = bytes.toString("utf8", start, end);
   return text.includes(REPLACEMENT) ? readSurrogates(bytes, start, end) : text;
 }
@@ -197,6 +203,33 @@ function asciiReader(length: number): ReadAscii | undefined {
     return (${units.join(" | ")}) < 0x80 ? fromUnits(${units}) : undefined;
   };`;
   return compiled<(make: typeof fromUnits) => ReadAscii>(["fromUnits"], code)?.(fromUnits);
+}
+
+const decodedUnits = new Uint16Array(MEDIUM_READ_BYTES_MAX);
+/** By their length. */
+const unitLists: number[][] = [];
+
+/** In a third of a native call's time. Undefined if a character is invalid, or has four bytes. */
+function shortText(bytes: Buffer, start: number, end: number): string | undefined {
+  let count = 0;
+  for (let at = start; at < end; ) {
+    let unit = bytes[at++]!;
+    if (unit >= 0x80) {
+      const isLong = unit >= 0xe0;
+      if (unit < 0xc2 || unit >= 0xf0) return undefined;
+      unit &= isLong ? 0x0f : 0x1f;
+      for (let left = isLong ? 2 : 1; left > 0; left--) {
+        if (at === end || bytes[at]! >> 6 !== 2) return undefined;
+        unit = (unit << 6) | (bytes[at++]! & 0x3f);
+      }
+      if (isLong && unit < 0x800) return undefined;
+    }
+    decodedUnits[count++] = unit;
+  }
+  while (unitLists.length <= count) unitLists.push(Array.from(unitLists, () => 0));
+  const units = unitLists[count]!;
+  for (let i = 0; i < count; i++) units[i] = decodedUnits[i]!;
+  return fromUnits(...units);
 }
 
 /** Decodes text with lone surrogates: the bytes between them are plain UTF-8. */

@@ -79,18 +79,12 @@ abstract class Split extends Parts {
         from = (found + 1) | 0;
       }
     }
-    const isAscii = (all & 0x80808080) === 0;
-    if (!isAscii && !this.#takesAnyText) return this.findAny(text, start, length);
-    this.charge(!isAscii && !beginsWithAscii(text, start, length));
+    if ((all & 0x80808080) !== 0 && !this.#takesAnyText) return this.findAny(text, start, length);
+    this.charge(false);
     places[count << 1] = from;
     places[(count << 1) | 1] = end - from;
     return Math.min(countMax, count + 1);
   }
-}
-
-/** Each part beyond ASCII would be decoded alone. */
-function beginsWithAscii(text: TextBytes, start: number, length: number): boolean {
-  return text.isAscii(start, start + Math.min(length, NEAR_BYTES / 4));
 }
 
 export class PartsByText extends Split {
@@ -106,7 +100,6 @@ export class PartsByText extends Split {
   }
 
   protected findAny(text: TextBytes, start: number, length: number): number {
-    this.charge(!beginsWithAscii(text, start, length));
     const { bytes } = text;
     const end = start + length;
     for (let from = start, count = 0; ; ) {

@@ -7,6 +7,7 @@
 import {
   constant,
   type Expression,
+  type ExpressionOf,
   operator,
   resultOf,
   sequence,
@@ -37,13 +38,7 @@ export function withoutChosenRecords(root: Expression, inputType: ValueType): Ex
   const asks = (e: Expression) =>
     /^(field|check|operator)$/.test(e.kind) && isChosenRecord(childrenOf(e)[0]!);
   if (!nodesOf(root).some(asks) || sharedObjects(root).size > 0) return root;
-  const { types } = infer(root, inputType, DATA);
-  const mayBeCopy = (e: Expression) =>
-    isPrimitive(types.get(e) ?? ANY) ||
-    (types.get(e)?.kind === "date" &&
-      nodesOf(root).every((user) =>
-        childrenOf(user).every((it, at) => it !== e || onlyReads(user, at)),
-      ));
+  const mayBeCopy = copyTest(root, inputType);
   return transform(root, (e, original) => {
     if (!asks(e)) return e;
     const [record, ...others] = childrenOf(e) as [Expression, ...Expression[]];
@@ -72,9 +67,51 @@ export function withoutChosenRecords(root: Expression, inputType: ValueType): Ex
   });
 }
 
+/** Returns the test whether nothing could tell a field of such a record from a value made anew. */
+function copyTest(root: Expression, inputType: ValueType): (field: Expression) => boolean {
+  const { types } = infer(root, inputType, DATA);
+  const uses = new Map(nodesOf(root).map((e) => [e, [] as [user: Expression, at: number][]]));
+  for (const user of nodesOf(root))
+    for (const [at, it] of childrenOf(user).entries()) uses.get(it)!.push([user, at]);
+  /** Up to two of the uses through which a value, or an object in it, may leave the function. */
+  const exits = new Map<Expression, readonly Expression[]>();
+  for (const e of nodesOf(root).toReversed()) {
+    const type = types.get(e) ?? ANY;
+    const own = uses.get(e)!.flatMap(([user, at]) => {
+      if (onlyTests(user, at)) return [];
+      if (/^(field|sequence)$/.test(user.kind) || isChoice(user)) return exits.get(user)!;
+      return type.kind === "date" && onlyReads(user, at) ? [] : [user];
+    });
+    exits.set(e, isPrimitive(type) ? [] : e === root ? [e] : own.slice(0, 2));
+  }
+  return (field) => {
+    const [exit] = exits.get(field)!;
+    if (exit === undefined) return true;
+    let record = field;
+    while (record.kind === "field") record = record.of;
+    // An object that leaves only once, in a literal, has no twin to be compared with.
+    const leavesOnce = (it: Expression) => exits.get(it)!.length < 2;
+    return exit.kind === "object" && !has(root, "loop") && outcomesOf(record).every(leavesOnce);
+  };
+}
+
+function isChoice(e: Expression): e is ExpressionOf<"operator"> {
+  return e.kind === "operator" && e.name === "?:";
+}
+
+/** Whether `user` only asks if this operand is there. */
+function onlyTests(user: Expression, at: number): boolean {
+  if (user.kind === "sequence") return at < user.args.length - 1;
+  if (user.kind !== "operator") return user.kind === "check" && user.name === "present";
+  return (
+    at === 0 &&
+    (/^(!|\?:)$/.test(user.name) || (/^[=!]==?$/.test(user.name) && isMissing(user.args[1]!)))
+  );
+}
+
 export function outcomesOf(whole: Expression): readonly Expression[] {
   const e = resultOf(whole);
-  return e.kind === "operator" && e.name === "?:" ? e.args.slice(1).flatMap(outcomesOf) : [e];
+  return isChoice(e) ? e.args.slice(1).flatMap(outcomesOf) : [e];
 }
 
 /** The same choice among other values, without its steps. */

@@ -32,6 +32,8 @@ const PATTERNS = { one: /1$/, low: /[2-4]$/ };
 const NAMES = ["none", "one", "two"];
 const ZERO = Decimal.from(0), VAT = { sale: Decimal.from("0.19") }; class Odd extends Error {}
 const fill = (r) => ({ ...r, n: r.n ?? 0 }), cap = (r) => (r.n > 2 ? { ...r, n: 2 } : r);
+class Span { constructor(low, high) { this.low = low; this.high = high; } has(n) { return n >= this.low && n < this.high; }
+  static of(n) { if (!n) return undefined; if (n === 1) return new Span(0, 99); return new Span(n, n * 999); } }
 function sure(n) { if (n === undefined) throw new Error("none"); return n; }
 function decoded(text) { try { return decodeURIComponent(text); } catch { return "?"; } }
 export default ${query}.write({ format: "ndjson" });`;
@@ -49,6 +51,8 @@ test.each([
   'rows.groupBy((r) => ({ k: r.id % 900 })).aggregate((of) => ({ vat: of.sum((r) => Decimal.from(r.id).times(r.n ? VAT.sale : 1).round(1)) })).sortBy("k")',
   'rows.filter((r) => r.id > VAT.sale).groupBy("kind").aggregate((of) => ({ all: of.sum((r) => Decimal.from(r.id).times(5e10)) })).sortBy("kind")',
   "rows.map((r) => ({ note: decoded(r.note) }))",
+  'rows.map((r) => ({ has: Span.of(r.n)?.has(r.id) ?? "?", high: (Span.of(r.n) ?? new Span(0, 1)).high }))',
+  "rows.filter((r) => { const span = Span.of(r.n); return span !== undefined && span.has(r.id); })",
   "rows.map((r) => ({ net: NET[r.kind]?.(r), label: LABELS.get(r.kind)?.(r) ?? null }))",
   'rows.map((r) => ({ rule: RULES.find(({ test }) => test(r))?.name ?? "none" }))',
   "rows.map((r) => ({ is: Object.entries(PATTERNS).find(([, it]) => it.test(r.note))?.[0] }))",
@@ -83,6 +87,17 @@ test.each([
   "for (const n of [r.n, 5]) { try { sure(n); } catch { continue; } return { n }; }",
 ])("a handler gets what its block has left: %s", async (body) => {
   using folder = folderFor(`rows.map((r) => { ${body} })`);
+  const expected = await folder.run({ ...OPTIONS, optimize: false });
+  expect((await folder.run(OPTIONS)).text).toBe(expected.text);
+});
+
+test.each([
+  "if (span) span.low = 7; return { has: span?.has(r.id) };",
+  "const other = r.id % 2 ? span : Span.of(r.n); return { same: other === span };",
+  "return { span, is: span instanceof Span, ...span };",
+  "let all = span; if (r.id % 3) all = Span.of(1); return { high: all?.high };",
+])("an instance that is chosen is still one object: %s", async (body) => {
+  using folder = folderFor(`rows.map((r) => { const span = Span.of(r.n); ${body} })`);
   const expected = await folder.run({ ...OPTIONS, optimize: false });
   expect((await folder.run(OPTIONS)).text).toBe(expected.text);
 });
@@ -171,7 +186,7 @@ test("the quick methods of a slot give the standard texts, and the standard erro
   );
   using failing = folderFor("rows.map((r) => ({ at: new Date(r.kind).toISOString() }))");
   const { error } = await failing.fail(options);
-  expect(error.message).toMatch(/RangeError: Invalid time value\n.*job\.ts:13/);
+  expect(error.message).toMatch(/RangeError: Invalid time value\n.*job\.ts:15/);
 });
 
 test("a slot hashes a string without a native object, and gives the standard digest", async () => {

@@ -114,7 +114,7 @@ function fork(
 
 /** See `choices.ts`. */
 function isChosen(value: Value): boolean {
-  if (value.kind !== "captured") return /^(choice|standard|selection)$/.test(value.kind);
+  if (value.kind !== "captured") return /^(choice|standard|selection|instance)$/.test(value.kind);
   return effectsOfReading(value.value, value.changeable) !== undefined;
 }
 

@@ -1,10 +1,12 @@
 /**
- * A function that a record chooses, as with `HANDLERS[kind]` or `RULES.find(test)`. No expression
- * can stand for it, so what is done with it is evaluated for each side. Only speculative
- * expressions have choices.
+ * A function or an instance that a record chooses, as with `HANDLERS[kind]` or `RULES.find(test)`.
+ * No expression can stand for it, so what is done with it is evaluated for each side. Only
+ * speculative expressions have choices.
  */
 
+import type { BinaryExpression } from "@babel/types";
 import { constant, type Expression, operator, UNDEFINED } from "../expression.ts";
+import { isMissing } from "../walk.ts";
 import { captured } from "./bindings.ts";
 import { effectsOfReading, entriesOf } from "./captured.ts";
 import {
@@ -36,6 +38,19 @@ export function presenceOf(machine: Machine, value: Value): Value {
   const ofSide = (it: Value) =>
     it.kind === "choice" || isExpression(it) ? presenceOf(machine, it) : constant(true);
   return forEachSide(machine, value, ofSide);
+}
+
+/** In a comparison with null or undefined, it only matters whether a chosen value is there. */
+export function leftOperandOf(machine: Machine, node: BinaryExpression, frame: Frame): Expression {
+  const [left, { right }] = [machine.value(node.left, frame), node];
+  const word =
+    right.type === "UnaryExpression" && right.operator === "void" ? right.argument : right;
+  const asksIfMissing =
+    left.kind === "choice" &&
+    /^[=!]==?$/.test(node.operator) &&
+    /^(NullLiteral|NumericLiteral|Identifier)$/.test(word.type) &&
+    isMissing(machine.expression(right, frame));
+  return machine.settle(asksIfMissing ? presenceOf(machine, left) : left);
 }
 
 /** Looks a key up in a captured table that is no constant. Undefined for anything else. */

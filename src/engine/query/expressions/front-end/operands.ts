@@ -22,7 +22,7 @@ import { ANY_EFFECTS, NO_EFFECTS } from "../uses.ts";
 import { assign, update } from "./assignments.ts";
 import { keyOf, nameIn, remove } from "./bindings.ts";
 import { callMethod, callStandard, extremeOf } from "./calls.ts";
-import { presenceOf } from "./choices.ts";
+import { leftOperandOf, presenceOf } from "./choices.ts";
 import { spreadOf } from "./collections.ts";
 import { inheritedBy, instanceOf } from "./instances.ts";
 import { append, YIELDED } from "./list-drafts.ts";
@@ -97,7 +97,7 @@ export class Operands {
       case "UnaryExpression":
         return this.#unary(node);
       case "BinaryExpression":
-        return this.#binary(node.operator, this.#expression(node.left), node.right);
+        return this.#binary(node.operator, leftOperandOf(machine, node, frame), node.right);
       case "LogicalExpression":
         return machine.logical(node.operator, this.#value(node.left), frame, () =>
           this.#value(node.right),

@@ -71,6 +71,20 @@ test("quantiles that share their values leave a plan optimized", async () => {
   expect((await sheaf(folder.path, "explain", "job.ts")).stdout).toContain("quantile sharing");
 });
 
+test("explain lists no result of a window among the columns of its input", async () => {
+  const query = `sales.groupBy("user").sortBy("amount").window((of) => ({ next: of.lead("amount") }))
+    .map((it) => ({ shop: it.shop, next: it.next })).groupBy("shop").aggregate((of) => ({ all: of.sum("next") }))`;
+  folder.write("job.ts", `${HEAD}\nexport default ${query};`);
+  const { stdout } = await sheaf(folder.path, "explain", "job.ts");
+  expect(
+    stdout
+      .match(/; columns (.*)/)![1]!
+      .split(", ")
+      .sort(),
+  ).toEqual(["amount", "shop", "user"]);
+  expect(stdout).not.toContain("schema [");
+});
+
 test("a wide decimal that is large and round keeps its order, and gets a decimal comma", async () => {
   const values = [`${10n ** 24n}.00`, `${10n ** 24n - 1n}.00`, "-1234567890123456.25"];
   folder.write("large.csv", `d\n${values.join("\n")}\n`);

@@ -4,7 +4,9 @@ import type { RawParams } from "../../../api/params.ts";
 import type { StepDescription, StepLabel } from "../../../api/results/report.ts";
 import type { Settings } from "../../../base/settings.ts";
 import { LeftOutNames } from "../../../files/find/left-out-names.ts";
+import { withoutTwin } from "../../../formats/rows/twins.ts";
 import { findCurrentFiles } from "../../../formats/tables/current-files.ts";
+import type { DataType } from "../../../types/data-type.ts";
 import { typeName } from "../../../types/type-names.ts";
 import type { LoadedJob } from "../../bundle/load-bundle.ts";
 import { userLineOf } from "../../bundle/user-line.ts";
@@ -14,7 +16,7 @@ import { readySteps } from "../ready-steps.ts";
 import { datasetProgram } from "./dataset-program.ts";
 import { describeStep, expectedSteps } from "./describe-step.ts";
 import { type ExplainedPlan, explainPlan } from "./explain-plan.ts";
-import { graphInputs } from "./graph-inputs.ts";
+import { type GraphInput, graphInputs } from "./graph-inputs.ts";
 import { withGuess } from "./guessing-step.ts";
 
 /** A step as it is expected. The sizes of what earlier steps store are guesses. */
@@ -60,6 +62,7 @@ export async function explain(loaded: LoadedJob, options: ExplainOptions): Promi
   const { graph, schemas, files } = planned;
   const inputs = await graphInputs(graph, files);
   const described = { bundle: loaded.bundle, graph, inputs };
+  const shown = inputs.map((it) => withOwnFields(it, schemas.of(it.operator)));
   const steps: ExplainedStep[] = [];
   for (const { step, stored, wave } of expectedSteps(described)) {
     steps.push({
@@ -67,11 +70,11 @@ export async function explain(loaded: LoadedJob, options: ExplainOptions): Promi
       wave,
       hasShuffle: step.shuffles.length > 0,
       ...(withGuess(step, stored, described, options.settings).guesses && { mayWrite: true }),
-      ...describeStep(described, step, stored),
+      ...describeStep({ ...described, inputs: shown }, step, stored),
       schemas: step.outputs.flatMap((operator) => {
         const of = operator.kind === "write" ? graph.outputs[operator.output]!.of : operator;
         const isInternal = of.id > graph.outputs.reduce((last, it) => Math.max(last, it.of.id), 0);
-        return isInternal ? [] : typeName(schemas.of(of));
+        return isInternal || (of.kind === "map" && of.pickers) ? [] : typeName(schemas.of(of));
       }),
     });
   }
@@ -80,6 +83,13 @@ export async function explain(loaded: LoadedJob, options: ExplainOptions): Promi
   );
   const ruledOut = inputs.reduce((sum, input) => sum + input.ruledOut, 0);
   return { steps, hasSizes, ruledOut, ...(await explainPlan(planned, loaded.bundle)) };
+}
+
+/** A spread asks each of its records for a field, also those of a table that has no such column. */
+function withOwnFields(input: GraphInput, schema: DataType): GraphInput {
+  if (input.fields === undefined || schema.kind !== "struct" || schema.isOpen) return input;
+  const names = new Set(schema.fields.map(({ name }) => name));
+  return { ...input, fields: input.fields.filter((name) => names.has(withoutTwin(name))) };
 }
 
 async function explainPipeline(loaded: LoadedJob, params: RawParams): Promise<Explanation> {

@@ -212,6 +212,14 @@ test.each([
     "class S { constructor(o) { this.at = o.at / 1e3; } } const out = []; for (const r of all) out.push({ at: r.t }); return out.map((o) => ({ ...new S(o) }))",
     "const out = []; for (const r of all) for (const x of JSON.parse('[{\\\"t\\\":3}]')) out.push({ at: x.t }); return out",
   ].map((body) => [`groupBy("t").flatMap((_, all) => { ${body}; })`, "at int64"]),
+  ...[
+    "const half = []; for (let i = 0; i < rows.length; i++) half[i] = rows[i].j.a / 2; return rows.map((r, i) => ({ at: r.t, n: 2 * half[i] }))",
+    "const sums = {}; for (const r of rows) sums[r.j.a] = r.j.a * 2; return rows.map((r) => ({ at: r.t, n: sums[1] }))",
+    "const n = {}, shares = {}; for (const r of rows) n[r.j.a] = 4; for (const [k, v] of Object.entries(n)) shares[k] = v / 2; return rows.map((r) => ({ at: r.t, n: shares[1] }))",
+  ].map((body) => [
+    `groupBy("t").flatMap((_, all) => { const rows = [...all]; ${body}; })`,
+    "at time(ms); n int64",
+  ]),
   ...["for (let i = 0; i < l.length; i++) l[i] /= 1e3", "l[0] /= 1e3", "l.push(l.length)"].map(
     (change) => [
       `aggregate((of) => ({ ts: of.list("t") })).map(({ ts }) => { const l = [...ts]; ${change}; return { at: l.at(-1) }; })`,

@@ -18,8 +18,8 @@ import {
   resultOf,
 } from "../../expressions/expression.ts";
 import { SELECTS } from "../../expressions/standard.ts";
-import { has, isCallOf, nodesOf } from "../../expressions/walk.ts";
-import { isLocal, likelyOrigin, likelyOwner } from "./likely-origins.ts";
+import { childrenOf, has, isCallOf, nodesOf } from "../../expressions/walk.ts";
+import { isLocal, likelyOrigin, likelyOwner, settingsIn } from "./likely-origins.ts";
 import { type Conversion, isCopied, type Origin } from "./lineage.ts";
 
 const ADDS_TO_LIST = new Set(["push", "unshift", "splice", "fill"].map(callOf));
@@ -56,9 +56,15 @@ export function convertsCopy(root: Expression, local?: Origin): boolean {
       .filter((it) => it.name !== undefined && it.name === (name ?? it.name))
       .some((it) => isCopy(it.value) || isLocal(it.value));
   };
-  return nodes.some(
-    (e) => addsOthers(e) || scalesAnyField(e) || assignmentsOf(e, false).some(converts),
-  );
+  const mayHaveCopy = (whole: Expression): boolean => {
+    const own = withoutAlias(whole);
+    if (own.kind !== "object") return isLocal(own);
+    return settingsIn(root).some(([it, , value]) => withoutAlias(it) === own && isCopy(value));
+  };
+  const readsAnyCopy = (e: Expression) =>
+    (isComputedMember(e) || isCallOf(e, "Object.entries")) && mayHaveCopy(childrenOf(e)[0]!);
+  if (nodes.some(scalesAnyField) && nodes.some(readsAnyCopy)) return true;
+  return nodes.some((e) => addsOthers(e) || assignmentsOf(e, false).some(converts));
 }
 
 /** Whether a field with a computed name gets a product or a quotient, as in a change of units. */

@@ -15,6 +15,9 @@ import {
 } from "./machine.ts";
 import { eitherObject } from "./object-drafts.ts";
 
+/** Each call in a chain such as `state.next(a).next(b)` may double the sides of a choice. */
+const SIDES_MAX = 72;
+
 type Evaluate = () => Value;
 
 interface Side {
@@ -38,7 +41,12 @@ export function branch(
   const e = operator("?:", condition, one.e, other.e);
   if (isExpression(one.value) && isExpression(other.value)) return e;
   machine.build.step(e);
-  return { kind: "choice", test: condition, yes: one.value, no: other.value };
+  const choice: Value = { kind: "choice", test: condition, yes: one.value, no: other.value };
+  return sidesOf(choice) > SIDES_MAX ? machine.settle(choice) : choice;
+}
+
+function sidesOf(value: Value): number {
+  return value.kind === "choice" ? sidesOf(value.yes) + sidesOf(value.no) : 1;
 }
 
 export function logical(

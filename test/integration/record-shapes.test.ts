@@ -6,7 +6,7 @@ import fc from "fast-check";
 import { csv, type Dataset, from, ndjson, run } from "sheaf";
 import { afterAll, expect, test, vi } from "vitest";
 import type { FastPath } from "../../src/base/fast-paths.ts";
-import { onFastPath } from "../support/fast-paths.ts";
+import { counted, IN_THIS_THREAD, onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const drawn = fc.record(
@@ -201,4 +201,29 @@ test("a filter that merges its record with defaults reads only the columns that 
   const rows = from(csv({ columns: { id: "int", bad: "number" } }), { path: folder.at("a.csv") });
   const kept = rows.filter((row) => ({ ...{ id: 0 }, ...row }).id > 1).select("id");
   expect(await kept.toArray()).toEqual([{ id: 2 }]);
+});
+
+test("NDJSON is written from columns, whichever field comes first, and in a few orders", async () => {
+  const orders = fc.array(fc.shuffledSubarray([..."abcde"], { minLength: 1 }), {
+    minLength: 2,
+    maxLength: 3,
+  });
+  const taken = counted("written shapes");
+  const value = (name: string, id: number) => (name === "b" ? { x: id } : name < "d" ? id : name);
+  for (const [index, shapes] of fc.sample(fc.noBias(orders), 8).entries()) {
+    const records = Array.from({ length: 12_000 }, (_, id) =>
+      Object.fromEntries(shapes[id % shapes.length]!.map((name) => [name, value(name, id)])),
+    );
+    const textOf = (all: object[]) => all.map((it) => `${JSON.stringify(it)}\n`).join("");
+    folder.write(`orders-${index}.ndjson`, textOf(records));
+    const rows = from(ndjson<object>(), { path: folder.at(`orders-${index}.ndjson`) });
+    const output = folder.at(`written-${index}.ndjson`);
+    taken.rows = 0;
+    await run(
+      rows.map((it) => ({ ...it, z: 1 })),
+      { ...IN_THIS_THREAD, output, mapTasks: 1 },
+    );
+    expect(readFileSync(output, "utf8")).toBe(textOf(records.map((it) => ({ ...it, z: 1 }))));
+    expect(taken.rows, `${shapes.join(" ")}`).toBeGreaterThan(0);
+  }
 });

@@ -17,7 +17,7 @@ interface Order {
 export class CellShapes {
   readonly #names: readonly string[];
   readonly #table = new ShapeTable();
-  /** By a hash of the properties that are there. */
+  /** By a hash of the properties that are there, and of the order of neighbours. */
   readonly #latest = new Array<Order | undefined>(PLACES).fill(undefined);
 
   constructor(names: readonly string[]) {
@@ -32,9 +32,11 @@ export class CellShapes {
       const cells = (first + row * stride) >> 2;
       let hash = 0;
       let count = 0;
-      for (let index = 0; index < width; index++) {
+      for (let index = 0, before = 0; index < width; index++) {
         const isThere = Number(words[cells + CELL_WORDS * index] !== ABSENT);
-        hash = (Math.imul(hash, 3) + isThere) | 0;
+        const start = words[cells + CELL_WORDS * index + 1]!;
+        hash = (Math.imul(hash, 5) + 2 * isThere + Number(start < before)) | 0;
+        before = start;
         count += isThere;
       }
       const place = (Math.imul(hash, 0x9e3779b1) >>> 16) % PLACES;

@@ -1,9 +1,12 @@
 /** Lists the columns within nested records, and the JSON that stands around their values. */
 
-import type { Column, Fields, SomeFields } from "../../api/batch.ts";
+import type { Column, Fields, Shape, SomeFields } from "../../api/batch.ts";
 import { noteFastPath } from "../../base/fast-paths.ts";
-import { allFieldsOf, asKeys, codesIn, commonOrder, lacking } from "../rows/record-shapes.ts";
+import { allFieldsOf, asKeys, codesIn, commonOrder } from "../rows/record-shapes.ts";
 import type { LineCell } from "./batch-lines.ts";
+
+/** Each place costs each row a test. */
+const PLACES_PER_NAME_MAX = 4;
 
 export class JsonLeaves {
   readonly cells: LineCell[] = [];
@@ -39,18 +42,21 @@ export class JsonLeaves {
     this.#write(isList ? "]" : "}");
   }
 
-  /** False unless all records begin with the same field, and agree on the order of the others. */
+  /** False if the records have their fields in too many orders. */
   #addShapes(some: SomeFields): boolean {
     const shapes = some.shapes();
-    const own = shapes ? codesIn(shapes, this.#rows).map((code) => shapes.all[code]!) : [];
-    const order = commonOrder(own);
-    if (!shapes || !order?.length || own.some(([first]) => first !== order[0])) return false;
-    for (const [index, name] of order.entries()) {
+    const own = shapes ? codesIn(shapes, this.#rows) : [];
+    const places = shapes && placesOf(shapes.all, own);
+    if (!shapes || !places?.length) return false;
+    this.#write("{");
+    for (const { name, isFirst, codes } of places) {
       const column = some.columns[some.names.indexOf(name)]!;
-      const mayLack = own.some((shape) => !shape.includes(name));
-      if (mayLack)
-        this.addCell({ kind: "skip", codes: shapes.codes, lacks: lacking(shapes.all, name) });
-      this.#write(`${index === 0 ? "{" : ","}${JSON.stringify(name)}:`);
+      const mayLack = codes.size < own.length;
+      if (mayLack) {
+        const lacks = Uint8Array.from(shapes.all, (_, code) => Number(!codes.has(code)));
+        this.addCell({ kind: "skip", codes: shapes.codes, lacks });
+      }
+      this.#write(`${isFirst ? "" : ","}${JSON.stringify(name)}:`);
       if (mayLack) this.addCell(column);
       else this.add(column);
     }
@@ -67,4 +73,36 @@ export class JsonLeaves {
   #write(text: string): void {
     this.texts.push(this.texts.pop() + text);
   }
+}
+
+/** A place in the line, and the shapes that have this field there. */
+interface Place {
+  readonly name: string;
+  readonly isFirst: boolean;
+  readonly codes: Set<number>;
+}
+
+/** Each of these shapes has its fields in the order of the places, so a name may have several. */
+function placesOf(all: readonly Shape[], codes: readonly number[]): Place[] | undefined {
+  const shapes = codes.map((code) => all[code]!);
+  const placesMax = PLACES_PER_NAME_MAX * new Set(shapes.flat()).size;
+  const placeOf = (name: string, isFirst = false): Place => ({ name, isFirst, codes: new Set() });
+  const places = (commonOrder(shapes) ?? []).map((name) => placeOf(name));
+  for (const code of codes) {
+    let next = 0;
+    for (const [index, name] of all[code]!.entries()) {
+      const isFirst = index === 0;
+      const fits = (at: number) => places[at]!.name === name && places[at]!.isFirst === isFirst;
+      let at = next;
+      while (at < places.length && !fits(at)) at++;
+      if (at === places.length) {
+        at = next;
+        if (places.length === placesMax) return undefined;
+        places.splice(at, 0, placeOf(name, isFirst));
+      }
+      places[at]!.codes.add(code);
+      next = at + 1;
+    }
+  }
+  return places.filter((it) => it.codes.size > 0);
 }

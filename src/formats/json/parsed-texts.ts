@@ -20,7 +20,7 @@ const CELLS = STARTS + 4 * (BATCH_ROWS_MAX + 16);
 const COLUMNS = CELLS + 4 * MIB;
 /** Leaves room for an empty object in each row, and for readers that look ahead. */
 const LINES_END = STARTS - 4 * BATCH_ROWS_MAX;
-const ROWS_MIN = 1024;
+const ROWS_MIN = 64;
 const [NEWLINE, BLANK, OPEN, CLOSE] = [0x0a, 0x20, 0x7b, 0x7d];
 
 type NoText = Readonly<Record<"missing" | "empty", boolean>>;

@@ -47,10 +47,10 @@ export function mappedOf(
   return count === rows.length ? result : { ...result, left: rows.subarray(count), refusesNext };
 }
 
-/**
- * A further batch costs what so many rows save. Some operators also pass over the rows before it.
- */
-const BATCH_COST_ROWS = 32;
+/** A further batch costs what so many rows save. */
+const BATCH_COST_ROWS = 128;
+/** Some operators also pass over the rows before it. So many of those cost what one row saves. */
+const PASSED_ROWS = 32;
 const CREDIT_ROWS_MAX = 4096;
 
 /** Decides whether odd rows are rare enough to end a batch at each. */
@@ -59,7 +59,7 @@ export class OddRows {
 
   /** For the first `count` of these rows. False if all rows should be refused instead. */
   allows(rows: Int32Array, count: number, isNextOdd: boolean): boolean {
-    const cost = isNextOdd ? BATCH_COST_ROWS + rows[0]! / BATCH_COST_ROWS : 0;
+    const cost = isNextOdd ? BATCH_COST_ROWS + rows[0]! / PASSED_ROWS : 0;
     this.#credit = Math.max(0, Math.min(CREDIT_ROWS_MAX, this.#credit + count - cost));
     return !isNextOdd || (count > 0 && this.#credit > 0);
   }

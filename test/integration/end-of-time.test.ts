@@ -31,19 +31,19 @@ const textOf = (all: string[]) => `id,at\n${all.map((at, id) => `${id},${at}\n`)
 
 const folder = new RunFolder({ "all.csv": textOf(times), "a.csv": textOf(times.slice(0, ROWS)) });
 const fromCsv = (name: string) => from(csv({ columns }), { path: folder.at(name) }) as Dataset<Row>;
-const write = (rows: Dataset<unknown>, name: string) =>
+const table = (name: string) => from(parquet<Row>(), { path: folder.at(name) });
+const write = <T>(rows: Dataset<T>, name: string) =>
   run(rows, { ...IN_THIS_THREAD, output: folder.at(name) });
 
 beforeAll(() => write(fromCsv("a.csv"), "a.parquet"));
 afterAll(() => folder[Symbol.dispose]());
 
 test("they pass through each format as columns", async () => {
-  const read = <T>(format: T, name: string) => from(format as never, { path: folder.at(name) });
   const taken = counted("copied times");
-  await write(read(parquet(), "a.parquet").sortBy("id"), "b.parquet");
-  await write(read(parquet(), "b.parquet"), "c.ndjson");
-  await write(read(ndjson({ columns }), "c.ndjson"), "d.parquet");
-  await write(read(parquet(), "d.parquet"), "e.csv");
+  await write(table("a.parquet").sortBy("id"), "b.parquet");
+  await write(table("b.parquet"), "c.ndjson");
+  await write(from(ndjson({ columns }), { path: folder.at("c.ndjson") }), "d.parquet");
+  await write(table("d.parquet"), "e.csv");
   expect(taken.rows).toBeGreaterThan(1.9 * ROWS);
   expect(readFileSync(folder.at("e.csv"), "utf8")).toBe(textOf(times.slice(0, ROWS)));
 });
@@ -82,8 +82,7 @@ const QUERIES: Record<string, (rows: Dataset<Row>) => unknown> = {
 
 test.each(Object.keys(QUERIES))("%s", async (name) => {
   const query = QUERIES[name] as (rows: Dataset<Row>) => Dataset<Row>;
-  const table = from(parquet(), { path: folder.at("a.parquet") }) as Dataset<Row>;
-  for (const rows of [table, fromCsv("all.csv")]) {
+  for (const rows of [table("a.parquet"), fromCsv("all.csv")]) {
     const found = await query(rows).toArray(IN_THIS_THREAD);
     vi.stubEnv("SHEAF_KERNELS", "off");
     const all = await rows.toArray(IN_THIS_THREAD).finally(vi.unstubAllEnvs);

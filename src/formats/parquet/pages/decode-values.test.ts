@@ -31,7 +31,7 @@ test.each([
   [[0, 1], [2, -1], "ends"],
 ])("it refuses the prefixes %j with the suffixes %j of 3 bytes", (prefixes, lengths, words) => {
   const writer = new ByteWriter();
-  for (const numbers of [prefixes, lengths]) deltaBinaryPack(writer, numbers);
+  for (const numbers of [prefixes, lengths]) deltaBinaryPack(writer, numbers, "INT32");
   writer.appendBytes(Buffer.from("abc"));
   expect(() => decoded(writer, 2)).toThrow(words);
 });

@@ -1,6 +1,6 @@
 /**
- * Collects computed texts as their bytes. A loop appends the parts of each, and mostly changes it in
- * place, so that it makes no string (`text-writer.ts`).
+ * Collects computed texts as their bytes. A loop appends the parts of each, and mostly changes
+ * it in place, so that it makes no string (`text-writer.ts`).
  */
 
 import { BATCH_ROWS_MAX, type TextColumn } from "../../../../../api/batch.ts";

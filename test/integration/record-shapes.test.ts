@@ -203,6 +203,17 @@ test("a filter that merges its record with defaults reads only the columns that 
   expect(await kept.toArray()).toEqual([{ id: 2 }]);
 });
 
+test.each(["in", "in".repeat(99)])("nested records begin with any field, as %s", async (name) => {
+  const records = Array.from({ length: 12_000 }, (_, id) => (id % 3 ? { a: id } : { b: 1, a: id }));
+  const textOf = (all: object[]) => all.map((it) => `${JSON.stringify(it)}\n`).join("");
+  const path = folder.at(`nested-${name.length}.ndjson`);
+  folder.write(`nested-${name.length}.ndjson`, textOf(records));
+  const nest = new Function(`return (it) => ({ n: it.a, ${name}: { ...it, z: 1 } })`)();
+  const output = folder.at(`wrapped-${name.length}.ndjson`);
+  await run(from(ndjson(), { path }).map(nest), { ...IN_THIS_THREAD, output, mapTasks: 1 });
+  expect(readFileSync(output, "utf8")).toBe(textOf(records.map(nest)));
+});
+
 test("NDJSON is written from columns, whichever field comes first, and in a few orders", async () => {
   const orders = fc.array(fc.shuffledSubarray([..."abcde"], { minLength: 1 }), {
     minLength: 2,

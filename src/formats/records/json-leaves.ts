@@ -7,6 +7,8 @@ import type { LineCell } from "./batch-lines.ts";
 
 /** Each place costs each row a test. */
 const PLACES_PER_NAME_MAX = 4;
+/** The kernel writes the text before a skip without checking for room. */
+const SKIP_BYTES_MAX = 32;
 
 export class JsonLeaves {
   readonly cells: LineCell[] = [];
@@ -42,12 +44,14 @@ export class JsonLeaves {
     this.#write(isList ? "]" : "}");
   }
 
-  /** False if the records have their fields in too many orders. */
+  /** False if the records have their fields in too many orders, or follow too long a text. */
   #addShapes(some: SomeFields): boolean {
     const shapes = some.shapes();
     const own = shapes ? codesIn(shapes, this.#rows) : [];
     const places = shapes && placesOf(shapes.all, own);
     if (!shapes || !places?.length) return false;
+    const beginsWithSkip = places[0]!.codes.size < own.length;
+    if (beginsWithSkip && Buffer.byteLength(this.texts.at(-1)!) > SKIP_BYTES_MAX) return false;
     this.#write("{");
     for (const { name, isFirst, codes } of places) {
       const column = some.columns[some.names.indexOf(name)]!;

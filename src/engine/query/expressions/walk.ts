@@ -142,6 +142,10 @@ export function isMissing(e: Expression): boolean {
   return isConstant(e, undefined) || isConstant(e, null);
 }
 
+export function isConditional(e: Expression): e is ExpressionOf<"operator"> & { name: "?:" } {
+  return e.kind === "operator" && e.name === "?:";
+}
+
 export function isCallOf<Name extends string>(
   e: Expression,
   ...names: Name[]

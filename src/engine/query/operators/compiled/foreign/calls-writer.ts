@@ -17,9 +17,9 @@ import {
 import { isForeignCall, operandsOf } from "../../../expressions/front-end/foreign-calls.ts";
 import { BAILOUT } from "../../../expressions/front-end/machine.ts";
 import { SELECTS } from "../../../expressions/standard.ts";
-import { childrenOf, field, withChildren } from "../../../expressions/walk.ts";
+import { childrenOf, field, isConditional, withChildren } from "../../../expressions/walk.ts";
 import type { Slot } from "../layout.ts";
-import { type ForeignNodes, isChoice } from "./foreign-nodes.ts";
+import type { ForeignNodes } from "./foreign-nodes.ts";
 
 export type Calls = (pair: unknown, scope: object) => unknown[];
 
@@ -85,7 +85,7 @@ export class CallsWriter extends CodeWriter {
       return isUsed ? BAILOUT : UNDEFINED;
     }
     if (e.kind === "sequence") return this.#placeSteps(e, isUsed);
-    if (isChoice(e)) return this.#placeChoice(e, isUsed);
+    if (isConditional(e)) return this.#placeChoice(e, isUsed);
     // A step makes an object that goes to several places.
     const isMade = isUsed || this.#kept.has(e);
     const parts = childrenOf(e).map((it) => this.place(it, isMade));

@@ -4,12 +4,7 @@
  * that is computed from either. Any other node can be evaluated later, and for a whole batch.
  */
 
-import {
-  type Expression,
-  type ExpressionOf,
-  INPUT,
-  resultOf,
-} from "../../../expressions/expression.ts";
+import { type Expression, INPUT, resultOf } from "../../../expressions/expression.ts";
 import {
   evaluatedNodesOf,
   isForeignCall,
@@ -17,7 +12,13 @@ import {
 } from "../../../expressions/front-end/foreign-calls.ts";
 import { givesPrimitive } from "../../../expressions/standard.ts";
 import type { FieldUse, Path } from "../../../expressions/uses.ts";
-import { allSourcesOf, field, makesList, pathOf } from "../../../expressions/walk.ts";
+import {
+  allSourcesOf,
+  field,
+  isConditional,
+  makesList,
+  pathOf,
+} from "../../../expressions/walk.ts";
 import type { Slot } from "../layout.ts";
 
 export class ForeignNodes {
@@ -52,7 +53,7 @@ export class ForeignNodes {
     if (this.#escaped.has(e)) return false;
     if (e.kind === "sequence") return this.isSpelt(resultOf(e));
     if (e.kind === "object") return e.parts.every((it) => "name" in it || this.isSpelt(it.value));
-    if (isChoice(e)) return e.args.slice(1).every((it) => this.isSpelt(it));
+    if (isConditional(e)) return e.args.slice(1).every((it) => this.isSpelt(it));
     return e.kind === "array";
   }
 
@@ -98,10 +99,6 @@ export class ForeignNodes {
     if (slot.type.kind !== "object" || slot.type.isOpen) return undefined;
     return { kind: "object", parts: names.map((name) => ({ name, value: field(own, name) })) };
   }
-}
-
-export function isChoice(e: Expression): e is ExpressionOf<"operator"> & { name: "?:" } {
-  return e.kind === "operator" && e.name === "?:";
 }
 
 function isWithin(path: Path, outer: Path): boolean {

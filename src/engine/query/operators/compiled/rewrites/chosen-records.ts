@@ -7,7 +7,6 @@
 import {
   constant,
   type Expression,
-  type ExpressionOf,
   operator,
   resultOf,
   sequence,
@@ -19,6 +18,7 @@ import { ANY, DATA, isPrimitive, type ValueType } from "../../../expressions/val
 import {
   childrenOf,
   has,
+  isConditional,
   isMissing,
   nodesOf,
   onlyReads,
@@ -79,7 +79,7 @@ function copyTest(root: Expression, inputType: ValueType): (field: Expression) =
     const type = types.get(e) ?? ANY;
     const own = uses.get(e)!.flatMap(([user, at]) => {
       if (onlyTests(user, at)) return [];
-      if (/^(field|sequence)$/.test(user.kind) || isChoice(user)) return exits.get(user)!;
+      if (/^(field|sequence)$/.test(user.kind) || isConditional(user)) return exits.get(user)!;
       return type.kind === "date" && onlyReads(user, at) ? [] : [user];
     });
     exits.set(e, isPrimitive(type) ? [] : e === root ? [e] : own.slice(0, 2));
@@ -95,10 +95,6 @@ function copyTest(root: Expression, inputType: ValueType): (field: Expression) =
   };
 }
 
-function isChoice(e: Expression): e is ExpressionOf<"operator"> {
-  return e.kind === "operator" && e.name === "?:";
-}
-
 /** Whether `user` only asks if this operand is there. */
 function onlyTests(user: Expression, at: number): boolean {
   if (user.kind === "sequence") return at < user.args.length - 1;
@@ -111,7 +107,7 @@ function onlyTests(user: Expression, at: number): boolean {
 
 export function outcomesOf(whole: Expression): readonly Expression[] {
   const e = resultOf(whole);
-  return isChoice(e) ? e.args.slice(1).flatMap(outcomesOf) : [e];
+  return isConditional(e) ? e.args.slice(1).flatMap(outcomesOf) : [e];
 }
 
 /** The same choice among other values, without its steps. */
@@ -120,6 +116,6 @@ export function withOutcomes(
   change: (outcome: Expression) => Expression,
 ): Expression {
   const e = resultOf(whole);
-  if (e.kind !== "operator" || e.name !== "?:") return change(e);
+  if (!isConditional(e)) return change(e);
   return operator("?:", e.args[0]!, ...e.args.slice(1).map((it) => withOutcomes(it, change)));
 }

@@ -193,25 +193,19 @@ function byteArrays(bytes: Buffer, lengths: Int32Array): ByteArrays {
 /** Each value is a prefix of the value before it, and then a suffix of its own. */
 function withPrefixes(bytes: Buffer, prefixes: Int32Array, lengths: Int32Array): StoredValues {
   const count = lengths.length;
-  const bounds = new Int32Array(count + 1);
-  let [size, suffixBytes] = [0, 0];
+  const [suffixes, bounds] = [byteArrays(bytes, lengths).bounds, new Int32Array(count + 1)];
   for (let index = 0, before = 0; index < count; index++) {
-    const [prefix, length] = [prefixes[index]!, lengths[index]!];
+    const prefix = prefixes[index]!;
     if (prefix < 0 || prefix > before) throw new Error("a prefix is longer than its value");
-    suffixBytes += length;
-    if (length < 0 || suffixBytes > bytes.length) throw endsEarly();
-    before = prefix + length;
-    size += before;
-    bounds[index + 1] = size;
+    before = prefix + lengths[index]!;
+    if (bounds[index]! + before >= 2 ** 31) throw new Error("a page has more than 2 GB of values");
+    bounds[index + 1] = bounds[index]! + before;
   }
-  if (size >= 2 ** 31) throw new Error("a page has more than 2 GB of values");
-  const joined = Buffer.allocUnsafe(size);
+  const joined = Buffer.allocUnsafe(bounds[count]!);
   const [ofPrefixes, ofSuffixes] = [new ByteCopier(joined), new ByteCopier(joined)];
-  for (let index = 0, before = 0, from = 0; index < count; index++) {
+  for (let index = 0, before = 0; index < count; before = bounds[index++]!) {
     const at = ofPrefixes.copy(joined, before, before + prefixes[index]!, bounds[index]!);
-    ofSuffixes.copy(bytes, from, from + lengths[index]!, at);
-    from += lengths[index]!;
-    before = bounds[index]!;
+    ofSuffixes.copy(bytes, suffixes[index]!, suffixes[index + 1]!, at);
   }
   return new ByteArrays(joined, bounds, 0);
 }

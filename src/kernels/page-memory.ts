@@ -50,7 +50,7 @@ export interface ParquetKernel {
   fromInt96(at: number, to: number, count: number, mayRound: boolean): number;
   scale(at: number, count: number, most: number, factor: number, divisor: number): number;
 
-  areWhole(values: number, rows: number, count: number, most: number, factor: number): number;
+  areFit(values: number, rows: number, count: number, most: number, factor: number): number;
   addNumbers(
     values: number,
     rows: number,

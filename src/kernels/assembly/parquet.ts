@@ -4,7 +4,7 @@
  */
 
 export { floatBounds, textBounds, wholeBounds } from "./parquet/bounds";
-export { addNumbers, addTexts, areWhole, measureTexts, pack, spanOfTexts } from "./parquet/cells";
+export { addNumbers, addTexts, areFit, measureTexts, pack, spanOfTexts } from "./parquet/cells";
 export { codeNumbers, codeTexts } from "./parquet/dictionary";
 export {
   countLevels,

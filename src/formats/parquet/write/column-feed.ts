@@ -148,7 +148,7 @@ export class ColumnFeed {
     const fits =
       most === undefined
         ? /^number float(32|64)$/.test(pair)
-        : kernel.areWhole(from, all.byteOffset, all.length, most, factor);
+        : kernel.areFit(from, all.byteOffset, all.length, most, factor);
     if (fits && source.kind === "date") noteFastPath("copied times", all.length);
     if (fits) return { add: (rows) => cells.addNumbers(kernel, from, rows, factor) };
     const scaling = scalingOf(source.kind, this.#type);

@@ -9,8 +9,8 @@
 import { copyBytes } from "../parts/copy-bytes";
 import { microsOf } from "../parts/time-values";
 
-/** Whether each number is missing, or no further from zero than `most` and fit for `addNumbers`. */
-export function areWhole(values: usize, rows: usize, count: u32, most: f64, factor: i32): bool {
+/** Whether each number is missing, or at most `most` from zero and exact in `addNumbers`. */
+export function areFit(values: usize, rows: usize, count: u32, most: f64, factor: i32): bool {
   for (const stop = rows + 4 * count; rows < stop; rows += 4) {
     const value = load<f64>(values + 8 * load<u32>(rows));
     if ((floor(value) < value && factor < 1000) || abs(value) > most) return false;

@@ -41,7 +41,7 @@ export function copyDate(date: Date): Date {
 export const FRACTIONS_END_MS: number = 2 ** 42;
 
 /**
- * Tables mark "no end" with `9999-12-31 23:59:59.999999`. So from 2109 until this time, the last
+ * Tables mark "no end" with `9999-12-31 23:59:59.999999`. So from 2109 to 10889, the last
  * microsecond of a millisecond has a fraction too. It is small, so that no division rounds it up.
  */
 const LAST_MICROS_END_MS = 2 ** 48;

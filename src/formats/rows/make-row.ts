@@ -45,7 +45,8 @@ const DENSE_ROWS = 256;
 export function rowValues(names: readonly string[]): (row: Row) => unknown[] {
   const lookUpAll = denseValues(names);
   const places = new Map(names.map((name, index) => [name, index]));
-  if (places.size < Math.max(SPARSE_NAMES_MIN, names.length)) return lookUpAll;
+  const repeatsName = places.size < names.length;
+  if (names.length < SPARSE_NAMES_MIN || repeatsName) return lookUpAll;
   const none: unknown[] = names.map(() => undefined);
   let denseRows = 0;
   return (row) => {

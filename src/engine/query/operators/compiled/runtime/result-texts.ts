@@ -186,5 +186,5 @@ export function placeOfIndex(start: number, end: number, index: number): number 
 
 /** Whether white space beyond ASCII has this first byte. */
 function mayLeadSpace(byte: number): boolean {
-  return byte >= 0xc2 && (byte === 0xc2 || byte === 0xef || (byte >= 0xe1 && byte <= 0xe3));
+  return byte === 0xc2 || (byte >= 0xe1 && byte <= 0xe3) || byte === 0xef;
 }

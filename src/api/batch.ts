@@ -104,6 +104,8 @@ export interface ValueColumn {
   readonly flags?: Int32Array | undefined;
   /** Set if some values are null: the same values with `undefined` for these. */
   readonly nonNull?: Column | undefined;
+  /** Set if the values are these numbers, except in the rows that have NaN here. */
+  readonly numbers?: Float64Array | undefined;
   /** Set if the values are such decimals. */
   readonly decimals?: Decimals | undefined;
   /** Set if the values are such decimals, or the number 0. */
@@ -164,6 +166,15 @@ export const FLAGS: readonly (boolean | undefined)[] = [false, true, undefined];
 /** Booleans, each as its index in `FLAGS`. */
 export function columnOfFlags(flags: Int32Array): Column {
   return { kind: "values", at: (row) => FLAGS[flags[row]!], isPrimitive: true, flags };
+}
+
+/** Numbers with other primitives among them, such as NaN itself, which `otherAt` gives. */
+export function columnOfNumbersOr(
+  numbers: Float64Array,
+  otherAt: (row: number) => unknown,
+): ValueColumn {
+  const at = (row: number) => (Number.isNaN(numbers[row]) ? otherAt(row) : numbers[row]);
+  return { kind: "values", at, isPrimitive: true, numbers };
 }
 
 /** For what takes null as it takes `undefined`. */

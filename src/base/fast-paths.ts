@@ -6,6 +6,7 @@
 import { type Channel, channel } from "node:diagnostics_channel";
 
 export type FastPath =
+  | "aggregated odd numbers"
   | "aggregated rows"
   | "arrow columns"
   | "batch"
@@ -58,6 +59,7 @@ export type FastPath =
   | "merged lists"
   | "merged states"
   | "mixed longs"
+  | "odd numbers"
   | "ordered table"
   | "packed texts"
   | "padded decimals"

@@ -109,14 +109,19 @@ test.each(["[1]", '"name"', '{\n"name": 1\n}', '{"name":1}\n', ' {"\\u006eame":1
   },
 );
 
-test.each([[""], ['{"a":1,}'], ['{"a":01}'], ['{"a":"\t"}'], ["{}\n{}", ""], ['{"a":', "1}"]])(
-  "an error of %j names its record",
-  async (...metas) => {
-    const all = rows.slice(1, 99).toSpliced(7, 0, ...metas.map((meta) => ({ id: 777, meta })));
-    const broken = from(parquet({ columns }), await saved(all, "parquet"));
-    await expect(parsedBy(broken.map(picked))).rejects.toThrow('"id":777');
-  },
-);
+test.each([
+  [""],
+  ['{"a":1,}'],
+  ['{"a":01}'],
+  ['{"a":NaN}'],
+  ['{"a":"\t"}'],
+  ["{}\n{}", ""],
+  ['{"a":', "1}"],
+])("an error of %j names its record", async (...metas) => {
+  const all = rows.slice(1, 99).toSpliced(7, 0, ...metas.map((meta) => ({ id: 777, meta })));
+  const broken = from(parquet({ columns }), await saved(all, "parquet"));
+  await expect(parsedBy(broken.map(picked))).rejects.toThrow('"id":777');
+});
 
 test("a missing text is an empty object only if the function says so", async () => {
   const all = rows.slice(1, 99).map(({ id, meta }) => ({ id, meta: id % 4 ? meta : undefined }));

@@ -152,6 +152,7 @@ const { value } = fc.letrec<{ value: string; list: string; object: string }>((ti
     string,
     number,
     fc.constantFrom("true", "false", "null", "nul", "True", "fals"),
+    fc.constantFrom("NaN", "NaN", "Infinity", "-Infinity", "-NaN", "nan", "NaNa", "Infinit"),
     tie("list"),
     tie("object"),
   ),

@@ -32,8 +32,10 @@ import {
   TEXT,
   TRUE,
   UNSURE,
+  WORD,
 } from "./json-cells.ts";
 import {
+  dropsNaN,
   type InFolder,
   type JsonColumns,
   PropertyFault,
@@ -43,19 +45,19 @@ import {
 import { LineColumns } from "./line-columns.ts";
 import { placeLocalTimes } from "./local-times.ts";
 import { NestedValues } from "./nested-values.ts";
-import { unwrapCells } from "./wrapped-cells.ts";
+import { nullifyNaNs, unwrapCells } from "./wrapped-cells.ts";
 
 /** The types whose values are those of their cells. */
 const CELLS_OF: Partial<Record<TypeName, readonly number[]>> = {
   ...{
     int: [NUMBER],
-    number: [NUMBER],
-    float: [NUMBER],
+    number: [NUMBER, WORD],
+    float: [NUMBER, WORD],
     bigint: [NUMBER, OTHER],
     int64: [NUMBER, OTHER],
     boolean: [FALSE, TRUE],
   },
-  ...{ string: [TEXT, ESCAPED], json: [NUMBER, TEXT, ESCAPED, FALSE, TRUE, OTHER, OBJECT] },
+  ...{ string: [TEXT, ESCAPED], json: [NUMBER, WORD, TEXT, ESCAPED, FALSE, TRUE, OTHER, OBJECT] },
 };
 /** In a mask of kinds, asks for integers. */
 const WHOLE = 1 << 16;
@@ -213,7 +215,7 @@ export class JsonBatches {
     const [batched, names, rows] = [this.#batched!, this.#fields, rowRange(0, all.rows)];
     const lookedAt = whole.seen ?? whole.lookedAt;
     const columns = batched.columnsOf(all, lookedAt);
-    if (this.#areInOrder && !batched.hasAbsent(cellsAt(all, this.#width - 1))) {
+    if (this.#areInOrder && !batched.has(ABSENT, cellsAt(all, this.#width - 1))) {
       noteFastPath("lines of one shape", all.rows);
       return { names, columns, rows };
     }
@@ -259,14 +261,17 @@ export class JsonBatches {
     }
   }
 
-  /** Looks for wrapped values from a line on that does not fit, once for each `take`. */
+  /** Looks for wrapped values and NaN from a line on that does not fit, once for each `take`. */
   #unwrap(line: number): boolean {
     if (this.#isUnwrapped) return false;
     const [cells, stride] = [this.#scratch!, CELL_BYTES * this.#width];
     const all = { first: cells.words.byteOffset + line * stride, stride, rows: this.count - line };
-    for (const [index, { kind }] of this.#columns.wanted.entries())
-      if (kind !== "json" && this.#batched!.hasObjects(cellsAt(all, index)))
+    for (const [index, property] of this.#columns.wanted.entries()) {
+      const [{ kind }, range] = [property, cellsAt(all, index)];
+      if (kind !== "json" && this.#batched!.has(OBJECT, range))
         unwrapCells(cells, all, index, kind);
+      if (dropsNaN(property) && this.#batched!.has(WORD, range)) nullifyNaNs(cells, range);
+    }
     this.#isUnwrapped = true;
     return true;
   }

@@ -26,6 +26,7 @@ export const TEXT = 6;
 export const ESCAPED = 7;
 export const OTHER = 8;
 export const OBJECT = 9;
+export const WORD = 10;
 
 /** A result of `readItems`. */
 export const NO_ROOM = -2;
@@ -79,7 +80,10 @@ export class JsonCells {
     return functions && new JsonCells(memory, functions);
   });
 
-  /** Reads the first lines in [from, to), and returns their number. */
+  /**
+   * Reads the first lines in [from, to), and returns their number. With a `room`, they must be
+   * strict JSON, which has no `WORD`.
+   */
   readLines(from: number, to: number, lineBytesMax: number, names: Buffer, room?: Room): number {
     const width = names.length / NAME_BYTES;
     const most = Math.min(LINES_MAX, Math.floor(CELLS_MAX / width));
@@ -95,6 +99,7 @@ export class JsonCells {
       GAPS,
       starts,
       cells,
+      Number(room === undefined),
     );
   }
 

@@ -218,10 +218,14 @@ function invalid(why: string): SheafError {
   return jobInvalid(`ndjson() cannot take these columns: ${why}`);
 }
 
+/** pandas has NaN in the place of a missing value of any type. */
+export function dropsNaN({ kind, isOptional }: WantedProperty): boolean {
+  return isOptional && !/number|float|json/.test(kind);
+}
+
 function propertyValue(held: unknown, property: WantedProperty, record: object): unknown {
   const { column, kind, isOptional } = property;
-  // pandas has NaN in the place of a missing value of any type.
-  if (isOptional && Number.isNaN(held) && !/number|float|json/.test(kind)) return undefined;
+  if (Number.isNaN(held) && dropsNaN(property)) return undefined;
   if (held === undefined || held === null) {
     if (isOptional) return undefined;
     if (held === null && kind === "json") return null;

@@ -45,6 +45,7 @@ import {
   OTHER,
   TEXT,
   TRUE,
+  WORD,
 } from "./json-cells.ts";
 import { NestedValues } from "./nested-values.ts";
 import { numeralsOf, readNumerals } from "./numerals.ts";
@@ -159,12 +160,9 @@ export class LineColumns {
     return this.#functions.kindsOf(first, stride, rows);
   }
 
-  hasObjects(range: CellRange): boolean {
-    return (this.#kindsOf(range) & (1 << OBJECT)) !== 0;
-  }
-
-  hasAbsent(range: CellRange): boolean {
-    return (this.#kindsOf(range) & (1 << ABSENT)) !== 0;
+  /** Whether one of the cells has this kind. */
+  has(kind: number, range: CellRange): boolean {
+    return (this.#kindsOf(range) & (1 << kind)) !== 0;
   }
 
   /** `lookedAt` says which parts of the values of the property `name` should be columns too. */
@@ -180,12 +178,8 @@ export class LineColumns {
     const present = kinds & ~((1 << ABSENT) | (keepsNull ? 0 : 1 << NULL));
     const start = this.#end;
     const hasRoom = start + 8 * rows < this.#limit;
-    if (hasRoom && (present & ~(1 << NUMBER)) === 0) {
-      this.#functions.toNumbers(first, stride, rows, start);
-      this.#end += 8 * rows;
-      const values = new Float64Array(bytes.buffer, start, rows);
-      return { kind: "number", values, mayLack: kinds !== present };
-    }
+    if (hasRoom && (present & ~(1 << NUMBER)) === 0)
+      return { kind: "number", values: this.#numbersOf(range), mayLack: kinds !== present };
     const areTexts = hasRoom && (present & ~((1 << TEXT) | (1 << ESCAPED))) === 0;
     const end = areTexts ? this.#functions.toPlaces(first, stride, rows, start, this.#limit) : 0;
     if (end !== 0) {
@@ -204,7 +198,17 @@ export class LineColumns {
     const hasNull = isPrimitive && present !== others;
     const nonNull = hasNull ? this.columnOf(range, name, undefined, false) : undefined;
     const at = nonNull?.kind === "text" ? textsOr(nonNull, values) : values;
-    return { kind: "values", at, isPrimitive, findItems, flags, nonNull };
+    const hasNumbers = hasRoom && isPrimitive && !hasNull && (kinds & (1 << NUMBER)) !== 0;
+    const numbers = hasNumbers ? this.#numbersOf(range) : undefined;
+    return { kind: "values", at, isPrimitive, findItems, flags, nonNull, numbers };
+  }
+
+  /** NaN for the cells that have no number. */
+  #numbersOf({ first, stride, rows }: CellRange): Float64Array {
+    const start = this.#end;
+    this.#functions.toNumbers(first, stride, rows, start);
+    this.#end += 8 * rows;
+    return new Float64Array(this.#cells.bytes.buffer, start, rows);
   }
 
   /** It does each part of its work once. */
@@ -253,7 +257,7 @@ export class LineColumns {
     const at = (row: number): unknown => {
       const word = (first + row * stride) >> 2;
       const kind = all[word];
-      if (kind === NUMBER) return doubles[(word >> 1) + 1];
+      if (kind === NUMBER || kind === WORD) return doubles[(word >> 1) + 1];
       if (kind === TRUE || kind === FALSE) return kind === TRUE;
       if (kind === ABSENT || kind === NULL) return kind === NULL && keepsNull ? null : undefined;
       const [start, end] = [all[word + 1]!, all[word + 2]!];
@@ -277,7 +281,7 @@ export class LineColumns {
     if (!this.#cells.readObjects(first, stride, rows, encoded, cells)) return undefined;
     const all = { first: cells, stride: inner, rows };
     const areWhole =
-      !mayLack && this.#cells.areInOrder() && !this.hasAbsent(cellsAt(all, names.length - 1));
+      !mayLack && this.#cells.areInOrder() && !this.has(ABSENT, cellsAt(all, names.length - 1));
     const hasOthers = this.#cells.hasOthers();
     noteFastPath("json fields", rows);
     this.#end += inner * rows;
@@ -312,7 +316,7 @@ export class LineColumns {
     let found: RecordShapes | undefined;
     const shapes = () => {
       found ??=
-        hasOthers && !names.some((_, at) => this.hasAbsent(cellsAt(cells, at)))
+        hasOthers && !names.some((_, at) => this.has(ABSENT, cellsAt(cells, at)))
           ? { all: [names], codes: FIRST_SHAPES }
           : finder.of(this.#cells.all, cells);
       return found;

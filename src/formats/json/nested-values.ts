@@ -14,6 +14,7 @@ import { type MakeRow, rowMaker } from "../rows/make-row.ts";
 const [SPACE, QUOTE, MINUS, POINT, ZERO, COLON] = [32, 34, 45, 46, 48, 58] as const;
 const [OPEN_LIST, BACKSLASH, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT] = [91, 92, 93, 123, 125];
 const [LETTER_E, LETTER_F, LETTER_N, LETTER_T, CASE_BIT] = [101, 102, 110, 116, 32] as const;
+const CAPITAL_I = 73;
 
 /** So many digits are exact as a double, so one division rounds correctly. */
 const DIGITS_MAX = 15;
@@ -72,14 +73,23 @@ export class NestedValues {
     const at = this.#afterSpace(start);
     const byte = this.#bytes[at]!;
     if (byte === QUOTE) return this.#text(at);
-    if (byte < COLON) return this.#number(at);
+    if (byte < COLON) return this.#bytes[at + 1] === CAPITAL_I ? this.#word(at) : this.#number(at);
     if (byte === OPEN_LIST) return this.#list(at, owner);
     if (byte === OPEN_OBJECT) {
       owner.inner ??= new Shape();
       return this.#object(at, owner.inner);
     }
+    if (byte < LETTER_F) return this.#word(at);
     this.#at = at + (byte === LETTER_F ? 5 : 4);
     return byte === LETTER_N ? null : byte === LETTER_T;
+  }
+
+  /** `NaN`, `Infinity` or `-Infinity`. */
+  #word(start: number): number {
+    const byte = this.#bytes[start];
+    const word = byte === MINUS ? -Infinity : byte === CAPITAL_I ? Infinity : Number.NaN;
+    this.#at = start + String(word).length;
+    return word;
   }
 
   #afterSpace(start: number): number {

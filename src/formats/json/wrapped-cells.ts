@@ -7,7 +7,7 @@ import { noteFastPath } from "../../base/fast-paths.ts";
 import { type TypeName, typeNamed } from "../../types/type-names.ts";
 import { isDigit, plainNumber } from "../rows/plain-cells.ts";
 import { type CellRange, cellsAt } from "./cell-range.ts";
-import { type JsonCells, NUMBER, OBJECT, TEXT, UNSURE } from "./json-cells.ts";
+import { type JsonCells, NULL, NUMBER, OBJECT, TEXT, UNSURE, WORD } from "./json-cells.ts";
 
 const [BLANK, QUOTE, MINUS, POINT, COLON] = [0x20, 0x22, 0x2d, 0x2e, 0x3a];
 const [LETTER_T, LETTER_Z, BACKSLASH] = [0x54, 0x5a, 0x5c];
@@ -49,6 +49,12 @@ export function unwrapCells(
     count++;
   }
   noteFastPath("unwrapped cells", count);
+}
+
+/** For a column in which NaN stands for a missing value. */
+export function nullifyNaNs({ all, doubles }: JsonCells, { first, stride, rows }: CellRange): void {
+  for (let row = 0, word = first >> 2; row < rows; row++, word += stride >> 2)
+    if (all[word] === WORD && Number.isNaN(doubles[(word >> 1) + 1])) all[word] = NULL;
 }
 
 /** After one of the openings and a quote; else -1. */

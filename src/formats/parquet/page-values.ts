@@ -4,7 +4,7 @@
  * numbers without kernels are converted one by one.
  */
 
-import { FLAGS, type NumberColumn } from "../../api/batch.ts";
+import { columnOfNumbersOr, FLAGS, type NumberColumn } from "../../api/batch.ts";
 import { clearLong, NO_HIGH } from "../../base/longs.ts";
 import { kernelOf } from "../../kernels/page-memory.ts";
 import type { DataType } from "../../types/data-type.ts";
@@ -20,9 +20,9 @@ import type { Rooms } from "./pages/rooms.ts";
 import { spread, spreadCodes, spreadPairs } from "./pages/spread-values.ts";
 import type { SchemaNode } from "./parquet-schema.ts";
 import { TextPiece, type Texts, textsOf, uuidTextsOf } from "./text-piece.ts";
-import { type NumberRule, numberRuleOf } from "./values/number-rules.ts";
+import { HAS_NAN, type NumberRule, numberRuleOf } from "./values/number-rules.ts";
 import { textOf, uuidOf } from "./values/texts.ts";
-import type { Convert } from "./values/unfit-value.ts";
+import { type Convert, UnfitValue } from "./values/unfit-value.ts";
 import { textType } from "./values/value-types.ts";
 
 /** How a job reads a column. */
@@ -127,8 +127,11 @@ export class PageValues {
     const mayLack = levels !== undefined;
     if (stored instanceof FixedValues && this.#rule !== undefined) {
       const values = room.float64s(rows);
-      if (this.#fill(stored, from, count, values)) {
+      const filled = this.#fill(stored, from, count, values);
+      if (filled) {
         if (mayLack) spread(values, count, levels);
+        if (filled === HAS_NAN)
+          return this.#withNaNs(values, mayLack, (row) => levels?.[row] === 0);
         return this.#typed({ kind: this.#rule.kind, values, mayLack });
       }
     } else if (this.#convert === Boolean) {
@@ -175,15 +178,24 @@ export class PageValues {
     return scale === undefined ? numbers : decimalPiece(numbers, scale);
   }
 
-  /** Converts values to the first of these numbers; false if that cannot be done at once. */
-  #fill({ bytes, width }: FixedValues, from: number, count: number, to: Float64Array): boolean {
+  /** In a column of integers, NaN is a missing value. */
+  #withNaNs(values: Float64Array, mayLack: boolean, isNull: (row: number) => boolean): Piece {
+    if (this.#convert(Number.NaN) === undefined) return { kind: "number", values, mayLack: true };
+    const column = columnOfNumbersOr(values, (row) => (isNull(row) ? undefined : Number.NaN));
+    return { ...column, mayLack };
+  }
+
+  /** Converts values to the first of these numbers, as a `Fill` does. */
+  #fill({ bytes, width }: FixedValues, from: number, count: number, to: Float64Array): number {
     const kernel = kernelOf(bytes, to);
     const at = bytes.byteOffset + from * width;
     const { kind, fill, exact } = this.#rule!;
-    if (kernel === undefined || fill(kernel, at, to.byteOffset, count) === 0) return false;
+    const filled = kernel === undefined ? 0 : fill(kernel, at, to.byteOffset, count);
+    if (filled === 0 || (filled === HAS_NAN && this.#convert(Number.NaN) instanceof UnfitValue))
+      return 0;
     const numbers = { kind, values: to.subarray(0, count), mayLack: false };
-    if (exact !== undefined && exactColumn(numbers, exact) === undefined) return false;
-    return this.#zone === undefined || placeAll(numbers.values, this.#zone);
+    if (exact !== undefined && exactColumn(numbers, exact) === undefined) return 0;
+    return this.#zone === undefined || placeAll(numbers.values, this.#zone) ? filled : 0;
   }
 
   #dictionaryOf(stored: StoredValues): ColumnDictionary {
@@ -200,8 +212,16 @@ export class PageValues {
     const [rule, longs] = [this.#rule, this.#longs];
     if (stored instanceof FixedValues && (rule || longs)) {
       const numbers = entries.float64s(size + 1);
-      if (rule && this.#fill(stored, 0, size, numbers)) {
+      const filled = rule ? this.#fill(stored, 0, size, numbers) : 0;
+      if (rule && filled) {
         numbers[size] = Number.NaN;
+        if (filled === HAS_NAN)
+          return dictionary((codes, mayLack) => {
+            const values = gather(numbers, codes);
+            return values
+              ? this.#withNaNs(values, mayLack, (row) => codes[row] === size)
+              : oneByOne(codes);
+          });
         return dictionary((codes, mayLack) => {
           const values = room.float64s(codes.length);
           const hasKernel = kernelOf(numbers, codes) && kernelOf(codes, values);

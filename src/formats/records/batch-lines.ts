@@ -16,6 +16,7 @@ import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { code } from "../../kernels/generated/lines.ts";
 import { WRITTEN_LINES_SCRATCH as SCRATCH } from "../../kernels/scratch.ts";
 import { encodedColumn } from "../rows/encoded-column.ts";
+import { splitNumbers } from "../rows/odd-rows.ts";
 import type { BatchRoom, PlacedColumns } from "./record-encoder.ts";
 
 export interface LineStyle {
@@ -158,7 +159,7 @@ export class BatchLines {
         !cell || cell.kind === "skip" || cell.kind === "written" || isData(cell, rows);
       // A whole record gains nothing from being written ahead.
       if (!isKnown && (cell.kind !== "values" || cells.length === 1)) return undefined;
-      const own = isKnown ? this.#cellOf(placed, cell, rows) : [KINDS.values];
+      const own = isKnown ? this.#cellOf(placed, cell, rows, index) : [KINDS.values];
       const [kind = 0, ...addresses] =
         own[0] === KINDS.values
           ? this.#writtenAhead(placed, cell as ValueColumn, rows, index)
@@ -172,9 +173,14 @@ export class BatchLines {
   }
 
   #writtenAhead(placed: PlacedColumns, column: ValueColumn, rows: Int32Array, index: number) {
+    const texts = this.#written(column, rows, index);
+    return texts ? [KINDS.raw, ...placed.placeTexts(texts)] : [KINDS.raw, undefined];
+  }
+
+  /** Undefined if a value is refused. */
+  #written(column: ValueColumn, rows: Int32Array, index: number): TextColumn | undefined {
     const { fields, write } = this.#style;
-    const texts = encodedColumn(rows, (to, row) => write(to, column.at(row), fields[index]![0]));
-    return texts ? this.#cellOf(placed, { kind: "written", texts }, rows) : [KINDS.raw, undefined];
+    return encodedColumn(rows, (to, row) => write(to, column.at(row), fields[index]![0]));
   }
 
   /** The kind of a cell of the plan, and its addresses. */
@@ -182,6 +188,7 @@ export class BatchLines {
     placed: PlacedColumns,
     cell: LineCell | undefined,
     rows: Int32Array,
+    index: number,
   ): (number | undefined)[] {
     if (cell === undefined) return [];
     if (cell.kind === "skip")
@@ -189,7 +196,7 @@ export class BatchLines {
     if (cell.kind === "written") return [KINDS.raw, ...placed.placeTexts(cell.texts)];
     const column = withoutNull(cell);
     if (column.kind === "text") return [KINDS.text, ...placed.placeTexts(column)];
-    if (column.kind !== "values") return [KINDS[column.kind], placed.placeRows(column.values)];
+    if (column.kind !== "values") return [KINDS[column.kind], placed.placeRows(column.values), 0];
     const { decimals, longs, days, flags } = column;
     if (flags) return [KINDS.boolean, placed.placeRows(flags)];
     if (days) return [KINDS.day, placed.placeRows(days)];
@@ -200,6 +207,9 @@ export class BatchLines {
       ];
     if (decimals)
       return [KINDS.decimal, placed.placeRows(decimals.unscaled.values), decimals.scale];
+    const { numbers, odd } = splitNumbers(column, rows) ?? {};
+    if (numbers && odd && this.#written(column, odd, index))
+      return [KINDS.number, placed.placeRows(numbers.values), odd.length];
     const { json } = column.at;
     if (json && this.#style.separator === -1) return [KINDS.json, json.first, json.stride];
     for (let i = 0; i < rows.length && column.isPrimitive; i++) {

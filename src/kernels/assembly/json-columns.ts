@@ -4,7 +4,7 @@
  */
 
 import { integerIn, NO_INTEGER } from "./parts/decimal";
-import { ESCAPED, NUMBER, OTHER, TEXT } from "./parts/json-cells";
+import { ESCAPED, NUMBER, OTHER, TEXT, WORD } from "./parts/json-cells";
 import { BACKSLASH, LETTER_U, plainEnd } from "./parts/json-values";
 import { nanosIn, timeIn } from "./parts/time";
 
@@ -49,8 +49,10 @@ export function kindsOf(cells: usize, stride: usize, rows: u32): u32 {
 }
 
 export function toNumbers(cells: usize, stride: usize, rows: u32, values: usize): void {
-  for (const stop = cells + rows * stride; cells < stop; cells += stride, values += 8)
-    store<f64>(values, load<u32>(cells) === NUMBER ? load<f64>(cells, 8) : NaN);
+  for (const stop = cells + rows * stride; cells < stop; cells += stride, values += 8) {
+    const kind = load<u32>(cells);
+    store<f64>(values, kind === NUMBER || kind === WORD ? load<f64>(cells, 8) : NaN);
+  }
 }
 
 /** False unless `timeIn` reads each text. The other cells stand for missing values. */

@@ -26,8 +26,10 @@ import {
   TEXT,
   TRUE,
   UNSURE,
+  WORD,
 } from "./parts/json-cells";
 import { findItems } from "./parts/json-items";
+import { beginNames, indexOfName, looseIndexOfName, OTHER_SPELLING } from "./parts/json-names";
 import {
   CLOSE_OBJECT,
   COLON,
@@ -48,87 +50,15 @@ import {
   scalarEnd,
   skipSpace,
   stringEnd,
+  wordEnd,
 } from "./parts/json-values";
 
 const CELL_BYTES: usize = 16;
-const NAME_BYTES: usize = 32;
-const NAME_BYTES_MAX: i32 = 31;
-const IS_LOOSE: i32 = 0x80;
-/** Added to the index of a name in a gap that spells the name in another way. */
-const OTHER_SPELLING: i32 = 0x100;
 const GAP_BYTES: usize = 64;
 const GAP_LENGTH: usize = 32;
 const GAP_INDEX: usize = 36;
 /** If an object has more properties than this, the extra properties share the last stored gap. */
 const GAPS_MAX: usize = 128;
-
-/** The index of a property name in `names`; -1 if it is not there. */
-function indexOfName(from: usize, length: i32, names: usize, count: i32): i32 {
-  if (length > NAME_BYTES_MAX) return -1;
-  const lanes = i8x16(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15);
-  const low = v128.and(v128.load(from), i8x16.lt_s(lanes, i8x16.splat(length as i8)));
-  let name = names;
-  for (let index = 0; index < count; index++) {
-    if (
-      ((load<u8>(name, 31) as i32) & ~IS_LOOSE) === length &&
-      !v128.any_true(v128.xor(low, v128.load(name))) &&
-      (length <= 16 || memory.compare(from + 16, name + 16, (length - 16) as usize) === 0)
-    ) {
-      return index;
-    }
-    name += NAME_BYTES;
-  }
-  return -1;
-}
-
-/** The bits of the names that may have other spellings, so that one test excludes most names. */
-let looseBits: u64 = 0;
-
-/** A bit that is the same for all spellings of a name: it depends on its first and last letter. */
-function bitOfName(from: usize, to: usize): u64 {
-  let last = to - 1;
-  while (last > from && isSeparator(load<u8>(last))) last--;
-  return (1 as u64) << (((load<u8>(from) & 31) as u64) * 7 + ((load<u8>(last) & 31) as u64));
-}
-
-/** The length of a name in `names` that may have other spellings; else at most 0. */
-function looseLength(name: usize): i32 {
-  return (load<u8>(name, 31) as i32) - IS_LOOSE;
-}
-
-/** The index of the name that [from, to) spells in another way, and `OTHER_SPELLING`; else -1. */
-function looseIndexOfName(from: usize, to: usize, names: usize, count: i32): i32 {
-  if (from === to || (inline.always(bitOfName(from, to)) & looseBits) === 0) return -1;
-  const first = lowerCase(load<u8>(from));
-  for (let index = 0; index < count; index++) {
-    const name = names + (index as usize) * NAME_BYTES;
-    const length = looseLength(name);
-    if (length <= 0 || lowerCase(load<u8>(name)) !== first) continue;
-    const end = name + (length as usize);
-    if (isSameFolded(from + 1, to, name + 1, end)) return index + OTHER_SPELLING;
-  }
-  return -1;
-}
-
-/** Whether two names are equal without capitals and separators, as in `json-columns.ts`. */
-function isSameFolded(aFrom: usize, aTo: usize, bFrom: usize, bTo: usize): bool {
-  let a = aFrom;
-  let b = bFrom;
-  while (true) {
-    while (a < aTo && isSeparator(load<u8>(a))) a++;
-    while (b < bTo && isSeparator(load<u8>(b))) b++;
-    if (a === aTo || b === bTo) return a === aTo && b === bTo;
-    if (lowerCase(load<u8>(a++)) !== lowerCase(load<u8>(b++))) return false;
-  }
-}
-
-function isSeparator(byte: u8): bool {
-  return byte === SPACE || byte === 0x5f || byte === POINT || byte === MINUS;
-}
-
-function lowerCase(byte: u8): u8 {
-  return byte >= 0x41 && byte <= 0x5a ? byte | 0x20 : byte;
-}
 
 /** Whether the bytes at `at` equal a stored gap. A gap of more than 32 bytes never matches. */
 function isGapAt(at: usize, gap: usize): bool {
@@ -163,6 +93,9 @@ let misplaced: i32 = 0;
 
 /** Not 0 if a property has had no name in `names`, or the name of an earlier one. */
 let others: u32 = 0;
+
+/** Whether a property of a line may be a `WORD`. */
+let takesWords = false;
 
 /** For the latest call of `readLines` or `readObjects`. */
 export function areInOrder(): bool {
@@ -200,7 +133,11 @@ function readObject(from: usize, names: usize, count: i32, gaps: usize, cells: u
       at = inline.always(scalarEnd(start));
       kind = NUMBER;
     }
-    if (at === 0) return 0;
+    if (at === 0) {
+      at = takesWords ? wordEnd(start) : 0;
+      if (at === 0) return 0;
+      kind = WORD;
+    }
     const index = load<i32>(gap, GAP_INDEX);
     misplaced |= index ^ place++;
     if (index !== -1) {
@@ -224,7 +161,11 @@ function readValues(from: usize, to: usize): void {
     const kind = load<u32>(cell);
     const start = load<u32>(cell, 4) as usize;
     const length = load<i32>(cell, 8) - (start as i32);
-    if (kind !== NUMBER) continue;
+    if (kind !== NUMBER) {
+      if (kind === WORD)
+        store<f64>(cell, length === 3 ? NaN : length === 8 ? Infinity : -Infinity, 8);
+      continue;
+    }
     const letters = load<u32>(start);
     if (letters === LETTERS_NULL) store<u32>(cell, NULL);
     else if (letters === LETTERS_TRUE) store<u32>(cell, TRUE);
@@ -247,11 +188,7 @@ function begin(names: usize, count: i32, gaps: usize): void {
   }
   misplaced = 0;
   others = 0;
-  looseBits = 0;
-  for (let name = names; name < names + (count as usize) * NAME_BYTES; name += NAME_BYTES) {
-    const length = looseLength(name);
-    if (length > 0) looseBits |= bitOfName(name, name + (length as usize));
-  }
+  beginNames(names, count);
 }
 
 /** Reads each object in the cells from `outer` on, as a line. False if one has to be parsed. */
@@ -306,8 +243,10 @@ export function readLines(
   gaps: usize,
   starts: usize,
   cells: usize,
+  allowsWords: bool,
 ): i32 {
   begin(names, count, gaps);
+  takesWords = allowsWords;
   let at = from;
   let line = 0;
   let row = cells;

@@ -21,6 +21,7 @@ const CELL_BYTES: usize = 24;
 
 /** The kinds of cells, as in `batch-lines.ts`. Any other is left to JavaScript. */
 const END = 0;
+/** NaN is a missing value. If `places` is not 0, it may be any other, and is left to JavaScript. */
 const NUMBER = 1;
 const TEXT = 2;
 /** It differs from `NUMBER` only in the bit 2. */
@@ -129,7 +130,7 @@ export function write(
       const value = load<f64>(values + (row << 3));
       if (Number.isNaN(value)) {
         store<u32>(at, missing);
-        end = at + missingBytes;
+        if (load<u32>(cell, PLACES) === 0) end = at + missingBytes;
       } else if (kind === NUMBER) {
         end = inline.always(writeDecimal(at, value));
       } else {

@@ -97,9 +97,20 @@ export function sum(
     if (abs(rest) <= addendMax) rest = inline.always(addTo(at + 16, addTo(at + 8, rest)));
     else if (Number.isNaN(rest)) continue;
     store<f64>(at, load<f64>(at) + one);
-    if (rest !== 0) rests = addRest(rests, at + 8, rest);
+    // A sum that is NaN stays so without a rest.
+    if (abs(rest) > 0) rests = addRest(rests, at + 8, rest);
   }
   return rests;
+}
+
+/** Adds NaN to the sums of the rows whose flag, a u32, is 1. */
+export function addNaNs(size: usize, entries: usize, offset: u32, rows: usize, flags: usize): void {
+  for (let i: usize = 0; i < size << 2; i += 4) {
+    if (load<u32>(flags + (load<u32>(rows + i) << 2)) === 0) continue;
+    const at = load<u32>(entries + i) + offset;
+    store<f64>(at, load<f64>(at) + 1);
+    store<f64>(at, NaN, 8);
+  }
 }
 
 /** Adds the square of each value without rounding it. Returns the end of the rests. */

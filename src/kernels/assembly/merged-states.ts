@@ -3,7 +3,7 @@
  *
  *     starts    for each group, the index of its first record; then that after the last      u32
  *     cursors   for each record, the address of the measure's state, and afterwards its end  u32
- *     totals    for each group, its count, sum or chosen value; NaN for none                 f64
+ *     totals    for each group, its count, sum or chosen value, or NaN                       f64
  *     counts    for each group, how many values a sum has                                    f64
  */
 
@@ -63,7 +63,8 @@ export function sum(
       values += more;
       for (let parts = inline.always(take(cursor)); parts > 0; parts--) {
         const part = inline.always(take(cursor));
-        if (!(abs(part) <= ADDEND_MAX) || inline.always(addTo(low, addTo(high, part))) !== 0)
+        // NaN passes both tests, and stays in the total.
+        if (abs(part) > ADDEND_MAX || abs(inline.always(addTo(low, addTo(high, part)))) > 0)
           return REFUSED;
       }
     }

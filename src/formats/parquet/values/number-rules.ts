@@ -16,6 +16,9 @@ import { DATE_DAYS_MAX, DAY_MS } from "./times.ts";
 /** Converts `count` values from the address `at` to the address `to`; 0 if it refuses one. */
 type Fill = (kernel: ParquetKernel, at: number, to: number, count: number) => number;
 
+/** The result of a `Fill` that has converted all values, and found NaN among them. */
+export const HAS_NAN = 2;
+
 export interface NumberRule {
   readonly kind: "number" | "date";
   readonly fill: Fill;

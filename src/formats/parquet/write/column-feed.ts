@@ -21,6 +21,7 @@ import type { DataType } from "../../../types/data-type.ts";
 import { EXACT_DIGITS } from "../../../types/decimal.ts";
 import { DAY_MS } from "../../../types/times.ts";
 import { typeName } from "../../../types/type-names.ts";
+import { oddFlags, splitNumbers } from "../../rows/odd-rows.ts";
 import { leafOf } from "../parquet-types.ts";
 import type { Feeding } from "./cell-groups.ts";
 import { type ColumnCells, NumberCells, TextCells } from "./cells.ts";
@@ -90,7 +91,10 @@ export class ColumnFeed {
     const plain = withoutNull(source);
     if (cells instanceof NumberCells)
       return (
-        this.#longs(cells, plain) ?? this.#numbers(cells, plain, all) ?? this.#oneByOne(source, all)
+        this.#longs(cells, plain) ??
+        this.#numbers(cells, plain, all) ??
+        this.#oddNumbers(cells, plain, all) ??
+        this.#oneByOne(source, all)
       );
     if (!(cells instanceof TextCells)) return this.#oneByOne(source, all);
     if (plain.kind === "text" && this.#type.kind === "string")
@@ -154,6 +158,26 @@ export class ColumnFeed {
     const scaling = scalingOf(source.kind, this.#type);
     if (scaling === undefined || !scale(numbers, all, ...scaling)) return undefined;
     return { add: (rows) => cells.addNumbers(kernel, from, rows, 1) };
+  }
+
+  /** The kernel adds the rows between the odd ones. */
+  #oddNumbers(cells: NumberCells, source: Column, all: Int32Array): Feeding | undefined {
+    const split = splitNumbers(source, all);
+    if (split === undefined || 4 * split.odd.length > all.length) return undefined;
+    const usual = this.#numbers(cells, split.numbers, all);
+    if (usual === undefined || split.odd.length === 0) return usual;
+    const [others, flags] = [this.#oneByOne(source, split.odd), oddFlags(all, split.odd)];
+    const add = (rows: Int32Array): void => {
+      let start = 0;
+      for (let i = 0; i < rows.length; i++) {
+        if (flags[rows[i]!] === 0) continue;
+        if (start < i) usual.add(rows.subarray(start, i), 0);
+        start = i + 1;
+        others!.add(rows.subarray(i, start), 0);
+      }
+      if (start < rows.length) usual.add(rows.subarray(start), 0);
+    };
+    return others && { add };
   }
 
   #oneByOne(source: Column, all: Int32Array): Feeding | undefined {

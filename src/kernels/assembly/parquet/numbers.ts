@@ -106,15 +106,17 @@ export function fromPadded(at: usize, to: usize, count: u32, width: u32, scale: 
   return true;
 }
 
-/** Floats of 4 or 8 bytes. NaN is refused, because it stands for a null in a batch. */
-export function fromFloat(at: usize, to: usize, count: u32, width: u32, areWhole: bool): bool {
+/** Floats of 4 or 8 bytes. Returns 2 if one is NaN, which a batch would take for a null. */
+export function fromFloat(at: usize, to: usize, count: u32, width: u32, areWhole: bool): i32 {
+  let result = 1;
   for (const stop = to + 8 * count; to < stop; to += 8, at += width) {
     const number = width === 4 ? <f64>load<f32>(at) : load<f64>(at);
-    if (Number.isNaN(number) || (areWhole && !Number.isSafeInteger(number))) return false;
+    if (Number.isNaN(number)) result = 2;
+    else if (areWhole && !Number.isSafeInteger(number)) return 0;
     // An integer has no -0.
     store<f64>(to, areWhole && number === 0 ? 0 : number);
   }
-  return true;
+  return result;
 }
 
 /** Stores the `timeValue` of `base/fine-date.ts`. False if that would lack digits. */

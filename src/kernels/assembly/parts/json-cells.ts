@@ -13,3 +13,5 @@ export const ESCAPED: u32 = 7;
 /** A list, or a number that is left to JavaScript. */
 export const OTHER: u32 = 8;
 export const OBJECT: u32 = 9;
+/** `NaN`, `Infinity` or `-Infinity`, which Python writes. Its cell has the layout of a number. */
+export const WORD: u32 = 10;

@@ -72,6 +72,7 @@ export function copyJson(from: usize, to: usize, limit: usize, room: usize): usi
       depth--;
     } else {
       const end = scalarEnd(from);
+      if (end === 0) return 0;
       to =
         byte === MINUS || isDigit(byte)
           ? copyNumber(from, end, to)

@@ -26,6 +26,9 @@ export const CLOSE_OBJECT: u8 = 0x7d;
 export const LETTERS_NULL: u32 = 0x6c6c756e;
 export const LETTERS_TRUE: u32 = 0x65757274;
 export const LETTERS_FALS: u32 = 0x736c6166;
+const LETTERS_NAN: u32 = 0x4e614e;
+const LETTERS_INFI: u32 = 0x69666e49;
+const LETTERS_NITY: u32 = 0x7974696e;
 
 /** Deeper values are left to `JSON.parse`. */
 const DEPTH_MAX = 60;
@@ -118,6 +121,14 @@ export function scalarEnd(from: usize): usize {
   if ((load<u8>(at) | 0x20) !== LETTER_E) return at;
   at += load<u8>(at, 1) === PLUS || load<u8>(at, 1) === MINUS ? 2 : 1;
   return isDigit(load<u8>(at)) ? digitsEnd(at) : 0;
+}
+
+/** Returns the end of `NaN`, `Infinity` or `-Infinity`; 0 for anything else. */
+export function wordEnd(from: usize): usize {
+  if ((load<u32>(from) & 0xffffff) === LETTERS_NAN) return from + 3;
+  const first = from + u32(load<u8>(from) === MINUS);
+  const isInfinite = load<u32>(first) === LETTERS_INFI && load<u32>(first, 4) === LETTERS_NITY;
+  return isInfinite ? first + 8 : 0;
 }
 
 /** Returns the end of the array or object that begins at `from`; 0 if it is invalid. */

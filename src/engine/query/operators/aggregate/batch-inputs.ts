@@ -8,9 +8,11 @@ import {
   type Column,
   columnOfDecimals,
   type NumberColumn,
+  valueAt,
 } from "../../../../api/batch.ts";
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { oddFlags, splitNumbers } from "../../../../formats/rows/odd-rows.ts";
 import { SLICE_ROWS } from "../../../../kernels/row-lists.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import { asKeyColumn, nearestOf } from "../batches/columns.ts";
@@ -83,7 +85,7 @@ export class MeasureInput {
     const [measure, index, { bytes, states }] = [this.#measure, this.#index, this.#parts];
     if (given.kind === "values" && given.addends) return this.#addsParts(to, given.addends);
     const { column, exact, mixed } = this.#normalized(given, to.rows);
-    if (this.#logs(to, column)) return true;
+    if (this.#logs(to, column) || this.#takesOddNumbers(to, column)) return true;
     const needsAccumulator = ranksMissing(measure, column, to.rows);
     if (this.#chooses(to, column, needsAccumulator ? undefined : to.keyTypes)) return true;
     const rivals = exact || needsAccumulator ? undefined : rivalsOf(measure, column, to.rows);
@@ -111,6 +113,28 @@ export class MeasureInput {
     for (const at of addresses)
       to.adders.push((first, count) => states.addToSums(this.#index, first, count, at!));
     noteFastPath("split addends", to.rows.length);
+    return true;
+  }
+
+  /** A kernel gets the numbers. A sum takes NaN too, and `min` and `max` take any odd value. */
+  #takesOddNumbers(to: BatchInputs, column: Column): boolean {
+    const [index, { bytes, states }] = [this.#index, this.#parts];
+    const { kernel, takes } = AGGREGATES[this.#measure.kind];
+    const split = kernel && takes !== "conditions" ? splitNumbers(column, to.rows) : undefined;
+    if (split === undefined || !this.#kernelTakes(split.numbers)) return false;
+    const [numbers, flags] = [bytes.placeRows(split.numbers.values), oddFlags(to.rows, split.odd)];
+    if (numbers === undefined) return false;
+    if (takes === "keys") {
+      const at = (row: number) => (flags[row] === 1 ? valueAt(column, row) : undefined);
+      to.others[index] = { kind: "values", at };
+    } else {
+      const areNaN = split.odd.every((row) => Number.isNaN(valueAt(column, row)));
+      const nans = areNaN ? bytes.placeRows(flags) : undefined;
+      if (nans === undefined) return false;
+      to.adders.push((first, count) => states.addNaNs(index, first, count, nans));
+    }
+    to.addresses[index] = numbers;
+    noteFastPath("aggregated odd numbers", split.odd.length);
     return true;
   }
 

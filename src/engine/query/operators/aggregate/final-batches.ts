@@ -15,6 +15,7 @@ import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { LIST_BYTES_MAX } from "../../../../base/limits.ts";
+import { withNaNsAt } from "../../../../formats/rows/odd-rows.ts";
 import { asKeys } from "../../../../formats/rows/record-shapes.ts";
 import { code } from "../../../../kernels/generated/merged-states.ts";
 import { code as valueLog } from "../../../../kernels/generated/value-log.ts";
@@ -201,9 +202,22 @@ function mergedByKernel(
   values.set(totals);
   noteFastPath("merged states", count);
   const mayLack = kernel !== "count" && values.subarray(0, count).includes(Number.NaN);
+  const nans = mayLack && kernel === "sum" && nansAmong(totals, counts);
+  if (nans) return withNaNsAt(values, nans);
   if (found >= DECIMALS)
     return columnOfDecimals({ kind: "number", values, mayLack }, found - DECIMALS);
   return { kind: found === DATES ? "date" : "number", values, mayLack };
+}
+
+/** 1 for each total that is NaN although it has values. Undefined if there is none. */
+function nansAmong(totals: Float64Array, counts: Float64Array): Int32Array | undefined {
+  let nans: Int32Array | undefined;
+  for (let group = 0; group < totals.length; group++) {
+    if (!Number.isNaN(totals[group]) || counts[group] === 0) continue;
+    nans ??= new Int32Array(totals.length);
+    nans[group] = 1;
+  }
+  return nans;
 }
 
 /** As `mergedByKernel`, for `countDistinct`. Undefined if a group has too many values. */

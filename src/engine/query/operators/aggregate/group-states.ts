@@ -48,7 +48,7 @@ import { type SentMeasure, StateSender } from "./state-sender.ts";
 import { type LoggedColumn, logsOf, roomForLogs, type ValueLog } from "./value-log.ts";
 
 type Keys = Column | RowPlan;
-type Functions = Record<Kernel | "encoded", (...numbers: number[]) => number>;
+type Functions = Record<Kernel | "encoded" | "addNaNs", (...numbers: number[]) => number>;
 
 const { COUNT, CHOSEN, SUM } = STEP;
 const MEASURES_MAX = 256;
@@ -196,6 +196,11 @@ export class GroupStates {
   addToSums(measure: number, rows: number, count: number, values: number): void {
     const offset = this.#offsets[measure]!;
     this.#addRests(this.#functions.sum(count, LIST.entries, offset, rows, values, RESTS));
+  }
+
+  /** `flags` is the address of the `oddFlags` of the rows that have NaN. */
+  addNaNs(measure: number, rows: number, count: number, flags: number): void {
+    this.#functions.addNaNs(count, LIST.entries, this.#offsets[measure]!, rows, flags);
   }
 
   /** `ranks` is the address of their `ranksOfScales`. */

@@ -14,6 +14,7 @@ import {
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
 import { copyDate, FineDate } from "../../../../base/fine-date.ts";
 import { lacksLong, nearestLong, wordsOf } from "../../../../base/longs.ts";
+import { splitNumbers } from "../../../../formats/rows/odd-rows.ts";
 import { AGGREGATES } from "../../aggregates/registry.ts";
 import { isUnchanged } from "../batches/cast-column.ts";
 import { decimalsAmong, mixedAmong } from "../batches/column-values.ts";
@@ -118,6 +119,8 @@ export function nullsAsMissing(given: Column, rows: Int32Array, to: () => Float6
   if (column.kind === "values" && (column.inner || column.flags || column.decimals || column.longs))
     return column;
   if (column.kind === "values" && column.padded) return column;
+  const split = splitNumbers(column, rows);
+  if (split) return split.odd.every((row) => column.at(row) === null) ? split.numbers : column;
   const values = to();
   for (let i = 0; i < rows.length; i++) {
     const value = column.at(rows[i]!);

@@ -21,6 +21,7 @@ import { ByteReader } from "../../../../base/bytes/bytes.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { clearLong, lacksLong, setNanos, setTime } from "../../../../base/longs.ts";
 import { columnOfLists } from "../../../../formats/rows/list-items.ts";
+import { oddFlags, withNaNsAt } from "../../../../formats/rows/odd-rows.ts";
 import { commonOrder, lacking, mayShareColumns } from "../../../../formats/rows/record-shapes.ts";
 import { EXACT_DIGITS, EXACT_POWERS } from "../../../../types/decimal.ts";
 import { RecentTexts } from "../encoding/recent-texts.ts";
@@ -214,10 +215,12 @@ export class ColumnDecoder {
   }
 
   #numbers(kind: "number" | "date"): Column | undefined {
-    const { bytes } = this.#reader;
-    const values = this.#room.numbers;
-    const found = readNumbers(viewOf(bytes), this.cursors, this.#moved, this.#rows, values, kind);
-    return found === undefined ? undefined : { kind, values, mayLack: found };
+    const [view, rows, values] = [viewOf(this.#reader.bytes), this.#rows, this.#room.numbers];
+    const nans: number[] = [];
+    const mayLack = readNumbers(view, this.cursors, this.#moved, rows, values, kind, nans);
+    if (mayLack === undefined) return undefined;
+    if (nans.length === 0) return { kind, values, mayLack };
+    return kind === "number" ? withNaNsAt(values, oddFlags(rows, nans)) : undefined;
   }
 
   #bigints(): Column | undefined {

@@ -63,7 +63,10 @@ export function findItems(
   return { count, mayLack, decoders: own ?? decoders };
 }
 
-/** Returns whether a value is missing; undefined if one is of another kind, or NaN. */
+/**
+ * Returns whether a value is missing; undefined if one is of another kind. `nans` gets the rows
+ * that have NaN.
+ */
 export function readNumbers(
   view: DataView,
   cursors: Int32Array,
@@ -71,6 +74,7 @@ export function readNumbers(
   rows: Int32Array,
   values: Float64Array,
   kind: "number" | "date",
+  nans: number[],
 ): boolean | undefined {
   const isDate = kind === "date";
   let mayLack = false;
@@ -90,7 +94,7 @@ export function readNumbers(
     }
     if (tag === TAG.double) {
       const value = view.getFloat64(at, true);
-      if (Number.isNaN(value)) return undefined;
+      if (Number.isNaN(value)) nans.push(row);
       values[row] = value;
       at += 8;
     } else if (tag === TAG.int32) {

@@ -7,6 +7,7 @@ import {
   columnOfDecimals,
   columnOfFlags,
   columnOfLongs,
+  columnOfNumbersOr,
   type InnerColumns,
   type Items,
   longsOf,
@@ -51,6 +52,10 @@ export function gathered(column: Column, from: Int32Array, buffers: Buffers = NE
     if (flags !== undefined) return columnOfFlags(intsAt(flags, from, buffers));
     if (binary !== undefined) return columnOfBytes(gatheredStrings(binary, from, buffers));
     if (inner) return columnOf(gatheredFields(inner, from, buffers));
+    if (column.numbers)
+      return columnOfNumbersOr(doublesAt(column.numbers, from, buffers), (i) =>
+        column.at(from[i]!),
+      );
     const some = someOf(column);
     const at = Object.assign((i: number) => column.at(from[i]!), {
       some: some && gatheredSome(some, from, buffers),
@@ -66,10 +71,8 @@ export function gathered(column: Column, from: Int32Array, buffers: Buffers = NE
     const { bytes, places, codes } = gatheredStrings(column, from, buffers);
     return { kind: "text", bytes, places, codes, at: (i) => column.at(from[i]!) };
   }
-  const { kind, values: all, mayLack } = column as NumberColumn;
-  const values = new Float64Array(buffers.takeBuffer(8 * length), 0, length);
-  gatherDoubles(all, from, rowRange(0, length), values);
-  return { kind, values, mayLack };
+  const { kind, values, mayLack } = column as NumberColumn;
+  return { kind, values: doublesAt(values, from, buffers), mayLack };
 }
 
 function gatheredStrings(all: ByteStrings, from: Int32Array, buffers: Buffers): ByteStrings {
@@ -99,6 +102,12 @@ function intsAt(all: Int32Array, from: Int32Array, buffers: Buffers): Int32Array
   const ints = new Int32Array(buffers.takeBuffer(4 * from.length), 0, from.length);
   gatherInts(all, from, rowRange(0, from.length), ints);
   return ints;
+}
+
+function doublesAt(all: Float64Array, from: Int32Array, buffers: Buffers): Float64Array {
+  const doubles = new Float64Array(buffers.takeBuffer(8 * from.length), 0, from.length);
+  gatherDoubles(all, from, rowRange(0, from.length), doubles);
+  return doubles;
 }
 
 function pairsAt(all: Int32Array, from: Int32Array, buffers: Buffers): Int32Array {

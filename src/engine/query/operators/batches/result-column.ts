@@ -10,6 +10,7 @@ import {
   columnOfDecimals,
   columnOfFlags,
   columnOfLongs,
+  columnOfNumbersOr,
   type TextColumn,
   valueAt,
 } from "../../../../api/batch.ts";
@@ -120,6 +121,7 @@ export class ResultColumn {
     this.begin();
     const typed = hasNumbers ? undefined : this.#typed(rows, kinds);
     const isPrimitive = (kinds & (DATE | NANOS | DECIMAL | OBJECT)) === 0;
+    if (hasNumbers && isPrimitive) return columnOfNumbersOr(values, (row) => others[row]);
     if (typed === undefined) {
       const at = hasNumbers
         ? (row: number) => (Number.isNaN(values[row]) ? others[row] : values[row])

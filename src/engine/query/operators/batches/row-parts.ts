@@ -22,6 +22,7 @@ import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { wordsOf } from "../../../../base/longs.ts";
 import { encodedColumn, NOT_READ } from "../../../../formats/rows/encoded-column.ts";
+import { oddFlags, splitNumbers } from "../../../../formats/rows/odd-rows.ts";
 import {
   allFieldsOf,
   codesIn,
@@ -76,7 +77,7 @@ export function valueParts(given: Column, rows: Int32Array, encoder: RecordEncod
   }
   const shape = fields && !fields.isList ? encoder.numberOfNames(fields.names) : -1;
   if (shape === -1)
-    return [partOf(column, rows, FORM.value, (to, value) => encoder.write(to, value, NO_SITE))];
+    return partsOf(column, rows, FORM.value, (to, value) => encoder.write(to, value, NO_SITE));
   // An object has the names that are integers first.
   const columns = encoder.shapes[shape]!.map((name) => columnNamed(fields!, name)!);
   const head = Uint8Array.of(SHAPES | (shape >> 8), shape);
@@ -165,7 +166,7 @@ export function orderedKeyParts(column: Column, rows: Int32Array, isDescending =
     ];
   }
   const form = isDescending ? FORM.descending : FORM.key;
-  return [partOf(column, rows, form, (to, key) => writeSortKey(to, key, isDescending, NO_SITE))];
+  return partsOf(column, rows, form, (to, key) => writeSortKey(to, key, isDescending, NO_SITE));
 }
 
 /** As `writeKey` would write them. */
@@ -176,7 +177,7 @@ export function keyParts(column: Column, rows: Int32Array): RowPart[] {
   const all = objectFieldsOf(column);
   const isWide = all && all.names.length > GAPPY_FIELDS_MAX;
   if (!all || (isWide && all.columns.some((it) => gapsIn(it, rows))))
-    return [partOf(column, rows, FORM.key, (to, key) => writeKey(to, key, NO_SITE))];
+    return partsOf(column, rows, FORM.key, (to, key) => writeKey(to, key, NO_SITE));
   const { sorted, before, after } = objectKeyOf(all.names);
   const columns = sorted.map((name) => columnNamed(all, name)!);
   const gaps = isWide ? [] : columns.map((it) => gapsIn(it, rows));
@@ -227,12 +228,26 @@ export function gapsAmong(rows: Int32Array, present: Int32Array): Int32Array | u
   return gaps;
 }
 
-function partOf(
-  given: Column,
-  rows: Int32Array,
-  form: Form,
-  write: (to: ByteWriter, value: unknown) => void,
-): RowPart {
+type Write = (to: ByteWriter, value: unknown) => void;
+
+/** An odd value among numbers replaces the byte of a missing one. */
+function partsOf(given: Column, rows: Int32Array, form: Form, write: Write): RowPart[] {
+  const column = form === FORM.value ? given : withoutNull(given);
+  const { numbers, odd } = splitNumbers(column, rows) ?? {};
+  if (!numbers || !odd) return [partOf(column, rows, form, write)];
+  if (odd.length === 0) return [{ column: numbers, form }];
+  const entries = encodedColumn(rowRange(0, odd.length + 1), (to, code) => {
+    if (code > 0) write(to, valueAt(column, odd[code - 1]!));
+  });
+  if (entries === undefined) return [{ column, form }];
+  const flags = oddFlags(rows, odd);
+  const codes = flags.slice();
+  for (let i = 0; i < odd.length; i++) codes[odd[i]!] = i + 1;
+  const others = { column: { ...entries, codes }, form: FORM.raw };
+  return [{ column: numbers, form }, takenBack(flags, 1), others];
+}
+
+function partOf(given: Column, rows: Int32Array, form: Form, write: Write): RowPart {
   const column = form === FORM.value ? given : asKeyColumn(given, rows);
   if (column.kind !== "values" || column.longs) return { column, form };
   if (column.flags !== undefined) {

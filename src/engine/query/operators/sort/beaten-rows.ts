@@ -35,6 +35,7 @@ function ranksOf(key: Column, rows: Int32Array): Float64Array {
   if (key.kind === "number" || key.kind === "date") return key.values;
   if (key.kind === "text") return ranksOfTexts(key, rows);
   if (key.kind === "values" && key.decimals) return key.decimals.unscaled.values;
+  if (key.kind === "values" && key.numbers) return key.numbers;
   const nearest = nearestOfLongs(key, rows);
   if (nearest) return nearest.values;
   const list = fieldsOf(key);

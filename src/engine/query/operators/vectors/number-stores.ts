@@ -10,6 +10,7 @@ import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown } from "../../../../base/bytes/key-table.ts";
 import { dateAt } from "../../../../base/fine-date.ts";
+import { splitNumbers } from "../../../../formats/rows/odd-rows.ts";
 import { Decimal, EXACT_DIGITS } from "../../../../types/decimal.ts";
 import { timeOf } from "../batches/column-values.ts";
 import { gatherDoubles, gatherWidened } from "../batches/gather.ts";
@@ -65,7 +66,9 @@ export class NumberStore implements Store {
     this.#values[length] = number;
   }
 
-  append(column: Column, rows: Int32Array, length: number): boolean {
+  append(given: Column, rows: Int32Array, length: number): boolean {
+    const split = splitNumbers(given, rows);
+    const column = split?.odd.length === 0 ? split.numbers : given;
     if (column.kind !== this.#kind) return false;
     this.#values = grown(this.#values, length + rows.length);
     this.#isNullable ||= column.mayLack;

@@ -13,6 +13,7 @@ import { keepSpare, keepSpareTable, takeSpare, takeSpareTable } from "./spare-bu
 export type Layout =
   | "missing"
   | "number"
+  | "number or NaN"
   | "date"
   | "bigint"
   | "bigint?"

@@ -16,6 +16,7 @@ import { EncodedStore } from "./byte-stores.ts";
 import { FlagStore } from "./flag-store.ts";
 import { ListStore } from "./list-store.ts";
 import { LongStore } from "./long-stores.ts";
+import { NaNStore } from "./nan-store.ts";
 import { NullStore } from "./null-store.ts";
 import { DecimalStore, NumberStore } from "./number-stores.ts";
 import { Budget, type Layout, type Store } from "./store.ts";
@@ -152,8 +153,8 @@ export class Vector {
     if (store instanceof LongStore)
       return store.layout === "bigint" ? new LongStore("bigint?", this.budget) : undefined;
     if (store instanceof StructStore && store.isList) return this.#listStore();
-    const isDate = store instanceof NumberStore && store.layout === "date";
-    return isDate ? new LongStore("nanos", this.budget) : undefined;
+    if (store.layout === "number") return new NaNStore(this.budget);
+    return store.layout === "date" ? new LongStore("nanos", this.budget) : undefined;
   }
 
   #storeFor(value: unknown): Store | undefined {
@@ -227,6 +228,7 @@ function scalarStore(layout: Extract<Layout, string>, budget: Budget): Store {
   if (layout === "number" || layout === "date") return new NumberStore(layout, budget);
   if (layout === "bigint" || layout === "bigint?" || layout === "nanos")
     return new LongStore(layout, budget);
+  if (layout === "number or NaN") return new NaNStore(budget);
   if (layout === "flag") return new FlagStore();
   return layout === "text" ? new TextStore(budget, "") : MISSING;
 }

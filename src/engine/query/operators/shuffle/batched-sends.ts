@@ -114,7 +114,7 @@ export class BatchedSends {
   /** What lists the rows of a slice that may matter in `LIST.chosen`, and returns their number. */
   #chooser(group: readonly RowPart[], order: readonly RowPart[]) {
     const [rows, kind] = [this.#rows, this.#dropping?.kind];
-    const by = kind === "beaten" ? numbersOf(order[0], rows) : undefined;
+    const by = kind === "beaten" ? numbersOf(order, rows) : undefined;
     if (kind !== "repeated" && by === undefined) return undefined;
     this.#table ??= this.#openTable();
     const table = this.#table;
@@ -155,8 +155,10 @@ interface Order {
   readonly sign: number;
 }
 
-function numbersOf(part: RowPart | undefined, rows: RowBytes): Order | undefined {
+function numbersOf([part, next]: readonly RowPart[], rows: RowBytes): Order | undefined {
   if (typeof part !== "object" || !("column" in part)) return undefined;
+  // Odd values, such as NaN, would rank as the missing ones that they replace.
+  if (typeof next === "object" && "form" in next && next.form === FORM.undo) return undefined;
   // Rounding makes ties at worst, and a row that ties is kept.
   const column = nearestOfLongs(part.column, rows.given) ?? part.column;
   if (column.kind !== "number" && column.kind !== "date") return undefined;

@@ -46,7 +46,7 @@ beforeAll(() => run(declared(), { ...IN_THIS_THREAD, output: folder.at("a.parque
 afterAll(() => folder[Symbol.dispose]());
 
 test.each(["parquet", "csv", "ndjson"])("%s gets the bytes that records give", async (format) => {
-  const write = async (rows: Dataset<unknown>, name: string) => {
+  const write = async <T>(rows: Dataset<T>, name: string) => {
     const output = folder.at(`${name}.${format}`);
     await run(rows, { ...IN_THIS_THREAD, output });
     return readFileSync(output, "latin1");
@@ -66,6 +66,7 @@ test("in a column of integers, NaN is a missing value, and the lines stay in bat
   for (const rows of [
     from(ndjson(counts), { path: folder.at("a.ndjson") }),
     from(parquet(counts), { path: folder.at("a.parquet") }),
+    from(parquet({ columns: { count: "int8?" } }), { path: folder.at("a.parquet") }),
   ]) {
     const taken = counted("aggregated rows");
     const present = rows.aggregate((of) => ({ n: of.count((it) => it.count !== undefined) }));
@@ -79,6 +80,8 @@ const labelled = (rows: Dataset<Row>) =>
 const QUERIES: Record<string, (rows: Dataset<Row>) => unknown> = {
   "a sort": (rows) => rows.sortBy({ descending: "often" }, "rare", "id"),
   "the first rows": (rows) => rows.sortBy({ descending: "rare" }, "id").take(500),
+  "the first rows of each group": (rows) =>
+    rows.groupBy("count").sortBy({ descending: "rare" }, "id").take(2).sortBy("id"),
   keys: (rows) => rows.groupBy("often", "count").count().sortBy("often", "count"),
   "measures of small groups": (rows) =>
     rows

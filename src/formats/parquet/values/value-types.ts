@@ -215,7 +215,8 @@ export function conversionTo(kind: TypeName, stored: ValueType): Convert | undef
   const { meaning } = stored;
   if (meaning?.name === "decimal" && type.kind === "decimal")
     return (value) => parse(new Decimal(unscaledOf(value), meaning.scale)) ?? unfit;
-  return (value) => parse(read(value)) ?? unfit;
+  const dropsNaN = meaning?.name === "float" && (type.kind === "int" || type.kind === "decimal");
+  return (value) => (dropsNaN && Number.isNaN(value) ? undefined : (parse(read(value)) ?? unfit));
 }
 
 function decimalType(scale: number): ValueType {

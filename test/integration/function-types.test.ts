@@ -209,6 +209,7 @@ test.each([
     "let o; for (const r of all) o = { at: r.t }; const z = {}; for (const [k, v] of Object.entries(o)) z[k] = Math.round(v / 1e3); return [z]",
     "let o; for (const r of all) o = { at: r.t }; return [Object.entries(o).reduce((z, [k, v]) => ({ ...z, [k]: v / 1e3 }), {})]",
     "let o; for (const r of all) { o ??= {}; o.at = r.t; } return [Object.fromEntries(Object.entries(o).map(([k, v]) => [k, v / 1e3]))]",
+    "const o = {}; for (const r of all) { o.at = r.t; for (const n in o) o[n] = r[n === 'at' ? 't' : n] / 1e3; } return [o]",
     "class S { constructor(o) { this.at = o.at / 1e3; } } const out = []; for (const r of all) out.push({ at: r.t }); return out.map((o) => ({ ...new S(o) }))",
     "const out = []; for (const r of all) for (const x of JSON.parse('[{\\\"t\\\":3}]')) out.push({ at: x.t }); return out",
   ].map((body) => [`groupBy("t").flatMap((_, all) => { ${body}; })`, "at int64"]),

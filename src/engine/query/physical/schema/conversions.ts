@@ -56,14 +56,17 @@ export function convertsCopy(root: Expression, local?: Origin): boolean {
       .filter((it) => it.name !== undefined && it.name === (name ?? it.name))
       .some((it) => isCopy(it.value) || isLocal(it.value));
   };
+  const getsCopy = (own: Expression) =>
+    settingsIn(root).some(([it, , value]) => withoutAlias(it) === own && isCopy(value));
   const mayHaveCopy = (whole: Expression): boolean => {
     const own = withoutAlias(whole);
-    if (own.kind !== "object") return isLocal(own);
-    return settingsIn(root).some(([it, , value]) => withoutAlias(it) === own && isCopy(value));
+    return own.kind === "object" ? getsCopy(own) : isLocal(own);
   };
   const readsAnyCopy = (e: Expression) =>
     (isComputedMember(e) || isCallOf(e, "Object.entries")) && mayHaveCopy(childrenOf(e)[0]!);
-  if (nodes.some(scalesAnyField) && nodes.some(readsAnyCopy)) return true;
+  const scaling = nodes.filter(scalesAnyField);
+  if (scaling.length > 0 && nodes.some(readsAnyCopy)) return true;
+  if (scaling.flatMap(changesOf).some(([owner]) => getsCopy(withoutAlias(owner)))) return true;
   return nodes.some((e) => addsOthers(e) || assignmentsOf(e, false).some(converts));
 }
 

@@ -27,8 +27,13 @@ export function unwrapped(held: unknown, kind: TypeName): unknown {
   if (typeof inner !== "string") return held;
   if (kind === "string") return TEXTS.test(name) ? inner : held;
   if (!NUMBERS.test(name) || !NUMBER.test(inner)) return held;
-  const number = Number(inner);
-  return /^-?\d+$/.test(inner) && !Number.isSafeInteger(number) ? BigInt(inner) : number;
+  return numberIn(inner);
+}
+
+/** An integer beyond 2^53 - 1 is a bigint. */
+export function numberIn(text: string): number | bigint {
+  const number = Number(text);
+  return /^-?\d+$/.test(text) && !Number.isSafeInteger(number) ? BigInt(text) : number;
 }
 
 function dateOf(inner: unknown, kind: TypeName): string | number | undefined {

@@ -40,6 +40,7 @@ import {
   type JsonColumns,
   PropertyFault,
   parsedValue,
+  QUOTED,
   type WantedProperty,
 } from "./json-columns.ts";
 import { LineColumns } from "./line-columns.ts";
@@ -261,7 +262,7 @@ export class JsonBatches {
     }
   }
 
-  /** Looks for wrapped values and NaN from a line on that does not fit, once for each `take`. */
+  /** Looks for wrapped values, quoted numbers and NaN from a line on that does not fit, once for each `take`. */
   #unwrap(line: number): boolean {
     if (this.#isUnwrapped) return false;
     const [cells, stride] = [this.#scratch!, CELL_BYTES * this.#width];
@@ -270,6 +271,7 @@ export class JsonBatches {
       const [{ kind }, range] = [property, cellsAt(all, index)];
       if (kind !== "json" && this.#batched!.has(OBJECT, range))
         unwrapCells(cells, all, index, kind);
+      if (QUOTED[kind]) cells.unquoteNumbers(range.first, stride, range.rows, kind.includes("int"));
       if (dropsNaN(property) && this.#batched!.has(WORD, range)) nullifyNaNs(cells, range);
     }
     this.#isUnwrapped = true;

@@ -11,7 +11,7 @@ import { JSON_SCRATCH } from "../../kernels/scratch.ts";
 import { memoryOf, PerMemory, type SlotMemory } from "../../kernels/slot-memory.ts";
 
 type Functions = Record<
-  "readLines" | "readObjects" | "readItems" | "areInOrder" | "hasOthers",
+  "readLines" | "readObjects" | "readItems" | "unquoteNumbers" | "areInOrder" | "hasOthers",
   (...numbers: number[]) => number
 >;
 
@@ -112,6 +112,10 @@ export class JsonCells {
     itemsMax: number,
   ): number {
     return this.#functions.readItems(first, stride, rows, ...to, itemsMax);
+  }
+
+  unquoteNumbers(first: number, stride: number, rows: number, areWhole: boolean): void {
+    this.#functions.unquoteNumbers(first, stride, rows, Number(areWhole));
   }
 
   /** Whether the objects of the latest call have only the first of its names, in their order. */

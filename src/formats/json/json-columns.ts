@@ -22,7 +22,7 @@ import { columnTypeAdvice, isColumnOptions } from "../rows/columns.ts";
 import { type MakeRow, rowMaker } from "../rows/make-row.ts";
 import { partitionValue } from "../rows/partition-values.ts";
 import { parseLongNumbers } from "./exact-integers.ts";
-import { unwrapped } from "./extended-json.ts";
+import { numberIn, unwrapped } from "./extended-json.ts";
 
 /** A property's type. With a question mark, a missing or `null` property becomes `undefined`. */
 export type NdjsonColumnType = TypeName | `${TypeName}?`;
@@ -237,10 +237,11 @@ function propertyValue(held: unknown, property: WantedProperty, record: object):
     );
   }
   if (NAMES[kind] === undefined) return parsedValue(held, property);
-  const value = converted(held, kind) ?? converted(unwrapped(held, kind), kind);
+  const isQuoted = typeof held === "string" && QUOTED[kind]?.test(held);
+  const inner = isQuoted ? numberIn(held) : unwrapped(held, kind);
+  const value = converted(held, kind) ?? converted(inner, kind);
   if (value !== undefined) return value;
-  const isLarge =
-    typeof unwrapped(held, kind) === "bigint" && kind !== "string" && kind !== "boolean";
+  const isLarge = typeof inner === "bigint" && kind !== "string" && kind !== "boolean";
   return new PropertyFault(
     `its "${column}" is ${show(held)}, which ${isLarge ? "a number would round" : `is not ${NAMES[kind]}`}`,
     isLarge
@@ -248,6 +249,14 @@ function propertyValue(held: unknown, property: WantedProperty, record: object):
       : "Correct the record, or the type.",
   );
 }
+
+const [INTEGER, NUMBER] = [/^-?(0|[1-9]\d*)$/, /^-?(0|[1-9]\d*)(\.\d+)?(e[+-]?\d+)?$/i];
+
+/** The strings that a type reads as numbers. BigQuery and Protobuf quote integers of 64 bits. */
+export const QUOTED: Partial<Record<TypeName, RegExp>> = {
+  ...{ int: INTEGER, bigint: INTEGER, int64: INTEGER },
+  ...{ number: NUMBER, float: NUMBER },
+};
 
 /** The types that JSON has itself. */
 const NAMES: Partial<Record<TypeName, string>> = {
@@ -293,13 +302,17 @@ function doubleOf(integer: bigint): number | undefined {
   return BigInt(number) === integer || `${number}` === `${integer}` ? number : undefined;
 }
 
+const EPOCH_ADVICE =
+  ' Read a time since 1970 as "number", and pass its milliseconds to new Date().';
+
 /** The value of a type that JSON does not have, from a string or a number. */
 export function parsedValue(held: unknown, { column, kind, timeZone }: WantedProperty): unknown {
   const { parse, words, family } = typeNamed(kind);
   const inner = unwrapped(unwrapped(held, "string"), "number");
   const value = typeof inner === "object" ? undefined : parse(inner);
   if (value === undefined) {
-    const form = family === "date" ? " JSON has them as strings in ISO 8601." : "";
+    const epoch = typeof inner === "number" ? EPOCH_ADVICE : "";
+    const form = family === "date" ? ` JSON has them as strings in ISO 8601.${epoch}` : "";
     const why = `its "${column}" is ${show(held)}, but "${kind}" holds ${words}`;
     return new PropertyFault(why, `Correct the record, or the type.${form}`);
   }

@@ -164,12 +164,20 @@ describe("ndjson({ columns })", () => {
     ]);
   });
 
+  test("reads numbers in quotes, as BigQuery writes its integers", async () => {
+    const columns = { id: "bigint", n: "int", size: "number" } as const;
+    const content = '{"id":"1790000000000000001","n":"-7","size":"2.5e1"}\n';
+    expect(await valuesOf(content, ndjson({ columns }))).toEqual([
+      { id: 1790000000000000001n, n: -7, size: 25 },
+    ]);
+  });
+
   test("reports values of another type, and continues after them", async () => {
-    const content = '{"byte":1}\n{"bytes":null}\n{"bytes":"5"}\n{"bytes":9007199254740993}\n[]\n{';
+    const content = '{"byte":1}\n{"bytes":null}\n{"bytes":"05"}\n{"bytes":9007199254740993}\n[]\n{';
     expect(await valuesOf(content, ndjson({ columns: { bytes: "int" } }))).toEqual([
       'it has no "bytes". Did you mean "byte"? If it may be missing, write "int?" and get undefined.',
       'its "bytes" is null. If it may be null, write "int?" and get undefined.',
-      "its \"bytes\" is '5', which is not an integer. Correct the record, or the type.",
+      "its \"bytes\" is '05', which is not an integer. Correct the record, or the type.",
       'its "bytes" is 9007199254740993n, which a number would round. Read it as "bigint", or as "float" to round it.',
       "it is not an object. Leave out the columns to read any JSON value.",
       expect.stringMatching(/^it is not JSON/),

@@ -92,7 +92,7 @@ type AnyOptions = NdjsonOptions & ColumnOptions & { readonly columns?: unknown }
  * `User ID`, or else a folder of the path, such as `user_id=7/`. `{ column: "uid", type: "int" }`
  * reads exactly this property, under another name. Values of `mongoexport` such as
  * `{"$numberLong": "7"}`, `$oid` and `$date` are read as the type says: a date is ISO 8601 as a
- * string, or else milliseconds.
+ * string, or else milliseconds. A number may be in quotes, as BigQuery writes its integers.
  *
  * Dates, decimals and the other {@link TypeName}s are read from strings or numbers. A timestamp
  * without an offset is in `timeZone`, or else in UTC. With `others: true`, the records keep the

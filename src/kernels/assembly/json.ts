@@ -34,6 +34,8 @@ import {
   CLOSE_OBJECT,
   COLON,
   COMMA,
+  digitsEnd,
+  isDigit,
   LETTERS_FALS,
   LETTERS_NULL,
   LETTERS_TRUE,
@@ -178,6 +180,22 @@ function readValues(from: usize, to: usize): void {
       if (Number.isNaN(value)) store<u32>(cell, OTHER);
       else store<f64>(cell, sign === 1 ? -value : value, 8);
     }
+  }
+}
+
+/** Makes numbers of the texts that are one, in a column's cells. */
+export function unquoteNumbers(cells: usize, stride: usize, rows: u32, areWhole: bool): void {
+  for (const stop = cells + rows * stride; cells < stop; cells += stride) {
+    if (load<u32>(cells) !== TEXT) continue;
+    const start = load<u32>(cells, 4) + 1;
+    const end = load<u32>(cells, 8) - 1;
+    const digits = start + u32(load<u8>(start) === MINUS);
+    if (!isDigit(load<u8>(digits)) || scalarEnd(start) !== end) continue;
+    if (areWhole && digitsEnd(digits) !== end) continue;
+    store<u32>(cells, NUMBER);
+    store<u32>(cells, start, 4);
+    store<u32>(cells, end, 8);
+    readValues(cells, cells + CELL_BYTES);
   }
 }
 

@@ -92,7 +92,7 @@ export function isDigit(byte: u8): bool {
   return byte - ZERO < 10;
 }
 
-function digitsEnd(from: usize): usize {
+export function digitsEnd(from: usize): usize {
   let at = from;
   while (true) {
     const others = i8x16.ge_u(i8x16.sub(v128.load(at), i8x16.splat(ZERO)), i8x16.splat(10));

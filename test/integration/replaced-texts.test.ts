@@ -12,8 +12,11 @@ const lineOf = (line: string) =>
     ...[line.replace("a", ""), line.replaceAll("aa", "a"), line.replace("a-", "<a->")],
     ...[line.replace(/\s+/g, " "), line.replace(/[^a-z]/gi, "__"), line.replace(/\+/g, " ")],
     ...[line.replace(/./g, "*"), line.replaceAll(/[\]+]+/g, ""), line.replace(/\D+/g, "#").trim()],
+    ...[line.replace(/a/, "b"), line.replace(/a+?/g, "é"), line.replace(/\b(a1|1a)\b/gi, "***")],
+    ...[line.replace(/(\d)(-)?(a+)/g, "$3$2$$$1"), line.replaceAll(/-[^a]+/g, "[$&]")],
     // These are left to V8.
-    ...[line.replace(/a/, "b"), line.replace(/a+?/g, "b"), line.replace(/\b/g, "!")],
+    ...[line.replace(/\b/g, "!"), line.replace(/(a)1/g, "$2"), line.replace(/(a)1/g, "$10")],
+    ...[line.replace(/a1/g, "$'"), line.replace(/1(?=a)/g, ""), line.replace(/^a/gm, "")],
     ...[
       line.replace(/a*/g, "b").length,
       line.replaceAll("a", "$&$&"),
@@ -35,6 +38,6 @@ test("replace and a text output work on bytes", async () => {
     .sortBy(() => 0);
   await run(read.map(lineOf), { output, inline: true, slots: 1 });
   expect(readFileSync(output, "utf8")).toBe(`${lines.map(lineOf).join("\n")}\n`);
-  expect(taken.replaced).toBe(9);
+  expect(taken.replaced).toBe(14);
   expect(taken.written).toBeGreaterThan(0);
 });

@@ -1,0 +1,94 @@
+/** Replaces the matches of a regular expression in the bytes of a text, for `replacer.ts`. */
+
+import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
+import { ByteViews } from "../../../../../base/bytes/byte-views.ts";
+import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
+import { type AsciiMatcher, asciiMatcher, singleOf } from "../substrings/ascii-matcher.ts";
+
+/** The bytes of a replacement, and the numbers of the captures between them. */
+type Piece = Uint8Array | number;
+
+/** Other uses of `$`, such as `$'` and `$10`, are left to V8. */
+const REFERENCE = /(\$(?:\$|&|[1-9](?!\d)))/;
+
+const replaced = new ByteWriter();
+
+export class PatternSearch {
+  readonly bytesMax: number;
+  readonly #matcher: AsciiMatcher;
+  readonly #pieces: readonly Piece[];
+  readonly #isGlobal: boolean;
+  readonly #places: Int32Array;
+  readonly #views = new ByteViews();
+  #takesAnyText: boolean | undefined;
+
+  private constructor(matcher: AsciiMatcher, pieces: readonly Piece[], isGlobal: boolean) {
+    this.bytesMax = matcher.bytesMax;
+    this.#matcher = matcher;
+    this.#pieces = pieces;
+    this.#isGlobal = isGlobal;
+    this.#places = new Int32Array(2 * matcher.names.length);
+  }
+
+  /** Undefined if the pattern has no matcher, or a match may be empty. */
+  static of(pattern: RegExp, by: string): PatternSearch | undefined {
+    const single = pattern.global ? singleOf(pattern) : pattern;
+    const matcher = single && asciiMatcher(single);
+    const pieces = matcher?.mayBeEmpty === false && piecesOf(by, matcher.names.length);
+    return pieces ? new PatternSearch(matcher, pieces, pattern.global) : undefined;
+  }
+
+  replace(text: ByteWriter, start: number): number {
+    const { bytes, position: end } = text;
+    const view = this.#views.of(bytes);
+    if (!this.#takesAnyText && !isAscii(view, start, end)) {
+      this.#takesAnyText ??= this.#matcher.takesAnyText();
+      if (!this.#takesAnyText) return -1;
+    }
+    const places = this.#places;
+    let from = start;
+    replaced.position = 0;
+    while (this.#matcher.matches(view, start, end, places, from)) {
+      replaced.writeBytes(bytes, from, places[0]!);
+      this.#addReplacement(bytes);
+      from = places[0]! + places[1]!;
+      if (!this.#isGlobal) break;
+    }
+    if (from > start) {
+      replaced.writeBytes(bytes, from, end);
+      text.position = start;
+      text.writeBytes(replaced.bytes, 0, replaced.position);
+    }
+    return 2 * (end - start);
+  }
+
+  #addReplacement(bytes: Uint8Array): void {
+    const places = this.#places;
+    for (let i = 0; i < this.#pieces.length; i++) {
+      const piece = this.#pieces[i]!;
+      if (typeof piece !== "number") replaced.writeBytes(piece, 0, piece.length);
+      else if (places[2 * piece + 1]! > 0)
+        replaced.writeBytes(bytes, places[2 * piece]!, places[2 * piece]! + places[2 * piece + 1]!);
+    }
+  }
+}
+
+/** `captures` counts the whole match too. */
+function piecesOf(by: string, captures: number): Piece[] | undefined {
+  const pieces: Piece[] = [];
+  for (const [at, part] of by.split(REFERENCE).entries()) {
+    const isReference = at % 2 === 1;
+    if (isReference ? Number(part[1]) >= captures : part.includes("$")) return undefined;
+    if (isReference && part !== "$$") pieces.push(part === "$&" ? 0 : Number(part[1]));
+    else if (!isWellFormed.call(part)) return undefined;
+    else if (part !== "") pieces.push(Buffer.from(isReference ? "$" : part));
+  }
+  return pieces;
+}
+
+function isAscii(bytes: DataView, start: number, end: number): boolean {
+  let [bits, at] = [0, start];
+  for (; at + 4 <= end; at += 4) bits |= bytes.getInt32(at, true);
+  for (; at < end; at++) bits |= bytes.getUint8(at);
+  return (bits & 0x80808080) === 0;
+}

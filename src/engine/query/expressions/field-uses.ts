@@ -76,8 +76,30 @@ function ownUse(e: Expression, wanted: Wanted): Wanted {
   return useIn(e, wanted, "own");
 }
 
-function useIn(e: Expression, wanted: Wanted, record: "any" | "own" | "data"): Wanted {
-  const of = (it: Expression, use: Wanted) => useIn(it, use, record);
+type RecordKind = "any" | "own" | "data";
+
+/** Each use of an item leads to its list, so a chain of loops would take exponential time. */
+function useIn(root: Expression, wanted: Wanted, record: RecordKind): Wanted {
+  const known = new Map<Expression, Map<string, Wanted>>();
+  const of = (e: Expression, use: Wanted): Wanted => {
+    if (e.kind !== "variable") return useOfNode(e, use, record, of);
+    const [uses, key] = [known.get(e) ?? new Map<string, Wanted>(), keyOf(use)];
+    if (!uses.has(key)) known.set(e, uses.set(key, useOfNode(e, use, record, of)));
+    return uses.get(key);
+  };
+  return of(root, wanted);
+}
+
+function keyOf(use: Wanted): string {
+  return JSON.stringify([use], (_, it: unknown) => (it instanceof Map ? [...it] : it));
+}
+
+function useOfNode(
+  e: Expression,
+  wanted: Wanted,
+  record: RecordKind,
+  of: (e: Expression, use: Wanted) => Wanted,
+): Wanted {
   const parts = record === "data" && usedPartsOf(e, wanted);
   if (parts) return together(parts.map((it) => of(...it)));
   switch (e.kind) {

@@ -1,7 +1,7 @@
 /** Lifts the `map` of a job, for the fields that it reads. This file loads the parser. */
 
 import type { Expression } from "./expression.ts";
-import { evaluateFunction } from "./front-end/evaluator.ts";
+import { evaluateFunction } from "./front-end/passes.ts";
 import { FunctionParser } from "./syntax/parse-functions.ts";
 
 /** `args` stand for its first arguments. All that it has captured is opaque. */

@@ -17,9 +17,9 @@ import {
   yieldedBy,
 } from "./expression.ts";
 import { Closures } from "./front-end/closures.ts";
-import { evaluateFunction } from "./front-end/evaluator.ts";
 import type { FieldsAt, Program } from "./front-end/machine.ts";
 import type { ParsedFunction, RecordArgument } from "./front-end/parsed.ts";
+import { evaluateFunction } from "./front-end/passes.ts";
 import { Snapshot } from "./front-end/snapshot.ts";
 import { type LoadedModule, loadedModules } from "./loaded-modules.ts";
 import type { FunctionParser } from "./syntax/parse-functions.ts";

@@ -8,7 +8,7 @@ import { Decimal } from "../../../types/decimal.ts";
 import { BINARY } from "./operations.ts";
 import { formatted, formattedParts } from "./quick/locales.ts";
 import { matching } from "./quick/matching.ts";
-import { allMatches } from "./quick/parts.ts";
+import { allMatches, distinctItems } from "./quick/parts.ts";
 import { quickSorted, quickSortedBy } from "./quick/sorts.ts";
 import { parsedQuery, queryParameter, urlParameter, urlPart } from "./quick/urls.ts";
 import { wallTime } from "./quick/wall-clocks.ts";
@@ -168,7 +168,7 @@ const rest = (items: Iterable<unknown>, first: number) => [...items].slice(first
 const reversed = (list: readonly unknown[]) => list.slice().reverse();
 define(undefined, "rest", itemsOf, ([it]) => isIterable(it!));
 const sameList = (it: ValueType) => (formOf(it) === "array" ? arrayOf(elementOf(it)) : DATA);
-define(undefined, "sorted sortedBy reversed matching", sameList, never);
+define(undefined, "sorted sortedBy reversed matching distinctItems", sameList, never);
 
 /** Only a compiled loop can show that nothing else refers to a record. */
 function requireColumns(): never {
@@ -211,6 +211,7 @@ export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
     reversed,
     matching,
     allMatches,
+    distinctItems,
     requireColumns,
     requireCurrent,
     requireUnchanged,

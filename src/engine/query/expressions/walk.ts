@@ -68,6 +68,12 @@ export function sizeOf(e: Expression, known = new Map<Expression, number>()): nu
   return size;
 }
 
+/** The same without the lists that variables refer to, which multiply it with each chained loop. */
+export function codeSizeOf(root: Expression): number {
+  const variables = nodesOf(root).filter(({ kind }) => kind === "variable");
+  return sizeOf(root, new Map(variables.map((it) => [it, 1])));
+}
+
 export function field(of: Expression, name: string): Expression {
   return { kind: "field", of, name };
 }

@@ -16,8 +16,9 @@ import { type Captured, effectsOfReading, isClass, propertyOf } from "./captured
 import { entryOf, forEachSide, presenceOf } from "./choices.ts";
 import { yielded } from "./collections.ts";
 import { ForeignCalls, referenceTo } from "./foreign-calls.ts";
+import { endsWith, generatorOf, isDrained } from "./generators.ts";
 import { escaped, memberOfInstance } from "./instances.ts";
-import { generatorOf, joined } from "./list-drafts.ts";
+import { joined } from "./list-drafts.ts";
 import { speltParts } from "./literals.ts";
 import {
   CALLBACK,
@@ -41,16 +42,15 @@ import type { Name } from "./parsed.ts";
 import { memberOfSelection, sureItemsOf } from "./selections.ts";
 import { Body } from "./statements.ts";
 
-/** Bounds the time of one pass, and that of all who walk its result as a tree. */
+/** Bound the time of one pass, and that of all who walk its result as a tree. */
 const VISITS_MAX = 10_000;
-const NODES_MAX = 20_000;
-/** For unrolled fields. A loop over so many would compile to slower code than the function is. */
-const WIDE_NODES_MAX = 200_000;
+export const TREE_NODES_MAX = 1_000_000;
 const CALL_DEPTH_MAX = 24;
-const TOO_LARGE = "is too large to inline";
+const NO_CALL: Node = { type: "Noop" };
+export const TOO_LARGE = "is too large to inline";
 
 /** What the passes over one function have learned. */
-interface Findings {
+export interface Findings {
   readonly escaping: Set<Node>;
   /** The functions that must be surveyed, each with the reason. */
   readonly inexact: Map<Node, string>;
@@ -59,36 +59,7 @@ interface Findings {
   knowsFields: boolean;
 }
 
-/** `args` stand for the first arguments. The function may get more. */
-export function evaluateFunction(
-  f: object,
-  args: readonly Expression[],
-  program: Program,
-): Expression {
-  for (const isLarge of program.isSpeculative || program.keepsCalls ? [false] : [false, true]) {
-    const findings: Findings = {
-      escaping: new Set(),
-      inexact: new Map(),
-      isLarge,
-      knowsFields: false,
-    };
-    try {
-      const learned = () => findings.escaping.size + Number(findings.knowsFields);
-      let [e, before] = [UNDEFINED, -1];
-      while (before < learned()) {
-        before = learned();
-        e = new Evaluator(program, findings).run(f, args);
-      }
-      const isWide = findings.knowsFields && !has(e, "loop");
-      if (sizeOf(e) <= (isWide ? WIDE_NODES_MAX : NODES_MAX)) return e;
-    } catch (error) {
-      if (!(error instanceof RangeError)) throw error;
-    }
-  }
-  return { kind: "opaque", reason: TOO_LARGE, args };
-}
-
-class Evaluator implements Machine {
+export class Evaluator implements Machine {
   readonly build: Builder;
   readonly isSpeculative: boolean;
   readonly #program: Program;
@@ -130,7 +101,7 @@ class Evaluator implements Machine {
     if (callee.kind === "standard" && !isUnary(callee))
       return this.build.opaque(`is ${callee.name}`, args, ANY_EFFECTS);
     return this.build.finish(
-      this.build.region(() => this.settle(this.invoke(callee, given, { type: "Noop" }))),
+      this.build.region(() => this.settle(this.invoke(callee, given, NO_CALL))),
     );
   }
 
@@ -143,7 +114,7 @@ class Evaluator implements Machine {
 
   /** Each assignment may double a variable's tree, which is walked before the pass ends. */
   #bounded(value: Value): Value {
-    if (isExpression(value) && sizeOf(value, this.#sizes) > WIDE_NODES_MAX)
+    if (isExpression(value) && sizeOf(value, this.#sizes) > TREE_NODES_MAX)
       throw new RangeError(TOO_LARGE);
     return value;
   }
@@ -168,7 +139,7 @@ class Evaluator implements Machine {
       return this.foreign ? referenceTo(value.value) : build.opaque(reason, [], effects);
     }
     const unknown = value.node.params.map(() => build.opaque("", []));
-    const result = build.region(() => this.settle(this.#apply(value, unknown, value.node, false)));
+    const result = build.region(() => this.settle(this.#apply(value, unknown, value.node)));
     return build.opaque(CALLBACK, [result]);
   }
 
@@ -242,9 +213,9 @@ class Evaluator implements Machine {
     if (callee.kind === "standard") return callStandard(this, callee.name, args, maker);
     if (callee.kind === "choice")
       return forEachSide(this, callee, (it) => this.invoke(it, args, maker, self));
-    if (callee.kind === "closure") return this.#apply(callee, args, callee.node);
+    if (callee.kind === "closure") return this.#apply(callee, args, callee.node, maker);
     if (callee.kind === "captured" && !isClass(callee.value))
-      return this.#inline(callee, args, self);
+      return this.#inline(callee, args, maker, self);
     if (!isExpression(callee)) return this.invoke(this.settle(callee), args, maker);
     const given = args.map((it) => this.settle(it));
     if (callee.kind !== "field" || callee.of.kind !== "scope" || callee.name !== "count")
@@ -259,13 +230,14 @@ class Evaluator implements Machine {
 
   construct(instance: Instance, args: readonly Value[]): boolean {
     if (this.#program.parsed(instance.of.value) === undefined) return false;
-    const result = this.settle(this.#inline(instance.of, args, instance));
+    const result = this.settle(this.#inline(instance.of, args, NO_CALL, instance));
     // An opaque part may have got it, or a part of it.
     if (has(this.build.step(result), "opaque")) escaped(this, instance);
     return true;
   }
 
-  #inline({ name, value: f }: Captured, args: readonly Value[], owner?: Value): Value {
+  #inline(callee: Captured, args: readonly Value[], maker: Node, owner?: Value): Value {
+    const { name, value: f } = callee;
     const parsed = typeof f === "function" ? this.#program.parsed(f) : undefined;
     let reason = `calls "${name}", whose code is not followed`;
     const given = owner?.kind === "instance" ? [...args, owner] : args;
@@ -274,7 +246,7 @@ class Evaluator implements Machine {
         const self = parsed.root.type === "ArrowFunctionExpression" ? undefined : owner;
         const frame = { locals: new Map(), outer: undefined, f, parsed, isExact: true, self };
         const closure = { kind: "closure", node: parsed.root, frame } as const;
-        if (!this.#stack.includes(f)) return this.#apply(closure, args, f);
+        if (!this.#stack.includes(f)) return this.#apply(closure, args, f, maker);
         // One more call, with unknown arguments, shows the effects of all deeper ones.
         const deeper = this.#stack.includes(parsed.root) ? [] : [closure];
         const isCovered = this.#recursing === undefined || this.#recursing === f;
@@ -296,15 +268,16 @@ class Evaluator implements Machine {
     );
   }
 
-  /** `identity` tells a recursive call. */
-  #apply(closure: Closure, args: readonly Value[], identity: object, knowsCount = true): Value {
+  /** `identity` tells a recursive call. Without a `maker`, it may get more arguments. */
+  #apply(closure: Closure, args: readonly Value[], identity: object, maker?: Node): Value {
     const { build } = this;
     const { node } = closure;
     if (this.#stack.length > CALL_DEPTH_MAX || this.#stack.includes(identity))
       throw new Unreadable("is recursive");
     const { inexact, isLarge } = this.#findings;
     const isLazy = node.async || node.generator;
-    const mayBeList = !node.async && !isLarge && !inexact.has(node) && this.#stack.length === 0;
+    const mayBeList =
+      node.generator && !node.async && !isLarge && !inexact.has(node) && this.#drains(maker);
     const known = "isInline" in node ? CALLBACK : inexact.get(node);
     const reason = isLazy && !mayBeList ? LAZY : isLarge ? TOO_LARGE : known;
     const outer = closure.frame;
@@ -315,12 +288,12 @@ class Evaluator implements Machine {
     const evaluate = () => {
       if (reason) build.step(build.opaque(reason, []));
       if (node.type === "FunctionExpression" && node.id) bind(this, node.id, closure, frame);
-      bindParameters(this, node.params, args, frame, knowsCount && this.#stack.length > 1);
+      bindParameters(this, node.params, args, frame, maker !== undefined && this.#stack.length > 1);
       const result = new Body(this, frame).evaluate(node.body);
       return result.kind === "draft" ? this.settle(result) : result;
     };
     try {
-      if (isLazy && !reason) return generatorOf(this, frame, evaluate);
+      if (isLazy && !reason) return generatorOf(this, frame, this.#stack.length > 1, evaluate);
       const [steps, result] = build.apart(evaluate);
       for (const step of steps) build.step(step);
       return isLazy ? build.opaque("", [this.settle(result)]) : result;
@@ -330,7 +303,13 @@ class Evaluator implements Machine {
     } finally {
       this.#stack.pop();
     }
-    return this.#apply(closure, args, identity, knowsCount);
+    return this.#apply(closure, args, identity, maker);
+  }
+
+  #drains(maker: Node | undefined): boolean {
+    const [f, inner] = this.#stack;
+    if (f === undefined || maker === undefined) return f === undefined;
+    return isDrained(maker) || (!inner && endsWith(this.#program.parsed(f)!.root, maker));
   }
 
   branch(test: Value, frame: Frame, yes: () => Value, no: () => Value): Value {

@@ -4,9 +4,7 @@
  */
 
 import { call, type Expression, operator } from "../expression.ts";
-import { NO_EFFECTS } from "../uses.ts";
-import { has } from "../walk.ts";
-import { type Frame, Inexact, LAZY, type ListDraft, type Machine, type Value } from "./machine.ts";
+import type { Frame, ListDraft } from "./machine.ts";
 
 /** The place of a generator's draft among its locals. */
 export const YIELDED = -1;
@@ -27,20 +25,4 @@ export function joined(segments: readonly Expression[]): Expression {
   if (segments.every((it) => it.kind === "array"))
     return { kind: "array", args: segments.flatMap((it) => it.args) };
   return segments.length === 1 ? segments[0]! : call("concat", ...segments);
-}
-
-/**
- * A generator whose body `evaluate` runs. It stays opaque, since its result is no list.
- *
- * @throws Inexact if a part must run as written, or it counts, which depends on how far it is read.
- */
-export function generatorOf(machine: Machine, frame: Frame, evaluate: () => Value): Expression {
-  const { build } = machine;
-  frame.locals.set(YIELDED, { kind: "draft", segments: [] });
-  const list = build.region(() => {
-    build.step(machine.settle(evaluate()));
-    return machine.settle(frame.locals.get(YIELDED)!);
-  });
-  if (has(list, "opaque", "count")) throw new Inexact(LAZY);
-  return { kind: "opaque", reason: LAZY, args: [list], effects: NO_EFFECTS, isGenerator: true };
 }

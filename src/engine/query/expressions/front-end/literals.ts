@@ -18,17 +18,13 @@ import type { FieldsAt } from "./machine.ts";
 
 export const SPREADS = "spreads a list";
 
-/** Each segment is a literal, or a call of `spread`. */
+/** Each segment is a literal, a call of `spread`, or the list of a generator. */
 export function listOfSegments(
   build: Builder,
   segments: readonly Expression[],
   maker: Node,
 ): Expression {
-  if (
-    segments.every(
-      (it) => it.kind === "array" || (it.kind === "call" && !has(it, "opaque", "scope")),
-    )
-  )
+  if (segments.every((it) => it.kind === "array" || !has(it, "opaque", "scope")))
     return build.make(joined(segments), maker);
   const values = segments.flatMap((it) =>
     it.kind === "array" ? it.args : build.opaque(SPREADS, childrenOf(it)),

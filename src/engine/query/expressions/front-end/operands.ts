@@ -24,16 +24,14 @@ import { keyOf, nameIn, remove } from "./bindings.ts";
 import { callMethod, callStandard, extremeOf } from "./calls.ts";
 import { leftOperandOf, presenceOf } from "./choices.ts";
 import { spreadOf } from "./collections.ts";
+import { copyOf, drained, isDrainedList, yieldOf } from "./generators.ts";
 import { inheritedBy, instanceOf } from "./instances.ts";
-import { append, YIELDED } from "./list-drafts.ts";
 import { listOfSegments, SPREADS } from "./literals.ts";
 import { checkReturned } from "./local-dates.ts";
 import {
   type Foreign,
   type Frame,
-  Inexact,
   isExpression,
-  LAZY,
   type Machine,
   Unreadable,
   type Value,
@@ -77,14 +75,12 @@ export class Operands {
         }, constant(node.quasis[0]!.value.cooked));
       case "ArrayExpression": {
         const segments = node.elements.map((it): Expression => {
-          const value = it
-            ? this.#value(it.type === "SpreadElement" ? it.argument : it)
-            : UNDEFINED;
-          const items =
-            it && it.type !== "SpreadElement" ? [value] : machine.iterated(value, it ?? node);
-          if (items) return { kind: "array", args: items.map((item) => machine.settle(item)) };
           if (!it) return build.opaque(SPREADS, []);
-          return this.#ordered(call("spread", machine.settle(value)));
+          const isSpread = it.type === "SpreadElement";
+          const value = isSpread ? drained(machine, it.argument, frame) : this.#value(it);
+          const items = isSpread ? machine.iterated(value, it) : [value];
+          if (items) return { kind: "array", args: items.map((item) => machine.settle(item)) };
+          return this.#ordered(copyOf(machine.settle(value)));
         });
         return listOfSegments(build, segments, node);
       }
@@ -139,13 +135,8 @@ export class Operands {
           [...owner, node.tag, ...node.quasi.expressions].map((it) => this.#value(it)),
         );
       }
-      case "YieldExpression": {
-        const args = node.argument ? [this.#expression(node.argument)] : [];
-        if (!frame.isExact) return { ...build.opaque("", args), isYield: !node.delegate };
-        if (node.delegate || args.length === 0) throw new Inexact(LAZY);
-        append(frame, YIELDED, { kind: "array", args });
-        return UNDEFINED;
-      }
+      case "YieldExpression":
+        return yieldOf(machine, node, frame);
       case "AwaitExpression":
         return this.#unknown("", [this.#value(node.argument)]);
       case "ThisExpression":
@@ -183,12 +174,13 @@ export class Operands {
   }
 
   /** A spread of unknown length stands as one opaque value. */
-  #list(nodes: readonly Node[]): { values: Value[]; isKnown: boolean } {
+  #list(nodes: readonly Node[], drains = false): { values: Value[]; isKnown: boolean } {
     const machine = this.#machine;
     let isKnown = true;
     const values = nodes.flatMap((it) => {
-      if (it.type !== "SpreadElement") return [this.#value(it)];
-      const list = this.#value(it.argument);
+      if (it.type !== "SpreadElement")
+        return [drains ? drained(machine, it, this.#frame) : this.#value(it)];
+      const list = drained(machine, it.argument, this.#frame);
       const items = machine.iterated(list, it);
       isKnown &&= items !== undefined;
       return items ?? [machine.build.opaque(SPREADS, [machine.settle(list)])];
@@ -324,7 +316,11 @@ export class Operands {
           if (isExtreme && given.some(({ type }) => type === "SpreadElement"))
             return next(this.#extreme(`Math.${name}`, node));
           if (of.kind === "standard" && name === "fromEntries") noteEntryList(given[0]);
-          const [lookUp, { values, isKnown }] = [machine.build.mark(), this.#list(given)];
+          const drains =
+            of.kind === "standard" && `${of.name}.${name}` === "Array.from" && !given[1];
+          const lookUp = machine.build.mark();
+          const { values, isKnown } = this.#list(given, drains);
+          if (isDrainedList(values[0]) && drains) return next(values[0]!);
           if (name === undefined && isKnown && machine.isSpeculative && of.kind === "captured")
             return next(machine.invoke(machine.member(of, key), values, node));
           const isPlain =

@@ -2,11 +2,13 @@
 
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { Expression } from "../../expressions/expression.ts";
+import type { ValueType } from "../../expressions/value-type.ts";
 import type { Projection } from "../../physical/projections.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
 import { compiledMap } from "./compiled-map.ts";
 import { type FlatMapParts, flatMapParts } from "./rewrites/flat-map-parts.ts";
 import type { LoopHost } from "./row-loop.ts";
+import { mayCompareObjects } from "./writers/identities.ts";
 
 /** The functions that follow in the task, and could see what this one has done. */
 export interface Followers {
@@ -34,7 +36,8 @@ export function compiledFlatMap(
   const parts = known.get(e);
   if (parts === undefined || (parts.gives === "listed" && !arePure)) return undefined;
   if (parts.copies && !mayCopy) return undefined;
-  const map = compiledMap(parts.e, host, { mayCopy, mayFill, used, gives: parts.gives });
+  const takes = (record: ValueType) => !parts.copies || !mayCompareObjects(e, record);
+  const map = compiledMap(parts.e, host, { mayCopy, mayFill, used, gives: parts.gives, takes });
   if (parts.gives === "guarded") return map;
   return (batch, base) => {
     const result = map(batch, base);

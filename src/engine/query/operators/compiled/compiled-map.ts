@@ -9,6 +9,7 @@ import {
 } from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { Expression } from "../../expressions/expression.ts";
+import type { ValueType } from "../../expressions/value-type.ts";
 import { isCallOf, nodesOf } from "../../expressions/walk.ts";
 import type { Projection } from "../../physical/projections.ts";
 import { type ChangeBatch, mappedOf, OddRows } from "../batches/batch-ways.ts";
@@ -55,6 +56,8 @@ export interface MapOptions {
   readonly gives?: Results;
   /** For "filtered": those of the filters that alone get the results. */
   readonly predicates?: readonly Expression[];
+  /** False if the function must run as written on such records. */
+  readonly takes?: (record: ValueType) => boolean;
 }
 
 export function compiledMap(e: Expression, host: LoopHost, options: MapOptions): ChangeBatch {
@@ -87,6 +90,7 @@ export function compiledMap(e: Expression, host: LoopHost, options: MapOptions):
       ...(predicates ?? []),
     );
     const plan = layout.planIn(plans, (input) => {
+      if (options.takes?.(input.type) === false) return undefined;
       const read = withReadFields(e, gives === "listed" ? "all" : used, mayFill);
       const own = gives === "one" && !uncut.has(e) ? withStoredSplits(read) : read;
       const whole = predicates ? fusedFilter(read, predicates, input.type) : own;

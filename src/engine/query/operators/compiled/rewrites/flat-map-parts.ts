@@ -1,6 +1,7 @@
 /** Brings the expression of a `flatMap` into one of the two forms that a `MapPlan` takes. */
 
 import {
+  call,
   constant,
   type Expression,
   operator,
@@ -22,11 +23,12 @@ import {
   childrenOf,
   has,
   isConstant,
+  nodesInBody,
   pathOf,
   sharedObjects,
+  transform,
   withChildren,
 } from "../../../expressions/walk.ts";
-import { mayCompareObjects } from "../writers/identities.ts";
 import { feed, streamOf } from "./fused-loops.ts";
 
 /** The code that stores a record is written for each place that makes one. */
@@ -46,10 +48,10 @@ export interface FlatMapParts {
 
 /** Undefined for a function that must run as written. */
 export function flatMapParts(whole: Expression): FlatMapParts | undefined {
-  // A part may be evaluated twice, which must not show in a counter or an object's identity.
+  // A part may be evaluated twice, which must not show in a counter.
   const copies = sharedObjects(whole).size > 0;
   const simple = simplify(whole, DATA);
-  if (!countsOnlyInSteps(simple) || (copies && mayCompareObjects(whole))) return undefined;
+  if (!countsOnlyInSteps(simple)) return undefined;
   const e = listed(simple);
   const sites = sitesOf(e);
   if (sites.length === 0 || sites.length > SITES_MAX) return undefined;
@@ -97,7 +99,7 @@ function listed(given: Expression): Expression {
   const e = asChoice(given);
   if (e.kind === "throw" || e.kind === "array") return e;
   if (branchesOf(e).length > 0) return withBranches(e, branchesOf(e).map(listed));
-  if (e.kind === "loop" && e.name === "collect") return withListedTurns(e);
+  if (isCollect(e)) return withTurns(e, listed);
   const [spread] = e.kind === "call" && e.name === "spread" ? e.args : [];
   return spread && spread.kind !== "call" ? listed(spread) : streamed(e);
 }
@@ -113,8 +115,13 @@ function asChoice(e: Expression): Expression {
   return isOptional ? operator("?:", test!, otherwise, some!) : e;
 }
 
-function withListedTurns(e: Loop): Expression {
-  const [parts, next, list] = [partsOf(e), nextStatesOf(e), listed(resultOf(addedBy(e)))];
+function isCollect(e: Expression): e is Loop & { name: "collect" } {
+  return e.kind === "loop" && e.name === "collect";
+}
+
+/** Changes the list that each turn adds. */
+function withTurns(e: Loop, change: (list: Expression) => Expression): Expression {
+  const [parts, next, list] = [partsOf(e), nextStatesOf(e), change(resultOf(addedBy(e)))];
   const value: Expression = next.length > 0 ? { kind: "array", args: [...next, list] } : list;
   return loop("collect", { ...parts, body: sequence(stepsOf(parts.body), value) });
 }
@@ -125,7 +132,26 @@ function streamed(e: Expression): Expression {
   const [stream, body] = isFlattened ? feed(e, () => true) : [streamOf(e, () => true)];
   const records = listed(body ?? { kind: "array", args: [stream.value] });
   const passed = stream.test ? operator("?:", stream.test, records, NO_RECORDS) : records;
+  if (isPushed(stream.list) && !nodesInBody(passed).has(stream.index))
+    return withSites(listed(stream.list), (site) =>
+      sequence(
+        [site],
+        transform(passed, (it, original) => (original === stream.item ? site : it)),
+      ),
+    );
   const isArray: Expression = { kind: "check", name: "array", args: [stream.list] };
   const steps = lengthOf(stream.list) ? [] : [isArray];
   return sequence(steps, loop("collect", { ...stream, body: passed, states: [] }));
+}
+
+/** Whether the function has made this list by `push` or `yield`. Then no list need be made. */
+function isPushed(list: Expression): boolean {
+  return isCollect(list) || branchesOf(list).some(isPushed);
+}
+
+/** Replaces each record of a "listed" expression by such an expression. */
+function withSites(e: Expression, change: (site: Expression) => Expression): Expression {
+  const visit = (it: Expression) => withSites(it, change);
+  if (e.kind === "array") return e.args.length === 0 ? e : call("concat", ...e.args.map(change));
+  return isCollect(e) ? withTurns(e, visit) : withBranches(e, branchesOf(e).map(visit));
 }

@@ -21,9 +21,19 @@ import {
   variable,
   withoutDefault,
 } from "../../../expressions/loops.ts";
-import { childrenOf, has, nodesInBody, nodesOf, transform } from "../../../expressions/walk.ts";
+import {
+  childrenOf,
+  codeSizeOf,
+  has,
+  nodesInBody,
+  nodesOf,
+  transform,
+} from "../../../expressions/walk.ts";
 import { type Slot, slotOf } from "../layout.ts";
 import { hasSubstrings } from "./split-lists.ts";
+
+/** Each link multiplies the tree of the value by the uses of its item. */
+const JOINED_NODES_MAX = 1000;
 
 /** A list that has `value` for each item of another one which passes `test`. */
 export interface Stream extends Turn {
@@ -51,7 +61,10 @@ export function feed(
   const { list, item, index, body } = partsOf(e);
   const joined = streamOf(list, mayJoin);
   // The index counts the items that have passed, so these must become a list.
-  const stream = joined.test && nodesInBody(body).has(index) ? streamOf(list, () => false) : joined;
+  const isCounted = joined.test && nodesInBody(body).has(index);
+  const isLarge =
+    codeSizeOf(sequence([joined.test ?? joined.item], joined.value)) > JOINED_NODES_MAX;
+  const stream = isCounted || isLarge ? streamOf(list, () => false) : joined;
   const bound = transform(body, (it, original) =>
     original === item ? stream.value : original === index ? stream.index : it,
   );

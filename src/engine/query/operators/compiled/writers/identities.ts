@@ -3,14 +3,22 @@
  * column is not the one within a record that is made whole, which a comparison could show.
  */
 
-import type { Expression } from "../../../expressions/expression.ts";
+import type { Expression, ExpressionOf } from "../../../expressions/expression.ts";
 import { isFlat } from "../../../expressions/front-end/captured.ts";
 import { type Inference, infer } from "../../../expressions/typing.ts";
-import { ANY, DATA, isPrimitive, type ValueType } from "../../../expressions/value-type.ts";
+import {
+  ANY,
+  DATA,
+  elementOf,
+  formOf,
+  isPrimitive,
+  type ValueType,
+} from "../../../expressions/value-type.ts";
 import { childrenOf, nodesOf } from "../../../expressions/walk.ts";
 import { type Slot, slotOf } from "../layout.ts";
 
-const SEARCHES = /^(includes|(lastI|i)ndexOf|has|get|matching|Object\.is|new (Set|Map))$/;
+const SEARCHES =
+  /^(includes|(lastI|i)ndexOf|has|get|matching|distinctItems|Object\.is|new (Set|Map))$/;
 
 /** Whether this method of `of` looks among primitives, as those of a side that is a map do. */
 function searchesPrimitives(method: string, of: Expression | undefined): boolean {
@@ -21,9 +29,16 @@ function searchesPrimitives(method: string, of: Expression | undefined): boolean
 /** Whether it may ask if two objects are the same one. */
 function comparesObjects(e: Expression, { types }: Inference): boolean {
   const isObject = (it: Expression) => !isPrimitive(types.get(it) ?? ANY);
+  const holdsPrimitives = ({ name, args: [list] }: ExpressionOf<"call">) => {
+    const type = /^(new Set|distinctItems)$/.test(name) && list && types.get(list);
+    return type && formOf(type) === "array" && isPrimitive(elementOf(type));
+  };
   const compares = (it: Expression) =>
     (it.kind === "operator" && /^[=!]==?$/.test(it.name)) ||
-    (it.kind === "call" && SEARCHES.test(it.name) && !searchesPrimitives(it.name, it.args[0]));
+    (it.kind === "call" &&
+      SEARCHES.test(it.name) &&
+      !searchesPrimitives(it.name, it.args[0]) &&
+      !holdsPrimitives(it));
   return nodesOf(e).some(
     (it) => it.kind === "opaque" || (compares(it) && childrenOf(it).slice(0, 2).every(isObject)),
   );

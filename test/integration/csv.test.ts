@@ -6,7 +6,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
+import { csv, from } from "sheaf";
 import { expect, test } from "vitest";
+import { IN_THIS_THREAD, onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const JOB = `import { csv, defineJob, float, string, sum, tuple, identity } from "sheaf";
@@ -114,4 +116,18 @@ export default defineJob({
   const inline = await folder.run({ inline: true });
   const threads = await folder.run({ splitBytes: 1024 ** 2 });
   expect(threads.parts).toEqual(inline.parts);
+});
+
+test("blank lines do not end a batch, and count for the line of a bad row", async () => {
+  const rows = Array.from({ length: 5000 }, (_, n) => `${n},a\n${"\r\n".repeat(n % 3)}`).join("");
+  using folder = new RunFolder({ "a.csv": `n,s\n${rows}`, "b.csv": `n,s\n${rows}x,a\n` });
+  const sumOf = (name: string) =>
+    from(csv({ columns: { n: "int" } }), { path: folder.at(name) })
+      .aggregate((of) => ({ sum: of.sum("n") }))
+      .toArray(IN_THIS_THREAD);
+  const sizes: number[] = [];
+  onFastPath("aggregated rows", (size) => sizes.push(size));
+  expect(await sumOf("a.csv")).toEqual([{ sum: (5000 * 4999) / 2 }]);
+  expect(Math.max(...sizes)).toBeGreaterThan(500);
+  await expect(sumOf("b.csv")).rejects.toThrow(/line 10,?001\b/);
 });

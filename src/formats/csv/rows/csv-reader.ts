@@ -259,6 +259,8 @@ export class CsvReader implements RecordReader<Position, unknown> {
     this.key.moveToBlock(segment!.file, offset - start);
     this.#next = start;
     if (found.count === 0) return false;
+    // Without columns, a blank line is a row.
+    if (rows.layout.names.length > 0) found.dropBlankLines();
     const last = (found.count - 1) * found.stride + NEXT;
     found.table[last] = Math.min(found.table[last]!, end);
     rows.enter(buffer, found);

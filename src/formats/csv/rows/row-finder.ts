@@ -7,7 +7,7 @@
 import { BATCH_ROWS_USUAL } from "../../../api/batch.ts";
 import { type CsvGrammar, isBackslashed } from "../csv-grammar.ts";
 import { CsvKernel, ROWS_NUMBERS } from "./csv-kernel.ts";
-import { FIELD_ENDS, type FoundRows, findRows, LINE, NEXT } from "./find-rows.ts";
+import { FIELD_ENDS, FIELDS, type FoundRows, findRows, LINE, NEXT } from "./find-rows.ts";
 
 export class RowFinder implements FoundRows {
   count = 0;
@@ -24,6 +24,8 @@ export class RowFinder implements FoundRows {
   #own = this.table;
   /** How many bytes `findRows` searches after the kernel has stopped, before the kernel resumes. */
   #plainBytes = 1;
+  /** So many of the first rows have all their fields. */
+  #evenRows = 0;
 
   /** Finds the rows that begin in buffer[start, limit) and end before `end`. */
   find(
@@ -47,7 +49,9 @@ export class RowFinder implements FoundRows {
       return;
     }
     this.table = this.kernel.table;
-    if (this.kernel.findEvenRows(start, limit, grammar, this.stride, this)) return;
+    const isFull = this.kernel.findEvenRows(start, limit, grammar, this.stride, this);
+    this.#evenRows = this.count;
+    if (isFull) return;
     for (let from = this.end; from < limit; ) {
       this.kernel.findRows(from, limit, end, grammar, this.stride, this);
       const stopped = this.end;
@@ -62,10 +66,28 @@ export class RowFinder implements FoundRows {
     }
   }
 
+  /** Makes each blank line a part of the row before it, so that it does not end a batch. */
+  dropBlankLines(): void {
+    const { table, stride } = this;
+    let kept = Math.max(1, this.#evenRows);
+    if (kept >= this.count) return;
+    for (let at = kept * stride; at < this.count * stride; at += stride) {
+      const to = kept * stride;
+      if (table[at + FIELDS] === 0) {
+        table[to - stride + NEXT] = table[at + NEXT]!;
+        continue;
+      }
+      if (to < at) for (let i = 0; i < stride; i++) table[to + i] = table[at + i]!;
+      kept++;
+    }
+    this.count = kept;
+  }
+
   /** Forgets the rows. */
   clear(): void {
     this.count = 0;
     this.lines = 0;
+    this.#evenRows = 0;
   }
 
   /** How many lines a row has. */

@@ -70,6 +70,13 @@ test.each<[string, Flatten]>([
   ["a returned call", (it) => pairs(it.items)],
   ["yield*", framed],
   [
+    "a loop over a list within a loop over it",
+    (it) => {
+      const all = [...pairs(it.items)];
+      return all.flatMap(({ a }) => all.map(({ b }) => ({ a, b })));
+    },
+  ],
+  [
     "filter, map and flatMap of several segments",
     (it) =>
       [...framed(it), { a: 0, b: 9 }]

@@ -95,7 +95,8 @@ export class Inference {
   get changeable(): Path[] {
     const paths: Path[] = [];
     for (const e of this.#isImpure ? this.#escaped : []) {
-      if (isPrimitive(this.types.get(e)!)) continue;
+      // A variable that nothing reads has no type.
+      if (isPrimitive(this.types.get(e) ?? ANY)) continue;
       const path = pathOf(e);
       if (path) paths.push(path);
       else for (const source of sourcesOf(e)) this.#escaped.add(source);

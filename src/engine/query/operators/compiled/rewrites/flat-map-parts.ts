@@ -24,12 +24,13 @@ import {
   has,
   isConstant,
   nodesInBody,
+  nodesOf,
   pathOf,
   sharedObjects,
   transform,
   withChildren,
 } from "../../../expressions/walk.ts";
-import { feed, streamOf } from "./fused-loops.ts";
+import { feed, type Stream, streamOf } from "./fused-loops.ts";
 
 /** The code that stores a record is written for each place that makes one. */
 const SITES_MAX = 32;
@@ -132,7 +133,7 @@ function streamed(e: Expression): Expression {
   const [stream, body] = isFlattened ? feed(e, () => true) : [streamOf(e, () => true)];
   const records = listed(body ?? { kind: "array", args: [stream.value] });
   const passed = stream.test ? operator("?:", stream.test, records, NO_RECORDS) : records;
-  if (isPushed(stream.list) && !nodesInBody(passed).has(stream.index))
+  if (isPushed(stream.list) && mayMoveInto(stream, passed))
     return withSites(listed(stream.list), (site) =>
       sequence(
         [site],
@@ -147,6 +148,13 @@ function streamed(e: Expression): Expression {
 /** Whether the function has made this list by `push` or `yield`. Then no list need be made. */
 function isPushed(list: Expression): boolean {
   return isCollect(list) || branchesOf(list).some(isPushed);
+}
+
+/** A loop that is nested in itself would share its variables with the outer one. */
+function mayMoveInto({ list, index }: Stream, body: Expression): boolean {
+  const used = nodesInBody(body);
+  const indices = nodesOf(list).flatMap((it) => (it.kind === "loop" ? partsOf(it).index : []));
+  return ![index, ...indices].some((it) => used.has(it));
 }
 
 /** Replaces each record of a "listed" expression by such an expression. */

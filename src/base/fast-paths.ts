@@ -96,6 +96,7 @@ export type FastPath =
   | "matched bytes"
   | "single bytes"
   | "split addends"
+  | "split states"
   | "stored bytes"
   | "substrings"
   | "substring states"

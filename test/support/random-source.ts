@@ -111,7 +111,11 @@ const BRANCHES: Record<string, string> = {
     typeof r.v === "string" && r.v.trim() § <B> ? false : <B> § <B> ? <B> : true § <B> ? true : <A> § count("b", 2), <B> §
     <L>.some((it) => <B>) § <L>.every((it, v) => <B>) § r.ts.includes("a") § r.ts?.includes(<S>) § r.ns.includes(-0) § r.ts §
     r.c.split("a").some((w) => w > <S>) § it === r.os[0] § it === r.os[<N>] § r.os.indexOf(it) > 0 § r.os.find((it) => <B>) === r.os[0] § it.d === r.os[1]?.d`,
-  A: `<R>.n § <R>?.s § ({ ...<R>, s: 1 }).n § <M> § <M> § <M>.compare(<M>) § <M>.equals(<N>) § <M>.toNumber() § <M> > <N> § <R> § <R> § BY[<S>](r) § (BY[r.c] ?? BY.a)(<R>) § BY_MAP.get(<S>)?.(r) § RULES.find((it) => it.test(r))?.name § (<B> ? net : BY[<A>])(r) § parsed(<S>) §
+  A: `r.os.reduce((a, it) => <B> ? it : a)?.n § <L>.reduce((a, it) => a === null || it.n > a.n ? it : a, null) § (r.os ?? []).reduce((a, it) => !a || <B> ? it : a, void 0)?.c § <A>.reduce((a, v) => a + v) §
+    r.os.reduce((a, it) => <B> ? it : a, r.os[0]) === r.os[1] § <L>.reduce((a, it) => <B> ? { ...a, n: a.n + <N> } : <B> ? a : { n: <A>, c: a.n }, { n: <N>, c: 1 }) §
+    (() => { const s = { n: 0, c: <A> }; let b = null; for (const it of r.os) { if (<B>) s.n += <N>; s.c = s.n; if (<B>) b = it; if (<B>) break; } return <B> ? [s, b] : s.c + b?.n; })() §
+    r.os.map((it) => ({ c: 1, ...it, m: <N> })).reduce((a, it) => a + it.c + it.n + it.m, 0) § r.os.map(({ n, ...it }) => ({ ...it })) § [r.ns, <A>].flat() § new Set(r.ns).size §
+    <R>.n § <R>?.s § ({ ...<R>, s: 1 }).n § <M> § <M> § <M>.compare(<M>) § <M>.equals(<N>) § <M>.toNumber() § <M> > <N> § <R> § <R> § BY[<S>](r) § (BY[r.c] ?? BY.a)(<R>) § BY_MAP.get(<S>)?.(r) § RULES.find((it) => it.test(r))?.name § (<B> ? net : BY[<A>])(r) § parsed(<S>) §
     RULES.filter((rule) => rule.test(r) || <B>).map(({ name }, v) => [name, <N>, v]) § RULES.filter((rule) => rule.test(<R>)).length §
     "a_b_é".replace(/_(.)/g, (_, c, v) => c.toUpperCase() + v) § "a_b".replaceAll(/_(x)?/g, (_, c) => c ?? <S>) §
     RULES.flatMap((rule) => rule.test(r) ? [rule.name, <A>] : []) § RULES.flatMap((rule) => <A>) § RULES.filter((rule) => <B>)[0]?.name §

@@ -1,7 +1,6 @@
 /** Evaluates calls of standard functions and methods. */
 
 import type { Node } from "@babel/types";
-import { standIns } from "../../../../base/shipped-folder.ts";
 import { Decimal } from "../../../../types/decimal.ts";
 import { call, callOf, constant, type Expression, UNDEFINED } from "../expression.ts";
 import { loop, type Turn, turnOf, variable } from "../loops.ts";
@@ -9,7 +8,6 @@ import { FORMATTERS, isFormatter } from "../quick/locales.ts";
 import {
   DATE_SETTERS,
   DECIMAL_METHODS,
-  globalNamed,
   ITERATES,
   isMethod,
   MUTATES,
@@ -24,10 +22,11 @@ import { literalOf, yielded } from "./collections.ts";
 import { sortedBy } from "./comparators.ts";
 import { copyBy } from "./copies.ts";
 import { append } from "./list-drafts.ts";
-import { isOwnList, methodLoop } from "./list-loops.ts";
+import { isOwnList, methodLoop, reduced } from "./list-loops.ts";
 import { ofLiteral, SPREADS } from "./literals.ts";
 import { setInPlace, withWallTime } from "./local-dates.ts";
 import { type Frame, Inexact, isExpression, type Machine, type Value } from "./machine.ts";
+import { isNative, isReplacedMethod } from "./natives.ts";
 import { assigned } from "./object-drafts.ts";
 import { type Listed, receiverOf } from "./parsed.ts";
 import { ofTable, selectionMethod } from "./selections.ts";
@@ -37,42 +36,17 @@ import { urlParameterOf } from "./urls.ts";
 const LISTS = /^(keys|values|entries)$/;
 /** They change nothing, but give an iterator, or have no entry in the allow-list. */
 const ONLY_READS = /^(keys|values|entries|matchAll)$/;
-const PROTOTYPES = [String, Number, BigInt, Date, RegExp, Array, Set, Map].map(
-  (it) => it.prototype,
-);
 
 /** Those of reading the clock, and of printing. No other function has a part in either. */
 const UNSEEN: Effects = { ...ANY_EFFECTS, reads: false };
 
 const decimalFrom = OWN_FUNCTIONS.get("decimalFrom");
 
-/** Node has these as JavaScript, so their text does not show that they are the standard ones. */
-const NODE_BUILTINS: Record<string, unknown> = {
-  structuredClone,
-  "new URL": URL,
-  "new URLSearchParams": URLSearchParams,
-};
-
-/** What a slot puts in the place of a standard function gives the same values. */
-function isReplaced(f: unknown): boolean {
-  if (typeof f !== "function" || standIns.has(f)) return false;
-  return !Function.prototype.toString.call(f).includes("[native code]");
-}
-
-function isReplacedMethod(name: string): boolean {
-  return PROTOTYPES.some((it) => isReplaced(Object.getOwnPropertyDescriptor(it, name)?.value));
-}
-
 /** For a loop over what this method gives. @throws Inexact unless it is the standard one. */
 export function turnBy(machine: Machine, method: "forEach" | "entries", of: Value): Turn {
   const isOwn = of.kind === "captured" && typeof propertyOf(of, method)?.value === "function";
   if (isOwn || isReplacedMethod(method)) throw new Inexact(callOf(method));
   return turnOf(machine.settle(of), method);
-}
-
-function isNative(name: string): boolean {
-  const f = globalNamed(name);
-  return name in NODE_BUILTINS ? f === NODE_BUILTINS[name] : !isReplaced(f);
 }
 
 /** The items of `keys()`, `values()` or `entries()`, if they are known. */
@@ -228,7 +202,9 @@ export function callMethod(
   const items = ITERATES.test(name) ? machine.itemsOf(of) : undefined;
   const result = items && unrolled(machine, name, { of, items, values, maker, frame });
   if (result) return result;
+  const startsWithItem = name === "reduce" && values.length === 1 && !isReplacedMethod("forEach");
   const looped =
+    (startsWithItem ? reduced(machine, of, values[0]!, maker) : undefined) ??
     selectionMethod(machine, of, name, values, maker) ??
     methodLoop(machine, name, of, values, maker);
   if (looped) return looped;

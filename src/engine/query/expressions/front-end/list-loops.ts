@@ -4,7 +4,7 @@
  */
 
 import type { Node } from "@babel/types";
-import { type Expression, UNDEFINED } from "../expression.ts";
+import { call, constant, type Expression, operator, UNDEFINED } from "../expression.ts";
 import {
   type Loop,
   loop,
@@ -103,9 +103,40 @@ export function methodLoop(
   return machine.build.make(e, /^(filter|map|flatMap)$/.test(name) ? maker : undefined);
 }
 
+/** `reduce` without a first value. Like `forEach`, it skips the holes of a list. */
+export function reduced(
+  machine: Machine,
+  of: Value,
+  f: Value,
+  maker: Node,
+): Expression | undefined {
+  if (isExpression(f)) return undefined;
+  const list = machine.settle(of);
+  if (!isOwnList(machine, list)) return undefined;
+  const [turn, state, turns] = [turnOf(list, "forEach"), variable("state"), variable("number")];
+  const unknown = variable("state");
+  const args = [state, turn.item, turn.index, unknown];
+  const next = bodyOf(machine, () => machine.settle(machine.invoke(f, args, maker)));
+  if (next === undefined || nodesInBody(next).has(unknown)) return undefined;
+  const body: Expression = {
+    kind: "array",
+    args: [operator("?:", turns, next, turn.item), constant(1)],
+  };
+  const states = [
+    { variable: state, start: UNDEFINED },
+    { variable: turns, start: constant(0) },
+  ];
+  // A `Map` has `forEach` too.
+  machine.build.step({ kind: "check", name: "array", args: [list] });
+  const last = machine.build.step(loop("for", { ...turn, body, states }));
+  const error = call("new TypeError", constant("Reduce of empty array with no initial value"));
+  machine.build.step(operator("?:", field(last, "1"), UNDEFINED, { kind: "throw", args: [error] }));
+  return field(last, "0");
+}
+
 /** Whether the call is `reduce((all) => ..., {})`, and only a result hands `all` on. */
-function isOwnStart({ build }: Machine, start: Expression, f: Value, call: Node): boolean {
-  const literal = "arguments" in call ? call.arguments[1] : undefined;
+function isOwnStart({ build }: Machine, start: Expression, f: Value, maker: Node): boolean {
+  const literal = "arguments" in maker ? maker.arguments[1] : undefined;
   if (literal?.type !== "ObjectExpression" || !build.isMadeBy(start, literal)) return false;
   return f.kind === "closure" && (f.node.params[0] as Name | undefined)?.local?.isDraft === true;
 }

@@ -33,6 +33,25 @@ export function allMatches(text: string, pattern: RegExp): RegExpExecArray[] {
   return all;
 }
 
+/** `lists.flat()`, for which V8 takes over 50 ns for each item. */
+export function quickFlat(lists: readonly unknown[]): unknown[] {
+  if (!isPlainArray(lists)) return lists.flat();
+  const all: unknown[] = [];
+  for (let i = 0; i < lists.length; i++) {
+    const list = lists[i];
+    if (!Array.isArray(list)) {
+      if (list !== undefined || i in lists) all.push(list);
+    } else
+      for (let at = 0; at < list.length; at++)
+        if (list[at] !== undefined || at in list) all.push(list[at]);
+  }
+  return all;
+}
+
+function isPlainArray(list: readonly unknown[]): boolean {
+  return Array.isArray(list) && list.constructor === Array && list.flat === Array.prototype.flat;
+}
+
 /** `[...new Set(items)]`. */
 export function distinctItems(items: Iterable<unknown>): unknown[] {
   if (!Array.isArray(items) || items.length > FEW_PARTS) return [...new Set(items)];

@@ -15,7 +15,7 @@ import {
   quickTime,
   quickUtc,
 } from "./parsers.ts";
-import { quickFromEntries, quickJoin, quickSplit } from "./parts.ts";
+import { quickFlat, quickFromEntries, quickJoin, quickSplit } from "./parts.ts";
 import { quickWallTime } from "./wall-clocks.ts";
 
 /** Each with the numbers of arguments that it takes. */
@@ -31,6 +31,7 @@ const QUICK_CALLS = new Map<string, readonly [f: unknown, ...counts: number[]]>(
   ["split", [quickSplit, 2]],
   ["Object.fromEntries", [quickFromEntries, 1]],
   ["join", [quickJoin, 2]],
+  ["flat", [quickFlat, 1]],
 ]);
 
 /** Undefined if the standard function must be called. */

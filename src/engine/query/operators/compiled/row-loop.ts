@@ -25,6 +25,7 @@ import { fusedLoops } from "./rewrites/fused-loops.ts";
 import { withIgnoredNulls } from "./rewrites/ignored-nulls.ts";
 import { withIndexedSearches } from "./rewrites/indexed-searches.ts";
 import { withoutKeyedRecords } from "./rewrites/keyed-records.ts";
+import { withoutObjectStates } from "./rewrites/object-states.ts";
 import { withoutCopies, withoutMappedSplits } from "./rewrites/split-lists.ts";
 import { BLAME, type Bound } from "./writers/cell-writer.ts";
 import type { ColumnWriter } from "./writers/column-writer.ts";
@@ -46,7 +47,7 @@ export function bind(given: Expression, input: Slot, key: Expression = given): B
   const direct = withoutMappedSplits(simplify(withoutCopies(given), input.type, DATA), input.type);
   const simple = withoutChosenRecords(direct, input.type);
   const fused = fusedLoops(withIndexedSearches(withoutChosenOwners(simple, input)), input);
-  const scalar = withoutKeyedRecords(fused, input.type);
+  const scalar = withoutObjectStates(withoutKeyedRecords(fused, input.type), input);
   const e = withIgnoredNulls(withIndices(withTimeStates(scalar, input), input), input);
   const inference = infer(e, input.type, DATA);
   const isFixed = ([name, , more]: readonly Expression[]) =>

@@ -21,6 +21,8 @@ import {
   variable,
   withoutDefault,
 } from "../../../expressions/loops.ts";
+import { partOf } from "../../../expressions/tree.ts";
+import { DATA, type ValueType } from "../../../expressions/value-type.ts";
 import {
   childrenOf,
   codeSizeOf,
@@ -32,6 +34,8 @@ import {
 import { type Slot, slotOf } from "../layout.ts";
 import { hasSubstrings } from "./split-lists.ts";
 
+type MayJoin = (link: Expression) => boolean;
+
 /** Each link multiplies the tree of the value by the uses of its item. */
 const JOINED_NODES_MAX = 1000;
 
@@ -42,13 +46,13 @@ export interface Stream extends Turn {
 }
 
 /** Follows `filter` and `map` for as long as `mayJoin` allows. */
-export function streamOf(e: Expression, mayJoin: (link: Expression) => boolean): Stream {
+export function streamOf(e: Expression, mayJoin: MayJoin, record: ValueType = DATA): Stream {
   const isLink = e.kind === "loop" && /^(filter|map)$/.test(e.name) && mayJoin(e);
   if (!isLink) {
     const turn = turnOf(e);
     return { ...turn, test: undefined, value: turn.item };
   }
-  const [stream, body] = feed(e, mayJoin);
+  const [stream, body] = feed(e, mayJoin, record);
   if (e.name === "map") return { ...stream, value: body };
   return { ...stream, test: stream.test ? operator("&&", stream.test, body) : body };
 }
@@ -56,18 +60,23 @@ export function streamOf(e: Expression, mayJoin: (link: Expression) => boolean):
 /** The stream of a loop's list, and the loop's body for a value of that stream. */
 export function feed(
   e: Loop,
-  mayJoin: (link: Expression) => boolean,
+  mayJoin: MayJoin,
+  record: ValueType = DATA,
 ): [stream: Stream, body: Expression] {
   const { list, item, index, body } = partsOf(e);
-  const joined = streamOf(list, mayJoin);
+  const joined = streamOf(list, mayJoin, record);
   // The index counts the items that have passed, so these must become a list.
   const isCounted = joined.test && nodesInBody(body).has(index);
   const isLarge =
     codeSizeOf(sequence([joined.test ?? joined.item], joined.value)) > JOINED_NODES_MAX;
   const stream = isCounted || isLarge ? streamOf(list, () => false) : joined;
-  const bound = transform(body, (it, original) =>
-    original === item ? stream.value : original === index ? stream.index : it,
-  );
+  const made = resultOf(stream.value);
+  const bound = transform(body, (it, original) => {
+    if (original === item || original === index)
+      return original === item ? stream.value : stream.index;
+    const isOfLiteral = original.kind === "field" && original.of === item && made.kind === "object";
+    return (isOfLiteral && partOf(made, original.name, record)) || it;
+  });
   return [stream, sequence(stream.value === stream.item ? [] : [stream.value], bound)];
 }
 
@@ -88,15 +97,11 @@ export function fusedLoops(root: Expression, input: Slot): Expression {
   });
 }
 
-function fused(
-  e: Expression,
-  input: Slot,
-  mayJoin: (link: Expression) => boolean,
-): Expression | undefined {
+function fused(e: Expression, input: Slot, mayJoin: MayJoin): Expression | undefined {
   const isColumn = (list: Expression) =>
     slotOf(input, withoutDefault(list))?.item !== undefined || hasSubstrings(list);
   if (e.kind === "field" && e.name === "length" && e.of.kind === "loop") {
-    const [stream, state] = [streamOf(e.of, mayJoin), variable("number")];
+    const [stream, state] = [streamOf(e.of, mayJoin, input.type), variable("number")];
     if (!isColumn(stream.list) || stream.list === e.of) return undefined;
     const next = sequence([stream.value], operator("+", state, constant(1)));
     const body = stream.test ? operator("?:", stream.test, next, state) : next;
@@ -110,7 +115,7 @@ function fused(
   }
   if (e.kind !== "loop" || !/^(reduce|for)$/.test(e.name) || isColumn(e.args[0]!)) return undefined;
   // A `map` would fail also for the items after an exit.
-  const [stream, next] = (exitOf(e) < 0 && feed(e, mayJoin)) || [];
+  const [stream, next] = (exitOf(e) < 0 && feed(e, mayJoin, input.type)) || [];
   if (!stream || !next || !isColumn(stream.list)) return undefined;
   const { states } = partsOf(e);
   if (stream.test === undefined) return loop(e.name, { ...stream, body: next, states });

@@ -37,7 +37,7 @@ export function withIgnoredNulls(root: Expression, input: Slot): Expression {
   });
 }
 
-function ignoresNull(user: Expression, at: number): boolean {
+export function ignoresNull(user: Expression, at: number): boolean {
   if (user.kind === "sequence") return at < user.args.length - 1;
   if (user.kind === "call") return at === 0 && (isMethod(user.name) || user.name === "Boolean");
   if (user.kind !== "operator") return user.kind === "field";

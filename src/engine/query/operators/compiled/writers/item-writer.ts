@@ -6,7 +6,7 @@
 import { type Column, itemsOf, type TextColumn } from "../../../../../api/batch.ts";
 import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
 import { UNFIT } from "../../../expressions/code-writer.ts";
-import type { Expression, ExpressionOf } from "../../../expressions/expression.ts";
+import type { Expression, ExpressionOf, Property } from "../../../expressions/expression.ts";
 import type { Turns } from "../../../expressions/loops.ts";
 import {
   isEndless,
@@ -17,9 +17,10 @@ import {
   partsOf,
   rangeOf,
 } from "../../../expressions/loops.ts";
+import { quickFlat } from "../../../expressions/quick/parts.ts";
 import { isCostlyCall } from "../../../expressions/standard.ts";
 import { formOf, isPrimitive } from "../../../expressions/value-type.ts";
-import { nodesOf } from "../../../expressions/walk.ts";
+import { field, nodesOf } from "../../../expressions/walk.ts";
 import { isIndexed, ownerOf, slotOf } from "../layout.ts";
 import { joining, slicing } from "../runtime/item-functions.ts";
 import { CellWriter } from "./cell-writer.ts";
@@ -67,12 +68,24 @@ export class ItemWriter extends CellWriter {
   }
 
   protected override write(e: Expression): string {
+    if (e.kind === "object")
+      return super.write({ ...e, parts: e.parts.flatMap((it) => this.#spelt(it)) });
     const method = e.kind === "call" && this.#methodOf(e);
     if (!method) return super.write(e);
     const list = e.args[0]!;
     const call = this.cell(list, `${this.newName()}method`, (it) => method(itemsOf(it)!.column));
     this.require(list);
     return this.variable(`${call}(${this.start(list)}, ${this.length(list)})`);
+  }
+
+  /** The fields of an item in the place of its spread, for which its list would be made. */
+  #spelt(part: Property): Property[] {
+    const { name, value, except } = part;
+    const type =
+      name === undefined && value.kind === "variable" ? this.slot(value)?.type : undefined;
+    if (type?.kind !== "object" || type.isOpen || type.isNullable) return [part];
+    const names = [...type.fields.keys()].filter((it) => !except?.includes(it));
+    return names.map((it) => ({ name: it, value: field(value, it) }));
   }
 
   /** For `slice` and `join` with constants: what makes the function for a column of items. */
@@ -90,7 +103,8 @@ export class ItemWriter extends CellWriter {
 
   protected override loop(e: Loop): string {
     const [list, { item, body }] = [ownerOf(e), partsOf(e)];
-    if (this.slot(list)?.item === undefined) return super.loop(e);
+    const isMade = /^(map|filter|flatMap)$/.test(e.name) && lengthOf(partsOf(e).list) !== undefined;
+    if (this.slot(list)?.item === undefined && !isMade) return super.loop(e);
     if (/^(reduce|for|collect)$/.test(e.name)) return this.fold(e);
     if (e.name === "some") return this.variable(`${this.#search(e, true)} >= 0`);
     if (e.name === "every") return this.variable(`${this.#search(e, false)} < 0`);
@@ -105,7 +119,7 @@ export class ItemWriter extends CellWriter {
       if (e.name === "filter") this.line(`if (!${this.truth(body)}) continue;`);
       this.line(`${all}.push(${this.value(e.name === "filter" ? item : body)});`);
     });
-    return e.name === "flatMap" ? this.variable(`${all}.flat()`) : all;
+    return e.name === "flatMap" ? this.variable(`${this.constant(quickFlat)}(${all})`) : all;
   }
 
   /** The row of the first item for which the body has this truth, or -1. */

@@ -128,6 +128,7 @@ const BRANCHES: Record<string, string> = {
     Object.entries(CHECKS).find(([, f]) => f(r))?.[0] § (() => { const all = Object.values(CHECKS); if (<B>) all.pop(); return all.map((f) => f(r)); })() §
     (({ name = "none" } = {}) => name)(RULES.find(({ test }) => test(r))) § [<S>, <A>, r.s].sort() § [...r.ns].reverse() §
     [<N>, <A>, r.n].sort((a, b) => a - b) § <A>.toSorted() § r.ns.toSorted((a, b) => b - a) § [{ v: <N>, s: 1 }, { v: <N> }, { v: <A> }].sort((a, b) => b.v - a.v) §
+    <L>.toSorted((a, b) => b.d.getTime() - a.d.getTime()) § [<D>, r.d, <A>].sort((a, b) => new Date(a).getTime() - new Date(b).getTime()) §
     (() => { let k = 0; return [[<N>, 1, 2].sort((a, b) => (k++, a - b)), k]; })() §
     [...<S>.matchAll(/(a)(?<b>b)?|é/g)].map((m) => [m[1], m.index, m.groups.b]) § Array.from(<A>.matchAll(/a*/gu), (m) => m[0]) § [...r.s.matchAll(<A>)].length §
     (() => { let n = 0; for (const [w] of <S>.matchAll(/\\w+/g)) n += w.length; return n; })() §

@@ -29,7 +29,7 @@ export function usedPartsOf(e: Expression, wanted: FieldUse | undefined): UsedPa
   if (e.name === "item" || e.name === "[]" || e.name === "at") return ofItems(wanted);
   if (COPIES.test(e.name)) return ofItems(itemUse(wanted));
   if (e.name !== "sortedBy") return undefined;
-  const key = e.args.slice(2).map((it) => (it as ExpressionOf<"constant">).value as string);
+  const key = e.args.slice(3).map((it) => (it as ExpressionOf<"constant">).value as string);
   return ofItems(bothUses(itemUse(wanted), useAt(key, "kept")));
 }
 

@@ -912,9 +912,9 @@ test("a side that is a map has only the fields that are read, unless a record is
 });
 
 test("a fold takes batches and single records in their order, and its error names the record", async () => {
-  // The reader leaves the rows around an empty line to the plain path.
+  // The reader leaves the row after an empty one to the plain path.
   const ids = Array.from({ length: 3 * ROWS }, (_, id) => id);
-  const lines = ids.map((id) => `${id},${id % 3 ? id % 2 : "-0"}\n${id % 5000 ? "" : "\n"}`);
+  const lines = ids.map((id) => `${id},${id % 3 ? id % 2 : "-0"}\n${id % 5000 ? "" : ",\n"}`);
   using folder = new RunFolder({ "a.csv": `id,key\n${lines.join("")}` });
   const table = from(csv({ columns: { id: "int", key: "number" } }), { path: folder.at("a.csv") });
   const folded = (bad: number) =>

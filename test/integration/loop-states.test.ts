@@ -99,7 +99,10 @@ test.each<[string, (order: Order) => unknown]>([
     ({ items }) =>
       items.map((it) => ({ ...it, n: 2 })).reduce((sum, it) => sum + it.n * it.price, 0),
   ],
-  ["flatMap", ({ items }) => items.flatMap((it) => (it.price > 4 ? [it.sku, [1]] : it.price))],
+  [
+    "flatMap",
+    ({ items }) => items.flatMap<unknown>((it) => (it.price > 4 ? [it.sku, [1]] : it.price)),
+  ],
   ["a list of a length", ({ items }) => Array.from({ length: items[0]!.price }, (_, at) => 2 * at)],
 ])("compiles %s", async (_, f) => {
   await splitBy(f);

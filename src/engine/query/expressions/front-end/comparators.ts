@@ -1,4 +1,4 @@
-/** Recognizes the comparators that subtract a field or a time of one item from that of the other. */
+/** Recognizes the comparators that subtract the same field, or its time, of two items. */
 
 import type { Node } from "@babel/types";
 import { call, constant, type Expression, resultOf, stepsOf } from "../expression.ts";

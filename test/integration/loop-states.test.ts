@@ -83,6 +83,13 @@ test.each<[string, (order: Order) => unknown]>([
     "gets another field",
     ({ items }) => items.reduce((all, { sku }) => ({ ...all, sku }), { n: 0 }),
   ],
+  [
+    "may be a literal from before the loop",
+    ({ items }) => {
+      const high = { n: 1 };
+      return items.reduce((level, it) => (it.price > 7 ? high : level), { n: 0 }) === high;
+    },
+  ],
   ["changes its order", ({ items }) => items.reduce(({ m, n }) => ({ n, m }), { m: 1, n: 0 })],
   [
     "is kept in the next one",

@@ -86,12 +86,14 @@ class StateRewriter {
 
   ofLoop(e: Loop, original: Loop): Expression {
     const [parts, next] = [partsOf(e), nextStatesOf(e)];
+    const isShared = (at: number) =>
+      [partsOf(original).states[at]!.start, ...outcomesOf(nextStatesOf(original)[at]!)].some((it) =>
+        this.#shared.has(it),
+      );
     const found = parts.states.map(
       (it, at) =>
         this.#byIndex(e, it, next[at]!) ??
-        (this.#shared.has(partsOf(original).states[at]!.start)
-          ? undefined
-          : this.#byFields(e, it, next[at]!)),
+        (isShared(at) ? undefined : this.#byFields(e, it, next[at]!)),
     );
     if (!found.some(Boolean)) return e;
     noteFastPath("split states", 1);

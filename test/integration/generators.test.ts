@@ -103,6 +103,14 @@ test.each<[string, Flatten]>([
     },
   ],
   ["changes what it has yielded", (it) => [...reused(it.items)]],
+  [
+    "fills a list that is changed",
+    (it) => {
+      const all = Array.from(framed(it));
+      all.splice(0, 1);
+      return all;
+    },
+  ],
   ["returns a value", (it) => [...withResult(it)]],
   [
     "is read in part",

@@ -90,6 +90,7 @@ test.each<[string, (order: Order) => unknown]>([
       return items.reduce((level, it) => (it.price > 7 ? high : level), { n: 0 }) === high;
     },
   ],
+  ["is empty", ({ items }) => items.reduce((all) => ({ ...all }), {})],
   ["changes its order", ({ items }) => items.reduce(({ m, n }) => ({ n, m }), { m: 1, n: 0 })],
   [
     "is kept in the next one",

@@ -3,7 +3,8 @@
  * every name and short string in V8's string table, and needs the text as a string first. Here the
  * names of an object follow a trie of *shapes*, and a generated literal makes the object.
  *
- * What always holds: the value is that of `JSON.parse`, or undefined, and then the caller parses.
+ * What always holds: the value is that of `JSON.parse`, with Python's `NaN` and `Infinity` as
+ * numbers, or undefined, and then the caller parses.
  */
 
 import { readAscii } from "../../api/codec/wtf8.ts";

@@ -97,7 +97,7 @@ let misplaced: i32 = 0;
 let others: u32 = 0;
 
 /** Whether a property of a line may be a `WORD`. */
-let takesWords = false;
+let takesWords: bool = false;
 
 /** For the latest call of `readLines` or `readObjects`. */
 export function areInOrder(): bool {

@@ -9,6 +9,7 @@ import { NO_EFFECTS } from "../uses.ts";
 import { has } from "../walk.ts";
 import { append, YIELDED } from "./list-drafts.ts";
 import { type Frame, Inexact, isExpression, LAZY, type Machine, type Value } from "./machine.ts";
+import { isNative } from "./natives.ts";
 
 const drainedCalls = new WeakSet<Node>();
 const drainedLists = new WeakSet<Value>();
@@ -26,6 +27,11 @@ function isPlainCall(node: Node): boolean {
 export function endsWith({ body }: FunctionNode, maker: Node): boolean {
   const last = body.type === "BlockStatement" ? body.body.at(-1) : body;
   return (last?.type === "ReturnStatement" ? last.argument : last) === maker && isPlainCall(maker);
+}
+
+/** Whether the call of a standard function drains its argument, as a spread does. */
+export function isListing(name: string, args: readonly Node[]): boolean {
+  return name === "Array.from" && args.length === 1 && isNative(name);
 }
 
 /** The value of `node` for a spread. */

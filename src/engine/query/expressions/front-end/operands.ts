@@ -24,7 +24,7 @@ import { keyOf, nameIn, remove } from "./bindings.ts";
 import { callMethod, callStandard, extremeOf } from "./calls.ts";
 import { leftOperandOf, presenceOf } from "./choices.ts";
 import { spreadOf } from "./collections.ts";
-import { copyOf, drained, isDrainedList, yieldOf } from "./generators.ts";
+import { copyOf, drained, isDrainedList, isListing, yieldOf } from "./generators.ts";
 import { inheritedBy, instanceOf } from "./instances.ts";
 import { listOfSegments, SPREADS } from "./literals.ts";
 import { checkReturned } from "./local-dates.ts";
@@ -316,11 +316,11 @@ export class Operands {
           if (isExtreme && given.some(({ type }) => type === "SpreadElement"))
             return next(this.#extreme(`Math.${name}`, node));
           if (of.kind === "standard" && name === "fromEntries") noteEntryList(given[0]);
-          const drains =
-            of.kind === "standard" && `${of.name}.${name}` === "Array.from" && !given[1];
+          const drains = of.kind === "standard" && isListing(`${of.name}.${name}`, given);
           const lookUp = machine.build.mark();
           const { values, isKnown } = this.#list(given, drains);
-          if (isDrainedList(values[0]) && drains) return next(values[0]!);
+          if (drains && isDrainedList(values[0]))
+            return next(machine.build.make(machine.settle(values[0]!), node));
           if (name === undefined && isKnown && machine.isSpeculative && of.kind === "captured")
             return next(machine.invoke(machine.member(of, key), values, node));
           const isPlain =

@@ -166,7 +166,7 @@ class StateRewriter {
   /** For a literal that keeps its names, and of which only copies and fields are seen. */
   #byFields(e: Loop, { variable: state, start }: State, next: Expression): Split | undefined {
     const names = namesOf(start, () => undefined);
-    if (start.kind !== "object" || !names || names.length > FIELDS_MAX) return undefined;
+    if (start.kind !== "object" || !names?.length || names.length > FIELDS_MAX) return undefined;
     if (names.length !== start.parts.length || !hasOnlyReaders(e, state, next)) return undefined;
     if (
       JSON.stringify(namesOf(next, (it) => (it === state ? names : undefined))) !==

@@ -262,7 +262,10 @@ export class JsonBatches {
     }
   }
 
-  /** Looks for wrapped values, quoted numbers and NaN from a line on that does not fit, once for each `take`. */
+  /**
+   * From a line on that does not fit, replaces the cells of wrapped values, quoted numbers and NaN.
+   * It does so once for each `take`.
+   */
   #unwrap(line: number): boolean {
     if (this.#isUnwrapped) return false;
     const [cells, stride] = [this.#scratch!, CELL_BYTES * this.#width];

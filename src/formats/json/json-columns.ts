@@ -237,9 +237,11 @@ function propertyValue(held: unknown, property: WantedProperty, record: object):
     );
   }
   if (NAMES[kind] === undefined) return parsedValue(held, property);
+  const plain = converted(held, kind);
+  if (plain !== undefined) return plain;
   const isQuoted = typeof held === "string" && QUOTED[kind]?.test(held);
   const inner = isQuoted ? numberIn(held) : unwrapped(held, kind);
-  const value = converted(held, kind) ?? converted(inner, kind);
+  const value = converted(inner, kind);
   if (value !== undefined) return value;
   const isLarge = typeof inner === "bigint" && kind !== "string" && kind !== "boolean";
   return new PropertyFault(

@@ -1,6 +1,7 @@
 /**
  * Replaces the cells of objects such as `{"$oid":"..."}` by those of their values, so that lines
  * of `mongoexport` need not be parsed. It leaves any that `extended-json.ts` might read otherwise.
+ * Likewise for the NaN that pandas writes in the place of a missing value.
  */
 
 import { noteFastPath } from "../../base/fast-paths.ts";

@@ -15,7 +15,7 @@ import {
   withChildren,
 } from "../../../expressions/walk.ts";
 import { type Slot, slotOf } from "../layout.ts";
-import { outcomesOf } from "./chosen-records.ts";
+import { ofOutcomes, outcomesOf } from "./chosen-records.ts";
 
 const ON_BYTES = /^(slice|substring|startsWith|endsWith|includes|charAt|at)$/;
 
@@ -59,11 +59,9 @@ function withoutDefaultOwners(root: Expression, input: Slot): Expression {
   const isAsked = (e: Expression) => e.kind === "field" && !(e.name in {}) && hasDefault(e.of);
   if (!nodesOf(root).some(isAsked) || has(root, "count")) return root;
   noteFastPath("chosen owners", 1);
-  const ofEach = (e: Expression, ask: Expression & { kind: "field" }): Expression => {
-    if (isRecord(e) || (e.kind !== "sequence" && e.kind !== "operator"))
-      return isEmpty(e) || (isMissing(e) && ask.isOptional) ? UNDEFINED : { ...ask, of: e };
-    const first = e.kind === "sequence" ? e.args.length - 1 : 1;
-    return { ...e, args: e.args.map((it, at) => (at < first ? it : ofEach(it, ask))) };
-  };
-  return transform(root, (e) => (e.kind === "field" && isAsked(e) ? ofEach(e.of, e) : e));
+  return transform(root, (e) => {
+    if (e.kind !== "field" || !isAsked(e)) return e;
+    const isNone = (it: Expression) => isEmpty(it) || (isMissing(it) && e.isOptional);
+    return ofOutcomes(e.of, (it) => (isNone(it) ? UNDEFINED : { ...e, of: it }))!;
+  });
 }

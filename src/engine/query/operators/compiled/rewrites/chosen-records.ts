@@ -119,3 +119,14 @@ export function withOutcomes(
   if (!isConditional(e)) return change(e);
   return operator("?:", e.args[0]!, ...e.args.slice(1).map((it) => withOutcomes(it, change)));
 }
+
+/** The same choice, with its steps, among other values. Undefined if one of these is. */
+export function ofOutcomes(
+  e: Expression,
+  change: (outcome: Expression) => Expression | undefined,
+): Expression | undefined {
+  if (e.kind !== "sequence" && !isConditional(e)) return change(e);
+  const first = e.kind === "sequence" ? e.args.length - 1 : 1;
+  const args = e.args.map((it, at) => (at < first ? it : ofOutcomes(it, change)));
+  return args.every((it) => it !== undefined) ? withChildren(e, args) : undefined;
+}

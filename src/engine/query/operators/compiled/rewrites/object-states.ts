@@ -39,8 +39,8 @@ import {
   transform,
   withChildren,
 } from "../../../expressions/walk.ts";
-import { type Slot, slotOf } from "../layout.ts";
-import { outcomesOf } from "./chosen-records.ts";
+import { areEqual, type Slot, slotOf } from "../layout.ts";
+import { ofOutcomes, outcomesOf } from "./chosen-records.ts";
 import { ignoresNull } from "./ignored-nulls.ts";
 
 /** The states that take the place of one. */
@@ -168,11 +168,8 @@ class StateRewriter {
     const names = namesOf(start, () => undefined);
     if (start.kind !== "object" || !names?.length || names.length > FIELDS_MAX) return undefined;
     if (names.length !== start.parts.length || !hasOnlyReaders(e, state, next)) return undefined;
-    if (
-      JSON.stringify(namesOf(next, (it) => (it === state ? names : undefined))) !==
-      JSON.stringify(names)
-    )
-      return undefined;
+    const nextNames = namesOf(next, (it) => (it === state ? names : undefined));
+    if (!nextNames || !areEqual(nextNames, names)) return undefined;
     const join = (values: readonly Expression[]) =>
       this.#literal({
         kind: "object",
@@ -181,17 +178,6 @@ class StateRewriter {
     const states = start.parts.map(({ value }) => ({ variable: variable("state"), start: value }));
     return { states, next: names.map((name) => field(next, name)), join };
   }
-}
-
-/** The same choice, with its steps, among other values. Undefined if one of these is. */
-function ofOutcomes(
-  e: Expression,
-  change: (outcome: Expression) => Expression | undefined,
-): Expression | undefined {
-  if (e.kind !== "sequence" && !isConditional(e)) return change(e);
-  const first = e.kind === "sequence" ? e.args.length - 1 : 1;
-  const args = e.args.map((it, at) => (at < first ? it : ofOutcomes(it, change)));
-  return args.every((it) => it !== undefined) ? withChildren(e, args) : undefined;
 }
 
 /** The value of a field, if each outcome is a literal that has it. */
@@ -217,7 +203,7 @@ function namesOf(
     );
     return names.every((name) => name !== undefined) ? [...new Set(names)] : undefined;
   });
-  return all.every((it) => JSON.stringify(it) === JSON.stringify(all[0])) ? all[0] : undefined;
+  return all.every((it) => it && areEqual(it, all[0]!)) ? all[0] : undefined;
 }
 
 /** Whether the body only reads and spreads a state and its next value, and keeps neither. */

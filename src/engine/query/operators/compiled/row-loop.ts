@@ -20,13 +20,14 @@ import { CALL_ROWS } from "../batches/batch-loops.ts";
 import type { Slot } from "./layout.ts";
 import { withoutChosenOwners } from "./rewrites/chosen-owners.ts";
 import { withoutChosenRecords } from "./rewrites/chosen-records.ts";
+import { withoutCopies } from "./rewrites/copied-lists.ts";
 import { withTimeStates } from "./rewrites/date-states.ts";
 import { fusedLoops } from "./rewrites/fused-loops.ts";
 import { withIgnoredNulls } from "./rewrites/ignored-nulls.ts";
 import { withIndexedSearches } from "./rewrites/indexed-searches.ts";
 import { withoutKeyedRecords } from "./rewrites/keyed-records.ts";
 import { withoutObjectStates } from "./rewrites/object-states.ts";
-import { withoutCopies, withoutMappedSplits } from "./rewrites/split-lists.ts";
+import { withoutMappedSplits } from "./rewrites/split-lists.ts";
 import { BLAME, type Bound } from "./writers/cell-writer.ts";
 import type { ColumnWriter } from "./writers/column-writer.ts";
 

@@ -1,12 +1,6 @@
 /** Brings the lists of `split` into forms whose parts can stay bytes (`substrings/find-cuts.ts`). */
 
-import {
-  call,
-  constant,
-  type Expression,
-  operator,
-  UNDEFINED,
-} from "../../../expressions/expression.ts";
+import { constant, type Expression, operator, UNDEFINED } from "../../../expressions/expression.ts";
 import { type Loop, loop, partsOf, turnOf } from "../../../expressions/loops.ts";
 import { infer } from "../../../expressions/typing.ts";
 import { DATA, isPrimitive, type ValueType } from "../../../expressions/value-type.ts";
@@ -28,25 +22,6 @@ function isSplit(e: Expression): boolean {
 /** Whether it is a list of the parts or the matches of a text, or a slice of that. */
 export function hasSubstrings(e: Expression): boolean {
   return isCallOf(isCallOf(e, "slice", "rest") ? e.args[0]! : e, "split", "allMatches");
-}
-
-/**
- * In `[...text.matchAll(pattern)]`, nothing else has the list of matches. A set that is only spread
- * or measured is not made.
- */
-export function withoutCopies(root: Expression): Expression {
-  return transform(root, (e) => {
-    const [list, more] = isCallOf(e, "spread", "Array.from") ? e.args : [];
-    if (list && !more) return isCallOf(list, "allMatches") ? list : (itemsOfSet(list) ?? e);
-    const items = e.kind === "field" && e.name === "size" ? itemsOfSet(e.of) : undefined;
-    return items ? field(items, "length") : e;
-  });
-}
-
-function itemsOfSet(e: Expression): Expression | undefined {
-  return isCallOf(e, "new Set") && e.args.length === 1
-    ? call("distinctItems", ...e.args)
-    : undefined;
 }
 
 /** A list that is the result of a map, or a field of it, becomes a loop that stores its parts. */

@@ -207,9 +207,10 @@ export class BatchLines {
       ];
     if (decimals)
       return [KINDS.decimal, placed.placeRows(decimals.unscaled.values), decimals.scale];
-    const { numbers, odd } = splitNumbers(column, rows) ?? {};
-    if (numbers && odd && this.#written(column, odd, index))
-      return [KINDS.number, placed.placeRows(numbers.values), odd.length];
+    const split = splitNumbers(column, rows);
+    // An odd value is written when the kernel stops at it, and then it is too late to refuse it.
+    if (split && this.#written(column, split.odd, index))
+      return [KINDS.number, placed.placeRows(split.numbers.values), split.odd.length];
     const { json } = column.at;
     if (json && this.#style.separator === -1) return [KINDS.json, json.first, json.stride];
     for (let i = 0; i < rows.length && column.isPrimitive; i++) {

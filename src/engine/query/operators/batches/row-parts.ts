@@ -233,8 +233,9 @@ type Write = (to: ByteWriter, value: unknown) => void;
 /** An odd value among numbers replaces the byte of a missing one. */
 function partsOf(given: Column, rows: Int32Array, form: Form, write: Write): RowPart[] {
   const column = form === FORM.value ? given : withoutNull(given);
-  const { numbers, odd } = splitNumbers(column, rows) ?? {};
-  if (!numbers || !odd) return [partOf(column, rows, form, write)];
+  const split = splitNumbers(column, rows);
+  if (split === undefined) return [partOf(column, rows, form, write)];
+  const { numbers, odd } = split;
   if (odd.length === 0) return [{ column: numbers, form }];
   const entries = encodedColumn(rowRange(0, odd.length + 1), (to, code) => {
     if (code > 0) write(to, valueAt(column, odd[code - 1]!));

@@ -72,8 +72,8 @@ export function feed(
   const stream = isCounted || isLarge ? streamOf(list, () => false) : joined;
   const made = resultOf(stream.value);
   const bound = transform(body, (it, original) => {
-    if (original === item || original === index)
-      return original === item ? stream.value : stream.index;
+    if (original === item) return stream.value;
+    if (original === index) return stream.index;
     const isOfLiteral = original.kind === "field" && original.of === item && made.kind === "object";
     return (isOfLiteral && partOf(made, original.name, record)) || it;
   });

@@ -32,14 +32,14 @@ export class Replacer {
   /** Whether it can stand for a call of this method with these arguments. */
   static takes(name: string, [pattern, by, ...more]: readonly unknown[]): boolean {
     if (!/^replace(All)?$/.test(name) || more.length > 0 || typeof by !== "string") return false;
-    if (isSimple(pattern, by)) return true;
+    if (isLiteralOrClass(pattern, by)) return true;
     const isValid = pattern instanceof RegExp && (pattern.global || name === "replace");
     return isValid && PatternSearch.of(pattern, by) !== undefined;
   }
 
   constructor(name: Name, pattern: string | RegExp, by: string) {
     this.ofString = (text) => text[name](pattern, by);
-    this.#search = isSimple(pattern, by)
+    this.#search = isLiteralOrClass(pattern, by)
       ? new ByteSearch(name, pattern, by)
       : PatternSearch.of(pattern as RegExp, by)!;
   }
@@ -58,7 +58,7 @@ export class Replacer {
   }
 }
 
-function isSimple(pattern: unknown, by: string): boolean {
+function isLiteralOrClass(pattern: unknown, by: string): boolean {
   if (!isAscii(by) || by.includes("$")) return false;
   if (!(pattern instanceof RegExp)) return isAscii(pattern) && pattern !== "";
   return /^gi?$/.test(pattern.flags) && ONE_CLASS.test(pattern.source);

@@ -103,8 +103,9 @@ export class ItemWriter extends CellWriter {
 
   protected override loop(e: Loop): string {
     const [list, { item, body }] = [ownerOf(e), partsOf(e)];
-    const isMade = /^(map|filter|flatMap)$/.test(e.name) && lengthOf(partsOf(e).list) !== undefined;
-    if (this.slot(list)?.item === undefined && !isMade) return super.loop(e);
+    const isCounted =
+      /^(map|filter|flatMap)$/.test(e.name) && lengthOf(partsOf(e).list) !== undefined;
+    if (this.slot(list)?.item === undefined && !isCounted) return super.loop(e);
     if (/^(reduce|for|collect)$/.test(e.name)) return this.fold(e);
     if (e.name === "some") return this.variable(`${this.#search(e, true)} >= 0`);
     if (e.name === "every") return this.variable(`${this.#search(e, false)} < 0`);

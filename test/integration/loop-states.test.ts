@@ -120,3 +120,13 @@ test("reduce without a first value fails for an empty list", async () => {
   const sums = table.map(({ more }) => ({ best: (more ?? []).reduce(dearer).price }));
   await expect(sums.toArray(IN_THIS_THREAD)).rejects.toThrow("Reduce of empty array");
 });
+
+test("plans a function that spreads a pushed list into a call", async () => {
+  const words = table.map(({ items }) => {
+    const codes: number[] = [];
+    for (let at = 0; at < items[0]!.price; at++) codes.push(65 + at);
+    return { word: String.fromCharCode(...codes) };
+  });
+  const expected = orders.map(({ items }) => ({ word: "ABCDEFGHI".slice(0, items[0]!.price) }));
+  expect(await words.toArray(IN_THIS_THREAD)).toEqual(expected);
+});

@@ -5,9 +5,10 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { counted, IN_THIS_THREAD } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
-type Row = { id: number; items: number[] };
+type Row = { id: number; text: string; items: number[] };
 const rows: Row[] = Array.from({ length: 3000 }, (_, id) => ({
   id,
+  text: `no. ${id}`,
   items: Array.from({ length: id % 5 }, (_, at) => ((id * (at + 3)) % 4) / 2),
 }));
 
@@ -45,6 +46,10 @@ function* measured(items: number[]) {
 function* withResult({ items }: Row) {
   const a = yield* measured(items);
   yield { a, b: 1 };
+}
+
+function* each(items: number[]) {
+  for (const item of items) yield item;
 }
 
 function* endless() {
@@ -121,4 +126,26 @@ test.each<[string, Flatten]>([
   ],
 ])("a generator that %s runs as written", async (_, f) => {
   expect(await listedBy(f)).toBe(0);
+});
+
+test.each<[string, (row: Row) => object]>([
+  [
+    "a generator's list",
+    (it) => {
+      const all = [...each(it.items)];
+      return { spread: [...all] === all, from: Array.from(all) === all };
+    },
+  ],
+  [
+    "a list of matches",
+    (it) => {
+      const all = [...it.text.matchAll(/[1-4]/g)];
+      return { spread: [...all] === all, from: Array.from(all) === all };
+    },
+  ],
+])("a copy of %s is another list", async (_, f) => {
+  const taken = counted("compiled loop");
+  const found = await from(parquet<Row>(), { path }).map(f).distinct().toArray(IN_THIS_THREAD);
+  expect(found).toEqual([{ spread: false, from: false }]);
+  expect(taken.rows).toBeGreaterThan(rows.length / 2);
 });

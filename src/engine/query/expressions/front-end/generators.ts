@@ -45,14 +45,14 @@ export function drained(machine: Machine, node: Node, frame: Frame): Value {
   return resultOf(list);
 }
 
-/** Whether `drained` has made this list, so that a spread need not copy it. */
-export function isDrainedList(value: Value | undefined): boolean {
-  return drainedLists.has(value!);
+/** Whether `drained` has just made this list. Only the spread that gets it first needs no copy. */
+export function takeDrained(value: Value | undefined): boolean {
+  return drainedLists.delete(value!);
 }
 
 /** `[...list]`. */
 export function copyOf(list: Expression): Expression {
-  return isDrainedList(list) ? list : call("spread", list);
+  return takeDrained(list) ? list : call("spread", list);
 }
 
 /**

@@ -24,7 +24,7 @@ import { keyOf, nameIn, remove } from "./bindings.ts";
 import { callMethod, callStandard, extremeOf } from "./calls.ts";
 import { leftOperandOf, presenceOf } from "./choices.ts";
 import { spreadOf } from "./collections.ts";
-import { copyOf, drained, isDrainedList, isListing, yieldOf } from "./generators.ts";
+import { copyOf, drained, isListing, takeDrained, yieldOf } from "./generators.ts";
 import { inheritedBy, instanceOf } from "./instances.ts";
 import { listOfSegments, SPREADS } from "./literals.ts";
 import { checkReturned } from "./local-dates.ts";
@@ -319,7 +319,7 @@ export class Operands {
           const drains = of.kind === "standard" && isListing(`${of.name}.${name}`, given);
           const lookUp = machine.build.mark();
           const { values, isKnown } = this.#list(given, drains);
-          if (drains && isDrainedList(values[0]))
+          if (drains && takeDrained(values[0]))
             return next(machine.build.make(machine.settle(values[0]!), node));
           if (name === undefined && isKnown && machine.isSpeculative && of.kind === "captured")
             return next(machine.invoke(machine.member(of, key), values, node));

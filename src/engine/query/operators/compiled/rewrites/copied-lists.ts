@@ -4,12 +4,14 @@
  */
 
 import { call, type Expression } from "../../../expressions/expression.ts";
-import { field, isCallOf, transform } from "../../../expressions/walk.ts";
+import { childrenOf, field, isCallOf, transform } from "../../../expressions/walk.ts";
 
 export function withoutCopies(root: Expression): Expression {
-  return transform(root, (e) => {
+  return transform(root, (e, original) => {
     const [list, more] = isCallOf(e, "spread", "Array.from") ? e.args : [];
-    if (list && !more) return isCallOf(list, "allMatches") ? list : (itemsOfSet(list) ?? e);
+    // As written, since a copy of such a list is another one.
+    if (list && !more && isCallOf(childrenOf(original)[0]!, "allMatches")) return list;
+    if (list && !more) return itemsOfSet(list) ?? e;
     const items = e.kind === "field" && e.name === "size" ? itemsOfSet(e.of) : undefined;
     return items ? field(items, "length") : e;
   });

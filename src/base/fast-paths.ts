@@ -114,6 +114,7 @@ export type FastPath =
   | "decoded nulls"
   | "shredded columns"
   | "listed fields"
+  | "listed groups"
   | "listed rows"
   | "window columns"
   | "uuid bytes"

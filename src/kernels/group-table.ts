@@ -48,6 +48,8 @@ export class GroupTable {
   /** Of the keys that `noteHits` has looked at: all, and those whose entry was old. */
   #hits = 0;
   #oldHits = 0;
+  /** How many groups `clear` has removed. */
+  #cleared = 0;
   readonly #bytes: Buffer;
   readonly #functions: Functions;
   readonly #numbers: Int32Array;
@@ -84,6 +86,11 @@ export class GroupTable {
 
   get count(): number {
     return this.#numbers[COUNT]!;
+  }
+
+  /** How many groups it has had, also before it was emptied. */
+  get added(): number {
+    return this.#cleared + this.count;
   }
 
   /** The address after the last entry. */
@@ -157,6 +164,7 @@ export class GroupTable {
   }
 
   clear(bits: number = 32 - Math.clz32(Math.min(this.count, SHRUNK_BYTES / 16) / LOAD_MAX)): void {
+    if (this.clears > 0) this.#cleared += this.count;
     this.#numbers[END] = this.first;
     this.#numbers[COUNT] = 0;
     this.keys = this.#hits = this.#oldHits = 0;

@@ -11,7 +11,9 @@ import { aggregateSink } from "./aggregate/partial-batches.ts";
 import { sortedRowsSink } from "./aggregate/sorted-rows.ts";
 import { distinctSink } from "./distinct/distinct.ts";
 import type { FlowTask, Sink } from "./flow-task.ts";
-import { groupReducer, groupSink } from "./groups/groups.ts";
+import { groupReducer } from "./groups/group-records.ts";
+import { groupSink } from "./groups/groups.ts";
+import { listingSink } from "./groups/listed-groups.ts";
 import { BucketPacker } from "./hash-shuffle/bucket-packer.ts";
 import { asOfReducer, asOfSink } from "./join/ordered/as-of-join.ts";
 import { latestMatches } from "./join/ordered/latest-matches.ts";
@@ -51,7 +53,7 @@ function sinkOf(task: FlowTask, operator: Operator, port: number, writer: Channe
         (operator.descending.length > 0 ? sortedRowsSink : aggregateSink)(task, operator, writer),
       );
     case "groups":
-      return projecting(groupSink(task, operator, writer));
+      return listingSink(task, operator, writer, projecting(groupSink(task, operator, writer)));
     case "distinct":
       return projecting(distinctSink(task, operator, writer));
     case "sort":

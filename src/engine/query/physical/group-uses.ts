@@ -4,16 +4,22 @@ import type { MeasureNode } from "../../../api/dataset/nodes.ts";
 import { AGGREGATES } from "../aggregates/registry.ts";
 import { fieldOf } from "../expressions/field-uses.ts";
 import { bothUses, type FieldUse, itemUse, listUse, useAt } from "../expressions/uses.ts";
-import type { Graph, Operator } from "./operators.ts";
+import type { Graph, Operator, OperatorOf } from "./operators.ts";
 
 /** What an operator that gets whole records really uses. A group takes its key from the first. */
-export function wholeUseOf({ tracedUses }: Graph, operator: Operator, wanted: FieldUse): FieldUse {
-  if (operator.kind !== "groups" || typeof operator.each !== "function") return "kept";
+export function wholeUseOf(graph: Graph, operator: Operator, wanted: FieldUse): FieldUse {
+  if (operator.kind !== "groups") return "kept";
   const keys = (operator.grouping.names ?? []).map((name) => useAt([name], "kept"));
-  return keys.reduce<FieldUse | undefined>(
-    bothUses,
-    tracedUses.get(operator.each)?.(listUse(wanted)) ?? "kept",
-  )!;
+  return keys.reduce<FieldUse | undefined>(bothUses, functionUseOf(graph, operator, wanted))!;
+}
+
+/** What the function of a group uses of its records. */
+export function functionUseOf(
+  { tracedUses }: Graph,
+  { each }: OperatorOf<"groups">,
+  wanted: FieldUse,
+): FieldUse {
+  return (typeof each === "function" && tracedUses.get(each)?.(listUse(wanted))) || "kept";
 }
 
 /**

@@ -16,7 +16,7 @@ import {
   usesEachItem,
 } from "../expressions/uses.ts";
 import type { WholeGraph } from "./add-writers.ts";
-import { pickedUses, wholeUseOf } from "./group-uses.ts";
+import { functionUseOf, pickedUses, wholeUseOf } from "./group-uses.ts";
 import { isFilter, type Operator, type OperatorOf } from "./operators.ts";
 
 /**
@@ -124,4 +124,9 @@ export function sentProjection(graph: WholeGraph, operator: Operator): Projectio
   const hasRanges = measures.some(({ frame }) => frame === "range" || frame === "duration");
   const first = picked.values.length - measures.length - (hasRanges ? descending.length : 0);
   return shuffleProjection(graph, operator, first);
+}
+
+/** What the function of a group reads of its records, whose key travels beside them. */
+export function listedProjection(graph: WholeGraph, operator: OperatorOf<"groups">): Projection {
+  return projectionOf(functionUseOf(graph, operator, graph.used[operator.id]!));
 }

@@ -120,12 +120,14 @@ export class GroupStates {
     operator: OperatorOf<"aggregate">,
     writer: ChannelWriter,
     rows: RowBytes,
+    parts: number,
   ): GroupStates | undefined {
     const { measures } = operator;
     if (measures.length > MEASURES_MAX) return undefined;
     const initial = measures.flatMap(({ kind }) => initialOf(kind));
     if (measures.some(({ kind }) => accumulates(kind))) initial.push(0);
-    const room = shareOf(rows.memory.groupsRoom, writer.channel, task.work.shuffles.length);
+    const shares = parts * task.work.shuffles.length;
+    const room = shareOf(rows.memory.groupsRoom, parts * writer.channel, shares);
     const logsRoom = roomForLogs(operator, room);
     const table = GroupTable.of({ ...room, end: logsRoom?.start ?? room.end }, initial);
     return table && new GroupStates(task, operator, writer, [rows, table, logsRoom]);

@@ -36,17 +36,29 @@ export function aggregateSink(
   operator: OperatorOf<"aggregate">,
   writer: ChannelWriter,
 ): Sink {
-  const plain = new AggregateSink(task, operator, writer);
-  const rows = compiled([], "") === undefined ? undefined : RowBytes.current();
-  const states = rows && GroupStates.of(task, operator, writer, rows);
-  if (rows === undefined || states === undefined) return plain;
-  const batched = new BatchedAggregate({ task, operator, writer, plain, rows, states });
+  const batched = batchedAggregate(task, operator, writer);
+  if (batched === undefined) return new AggregateSink(task, operator, writer);
   const callsUser = operator.measures.some(({ kind }) => AGGREGATES[kind].callsUser);
-  return callsUser ? inTurns(plain, batched, states) : batched;
+  return callsUser ? inTurns(batched) : batched;
+}
+
+/** Undefined without kernels, or if one of so many `parts` of the channel's room is too small. */
+export function batchedAggregate(
+  task: FlowTask,
+  operator: OperatorOf<"aggregate">,
+  writer: ChannelWriter,
+  parts = 1,
+): BatchedAggregate | undefined {
+  const rows = compiled([], "") === undefined ? undefined : RowBytes.current();
+  const states = rows && GroupStates.of(task, operator, writer, rows, parts);
+  if (rows === undefined || states === undefined) return undefined;
+  const plain = new AggregateSink(task, operator, writer);
+  return new BatchedAggregate({ task, operator, writer, plain, rows, states });
 }
 
 /** Single records are not held. Each form sends its states before the other gets a record. */
-function inTurns(plain: AggregateSink, batched: BatchedAggregate, states: GroupStates): Sink {
+function inTurns(batched: BatchedAggregate): Sink {
+  const { plain, states } = batched.parts;
   return {
     callsUser: true,
     check: (row) => plain.check(row),
@@ -68,9 +80,9 @@ interface Parts {
   readonly states: GroupStates;
 }
 
-class BatchedAggregate implements Sink {
+export class BatchedAggregate implements Sink {
   readonly push: Push;
-  readonly #parts: Parts;
+  readonly parts: Parts;
   /** The records that were collected. The generated function uses all of it. */
   readonly #held = {
     count: 0,
@@ -90,7 +102,7 @@ class BatchedAggregate implements Sink {
 
   constructor(parts: Parts) {
     const { measures } = parts.operator;
-    this.#parts = parts;
+    this.parts = parts;
     this.#numbers = measures.map(({ kind, by }) =>
       by === undefined || !(AGGREGATES[kind].kernel || AGGREGATES[kind].takes === "numbers")
         ? undefined
@@ -107,11 +119,11 @@ class BatchedAggregate implements Sink {
   }
 
   check(row: unknown): void {
-    this.#parts.plain.check(row);
+    this.parts.plain.check(row);
   }
 
   #generated(): Push {
-    const { operator, plain, writer } = this.#parts;
+    const { operator, plain, writer } = this.parts;
     const { id, grouping, measures, site } = operator;
     const keyLength = keyLengthOf(operator);
     const getters = [...operator.picked.values.slice(0, keyLength), ...inputGettersOf(operator)];
@@ -180,7 +192,7 @@ class BatchedAggregate implements Sink {
   }
 
   #fold(): void {
-    const { rows, states, operator } = this.#parts;
+    const { rows, states, operator } = this.parts;
     const held = this.#held;
     const { count, keys, ends } = held;
     states.makeRoom();
@@ -209,7 +221,7 @@ class BatchedAggregate implements Sink {
   }
 
   takeBatch(batch: Batch, base?: number): boolean {
-    const { rows, states, operator, writer } = this.#parts;
+    const { rows, states, operator, writer } = this.parts;
     const { grouping, measures, picked } = operator;
     const values = pickedColumns(batch, picked)?.values;
     const groups = values && (grouping ? keyColumns(grouping, values) : []);
@@ -225,7 +237,7 @@ class BatchedAggregate implements Sink {
     const { forms, areMixed, addresses, others, adders, rowsMax } = inputs;
     const keys = states.codes.finder(parts);
     if (keys === undefined) return false;
-    this.#parts.plain.finish();
+    this.parts.plain.finish();
     this.#held.isOver = false;
     noteFastPath("aggregated rows", batch.rows.length);
     rows.slices(Math.min(rowsMax, keys.rowsMax), (first, count) => {
@@ -239,11 +251,11 @@ class BatchedAggregate implements Sink {
 
   #send(): void {
     this.#foldHeld();
-    this.#parts.states.send();
+    this.parts.states.send();
   }
 
   finish(): void {
     this.#send();
-    this.#parts.plain.finish();
+    this.parts.plain.finish();
   }
 }

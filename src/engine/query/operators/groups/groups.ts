@@ -1,29 +1,23 @@
 /**
- * The shuffle of `groupBy` before `flatMap` and `take`: the paper's reduce, with a secondary sort.
+ * The map side of `groupBy` before `flatMap` and `take`: the paper's shuffle, with a secondary
+ * sort. `group-records.ts` reads what it sends.
  */
 
 import type { Column } from "../../../../api/batch.ts";
-import { errorAt } from "../../../../api/defined-in.ts";
 import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
-import { SheafError } from "../../../../base/error.ts";
 import { show } from "../../../../base/wording/show.ts";
-import { rowMaker } from "../../../../formats/rows/make-row.ts";
 import type { Grouping, OperatorOf, Picked } from "../../physical/operators.ts";
 import { sentProjection } from "../../physical/projections.ts";
 import { fieldsOf } from "../batches/columns.ts";
 import type { RowPart } from "../batches/row-bytes.ts";
 import { keyParts, recordKeyParts, valueParts } from "../batches/row-parts.ts";
 import { writeKey, writeRecordKey } from "../encoding/keys.ts";
-import { RecordCopier } from "../encoding/record-decoder.ts";
 import { isPlainObject } from "../encoding/record-format.ts";
 import { type FlowTask, makerOf, refusedAt, type Sink } from "../flow-task.ts";
-import { iterableOf } from "../narrow.ts";
 import { BatchedSends } from "../shuffle/batched-sends.ts";
-import { type ChannelReducer, sendingSink } from "../shuffle/channel.ts";
-import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
+import { sendingSink } from "../shuffle/channel.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
-import { withSides } from "../sides.ts";
-import { firstRecordsInBatches, orderParts, writeOrders } from "../sort/sort.ts";
+import { orderParts, writeOrders } from "../sort/sort.ts";
 import { Projector } from "../vectors/projector.ts";
 
 /** Appends the key of a row's group. */
@@ -108,85 +102,4 @@ export function groupSink(
     });
   });
   return sends?.around(sink) ?? sink;
-}
-
-export async function groupReducer(
-  task: FlowTask,
-  operator: OperatorOf<"groups">,
-): Promise<ChannelReducer> {
-  const { grouping, each, site } = operator;
-  const { names } = grouping;
-  const scope = await withSides({ count: task.context.count }, task, operator.sides);
-  const makeKey = rowMaker(names ?? []);
-  const copier = new RecordCopier();
-  /** A function may change its key, which must not show in the first record. */
-  const fieldOf = (record: unknown, name: string): unknown => {
-    const value = (record as Record<string, unknown> | undefined)?.[name];
-    const isShared = typeof value === "object" && typeof each === "function";
-    return isShared ? copier.copy(value, site) : value;
-  };
-  let records: GroupRecords | undefined;
-  let key: unknown;
-  return {
-    callsUser: typeof each === "function",
-    key: () => key,
-    ...(typeof each === "number" && { reduceBatch: firstRecordsInBatches(each, !names) }),
-    passesAll: each === Number.POSITIVE_INFINITY && names !== undefined,
-    reduce(groups) {
-      records?.close();
-      groups.next();
-      const given = names === undefined ? groups.read() : undefined;
-      const first = groups.read();
-      key = given ?? makeKey(names!.map((name) => fieldOf(first, name)));
-      records = new GroupRecords(groups, operator, first);
-      return typeof each === "number" ? records : iterableOf(each(key, records, scope), site);
-    },
-  };
-}
-
-/** The records of a group. They are decoded one at a time, so they need not fit in memory. */
-class GroupRecords implements IterableIterator<unknown> {
-  readonly #groups: ShuffleGroups;
-  readonly #operator: OperatorOf<"groups">;
-  readonly #first: unknown;
-  readonly #count: number;
-  #taken = 0;
-  #state: "open" | "ended" | "closed" = "open";
-
-  constructor(groups: ShuffleGroups, operator: OperatorOf<"groups">, first: unknown) {
-    this.#groups = groups;
-    this.#operator = operator;
-    this.#first = first;
-    this.#count = typeof operator.each === "number" ? operator.each : Number.POSITIVE_INFINITY;
-  }
-
-  close(): void {
-    this.#state = "closed";
-  }
-
-  [Symbol.iterator](): this {
-    if (this.#state === "open") return this;
-    throw this.#misuse(
-      "can be read only once. To read them twice, keep them: const all = [...records].",
-    );
-  }
-
-  next(): IteratorResult<unknown, undefined> {
-    if (this.#state === "closed") throw this.#misuse("were read after the next group had begun.");
-    const groups = this.#groups;
-    if (this.#taken === this.#count || (this.#taken > 0 && !groups.next())) {
-      this.#state = "ended";
-      return { done: true, value: undefined };
-    }
-    if (this.#taken++ === 0) return { done: false, value: this.#first };
-    if (this.#operator.grouping.names === undefined) groups.skipValue();
-    return { done: false, value: groups.read() };
-  }
-
-  #misuse(how: string): SheafError {
-    return errorAt(
-      this.#operator.site,
-      new SheafError("USER_CODE", `The records of a group ${how}`),
-    );
-  }
 }

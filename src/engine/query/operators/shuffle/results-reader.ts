@@ -170,6 +170,7 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
 
   #nextGroup(): boolean {
     const groups = this.#groups;
+    this.#channel?.reducer.skipRest?.();
     const hasGroup = groups.nextGroup();
     this.#noteSize();
     this.#channel = this.#channels[groups.channel];

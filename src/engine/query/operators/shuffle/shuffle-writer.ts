@@ -9,7 +9,6 @@
  */
 
 import { writeInt } from "../../../../api/codec/int.ts";
-import type { Site } from "../../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../../api/defined-in.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { hashBytes } from "../../../../base/bytes/hash.ts";
@@ -53,18 +52,19 @@ export class ChannelWriter {
   readonly keyHead: Uint8Array;
   readonly valueHead: Uint8Array;
   readonly #shuffle: ShuffleOutput;
-  readonly #site: Site;
+  readonly #operator: Operator;
   readonly #channelEnd: number;
   readonly #taskEnd: number;
   readonly #byRange: SortPartitionOf | undefined;
   #groupEnd: number;
 
-  constructor(shuffle: ShuffleOutput, channel: number, operator: Operator) {
+  constructor(shuffle: ShuffleOutput, channel: number, operator: Operator, mark?: number) {
     this.#shuffle = shuffle;
-    this.#site = operator.site;
+    this.#operator = operator;
     this.encoder = shuffle.encoder;
     writeInt(this.key, channel);
     writeNumber(this.value, shuffle.spec.task);
+    if (mark !== undefined) this.value.writeByte(mark);
     this.channel = channel;
     this.keyHead = Uint8Array.from(this.key.written());
     this.valueHead = Uint8Array.from(this.value.written());
@@ -73,6 +73,11 @@ export class ChannelWriter {
     this.#taskEnd = this.value.position;
     const { boundaries = [], split } = shuffle.spec;
     if (isRangeSort(operator)) this.#byRange = sortPartitionOf(boundaries, split?.index ?? 0);
+  }
+
+  /** Another writer of this channel, which begins each value with this byte. Not for packs. */
+  marking(byte: number): ChannelWriter {
+    return new ChannelWriter(this.#shuffle, this.channel, this.#operator, byte);
   }
 
   /** Begins a record. The key of its group is written next. */
@@ -111,10 +116,11 @@ export class ChannelWriter {
   checkSize(spareBytes = 0): void {
     const [keyBytes, valueBytes] = [this.key.position + 1, this.value.position + spareBytes];
     const { recordBytesMax, spec } = this.#shuffle;
-    if (keyBytes > KEY_BYTES_MAX) throw errorAt(this.#site, keyTooLarge(keyBytes));
-    if (valueBytes > VALUE_BYTES_MAX) throw errorAt(this.#site, valueTooLarge(valueBytes));
+    const { site } = this.#operator;
+    if (keyBytes > KEY_BYTES_MAX) throw errorAt(site, keyTooLarge(keyBytes));
+    if (valueBytes > VALUE_BYTES_MAX) throw errorAt(site, valueTooLarge(valueBytes));
     if (keyBytes + valueBytes <= recordBytesMax) return;
-    throw errorAt(this.#site, recordTooLarge(keyBytes + valueBytes, spec.memoryBytes));
+    throw errorAt(site, recordTooLarge(keyBytes + valueBytes, spec.memoryBytes));
   }
 
   get partitions(): number {

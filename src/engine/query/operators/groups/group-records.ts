@@ -1,0 +1,146 @@
+/**
+ * The reduce side of `groupBy` before `flatMap` and `take`. A value of the shuffle is one record
+ * (`groups.ts`) or a list of them (`listed-groups.ts`). Records are decoded one at a time, so a
+ * group need not fit in memory.
+ */
+
+import { errorAt } from "../../../../api/defined-in.ts";
+import { SheafError } from "../../../../base/error.ts";
+import { rowMaker } from "../../../../formats/rows/make-row.ts";
+import type { OperatorOf } from "../../physical/operators.ts";
+import { CONTINUED } from "../aggregate/accumulators.ts";
+import { RecordCopier, readNumber } from "../encoding/record-decoder.ts";
+import { TAG } from "../encoding/record-format.ts";
+import type { FlowTask } from "../flow-task.ts";
+import { iterableOf } from "../narrow.ts";
+import type { ChannelReducer } from "../shuffle/channel.ts";
+import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
+import { withSides } from "../sides.ts";
+import { firstRecordsInBatches } from "../sort/sort.ts";
+
+/** The first byte of a list. No record and no key begins with it. */
+export const LISTED: number = TAG.chunk;
+
+export async function groupReducer(
+  task: FlowTask,
+  operator: OperatorOf<"groups">,
+): Promise<ChannelReducer> {
+  const { grouping, each, site } = operator;
+  const { names } = grouping;
+  const scope = await withSides({ count: task.context.count }, task, operator.sides);
+  const makeKey = rowMaker(names ?? []);
+  const copier = new RecordCopier();
+  /** A function may change its key, which must not show in the first record. */
+  const fieldOf = (record: unknown, name: string): unknown => {
+    const value = (record as Record<string, unknown> | undefined)?.[name];
+    const isShared = typeof value === "object" && typeof each === "function";
+    return isShared ? copier.copy(value, site) : value;
+  };
+  let records: GroupRecords | undefined;
+  let key: unknown;
+  return {
+    callsUser: typeof each === "function",
+    key: () => key,
+    ...(typeof each === "number"
+      ? { reduceBatch: firstRecordsInBatches(each, !names) }
+      : { skipRest: () => records?.skipRest() }),
+    passesAll: each === Number.POSITIVE_INFINITY && names !== undefined,
+    reduce(groups) {
+      records?.close();
+      groups.next();
+      const isListed = skips(groups, LISTED);
+      const given = names ? isListed && makeKey(names.map(() => groups.read())) : groups.read();
+      records = new GroupRecords(groups, operator, isListed ? lengthOfList(groups) : 1);
+      key = given || makeKey(names!.map(fieldOf.bind(undefined, records.first)));
+      return typeof each === "number" ? records : iterableOf(each(key, records, scope), site);
+    },
+  };
+}
+
+/** Moves past this byte, if it is the next one. */
+function skips({ value }: ShuffleGroups, byte: number): boolean {
+  const isNext = value.bytes[value.position] === byte;
+  if (isNext) value.position++;
+  return isNext;
+}
+
+/** Each of its records counts as one of the shuffle. */
+function lengthOfList(groups: ShuffleGroups): number {
+  const length = readNumber(groups.value);
+  groups.source.records += length - 1;
+  return length;
+}
+
+class GroupRecords implements IterableIterator<unknown> {
+  readonly first: unknown;
+  readonly #groups: ShuffleGroups;
+  readonly #operator: OperatorOf<"groups">;
+  readonly #count: number;
+  #taken = 0;
+  /** How many records the current value still has. */
+  #left: number;
+  #state: "open" | "ended" | "closed" = "open";
+
+  constructor(groups: ShuffleGroups, operator: OperatorOf<"groups">, left: number) {
+    this.#groups = groups;
+    this.#operator = operator;
+    this.#count = typeof operator.each === "number" ? operator.each : Number.POSITIVE_INFINITY;
+    this.#left = left;
+    this.#moves();
+    this.first = groups.read();
+  }
+
+  close(): void {
+    this.#state = "closed";
+  }
+
+  skipRest(): void {
+    this.#left = 0;
+    while (this.#groups.next()) this.#skipHead();
+  }
+
+  [Symbol.iterator](): this {
+    if (this.#state === "open") return this;
+    throw this.#misuse(
+      "can be read only once. To read them twice, keep them: const all = [...records].",
+    );
+  }
+
+  next(): IteratorResult<unknown, undefined> {
+    if (this.#state === "closed") throw this.#misuse("were read after the next group had begun.");
+    if (this.#taken === this.#count || (this.#taken > 0 && !this.#moves())) {
+      this.#state = "ended";
+      return { done: true, value: undefined };
+    }
+    return { done: false, value: this.#taken++ === 0 ? this.first : this.#groups.read() };
+  }
+
+  /** Moves before the next record; false if there is none. */
+  #moves(): boolean {
+    while (this.#left === 0) {
+      if (!this.#groups.next()) return false;
+      this.#left = this.#skipHead();
+    }
+    this.#left--;
+    return true;
+  }
+
+  /** Moves past what a value has before its records, and returns their number. */
+  #skipHead(): number {
+    const [groups, { names }] = [this.#groups, this.#operator.grouping];
+    if (!skips(groups, LISTED)) {
+      if (names === undefined) groups.skipValue();
+      return 1;
+    }
+    const values = skips(groups, CONTINUED) ? 1 : (names?.length ?? 1);
+    for (let i = 0; i < values; i++) groups.skipValue();
+    return lengthOfList(groups);
+  }
+
+  #misuse(how: string): SheafError {
+    return errorAt(
+      this.#operator.site,
+      new SheafError("USER_CODE", `The records of a group ${how}`),
+    );
+  }
+}

@@ -1,0 +1,90 @@
+/**
+ * The combiner of `groupBy().flatMap` without an order. It lists the records of each group as the
+ * aggregate `list` does, so a key is written, sorted and merged once for many records:
+ *
+ *     [LISTED][the values of the key][count][record]...
+ *     [LISTED][CONTINUED][0][count][record]...            if the above was full
+ *
+ * What always holds: the lists are sent before any later record goes to the shuffle alone.
+ */
+
+import type { Batch } from "../../../../api/batch.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { getterOf } from "../../physical/graph-builder.ts";
+import type { OperatorOf } from "../../physical/operators.ts";
+import { listedProjection } from "../../physical/projections.ts";
+import { batchedAggregate } from "../aggregate/partial-batches.ts";
+import { asBatch, columnOf, listOf, pickedColumns } from "../batches/columns.ts";
+import { type FlowTask, makerOf, type Sink } from "../flow-task.ts";
+import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
+import { Projector } from "../vectors/projector.ts";
+import { LISTED } from "./group-records.ts";
+
+type Groups = OperatorOf<"groups">;
+
+/** After so many rows, shorter lists than this cost more than they save. */
+const [TRIAL_ROWS, AVERAGE_LENGTH_MIN] = [128 * 1024, 1.6];
+/** The buffer of the shuffle keeps its size, so the table and the lists get half of their room. */
+const ROOM_PARTS = 2;
+
+/** Those whose lists were too short in this thread. Its later tasks are much alike. */
+const unlisted = new WeakSet<Groups>();
+
+/** `single` sends records one by one. */
+export function listingSink(
+  task: FlowTask,
+  operator: Groups,
+  writer: ChannelWriter,
+  single: Sink,
+): Sink {
+  const { each, descending, picked } = operator;
+  if (typeof each === "number" || descending.length > 0 || unlisted.has(operator)) return single;
+  const lists = batchedAggregate(task, listingOf(operator), writer.marking(LISTED), ROOM_PARTS);
+  if (lists === undefined) return single;
+  const projector = new Projector(listedProjection(task.graph, operator));
+  let listed = 0;
+  let isHolding = false;
+  const list = (batch: Batch): boolean => {
+    const columns = unlisted.has(operator) ? undefined : pickedColumns(batch, picked);
+    const rows = columns && listOf([...columns.values, projector.column(columns.record)]);
+    if (!rows || !lists.takeBatch(asBatch(columnOf(rows), batch.rows))) return false;
+    noteFastPath("listed groups", batch.rows.length);
+    listed += batch.rows.length;
+    const { added } = lists.parts.states.table;
+    if (listed > TRIAL_ROWS && listed < AVERAGE_LENGTH_MIN * added) unlisted.add(operator);
+    isHolding = true;
+    return true;
+  };
+  const send = (): void => {
+    if (isHolding) lists.finish();
+    isHolding = false;
+  };
+  return {
+    check: (row) => single.check(row),
+    push(row) {
+      send();
+      single.push(row);
+    },
+    takeBatch(batch, base) {
+      if (list(batch)) return true;
+      send();
+      return single.takeBatch?.(batch, base) === true;
+    },
+    finish() {
+      send();
+      return single.finish?.();
+    },
+  };
+}
+
+/** The aggregate of rows that have the values of the key, and then the record. */
+function listingOf(operator: Groups): OperatorOf<"aggregate"> {
+  const fields = Array.from({ length: operator.picked.values.length + 1 }, (_, at) => `${at}`);
+  const site = makerOf(operator.parents[0]!);
+  return {
+    ...operator,
+    kind: "aggregate",
+    picked: { ...operator.picked, values: fields.map(getterOf), fields, casts: [] },
+    measures: [{ kind: "list", name: "records", by: fields.at(-1), site }],
+  };
+}

@@ -1,0 +1,85 @@
+/** Map tasks list the records of a group. Its function gets what the array model gives it. */
+
+import { type Dataset, from, parquet, run } from "sheaf";
+import { testDataset } from "sheaf/testing";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { counted, IN_THIS_THREAD } from "../support/fast-paths.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+const OPTIONS = { ...IN_THIS_THREAD, partitions: 2, memoryBytes: 32 * 2 ** 20 };
+// The records of the user 7 take several pieces, and kernels refuse a batch with a long note.
+const visits = Array.from({ length: 60_000 }, (_, id) => ({
+  id,
+  user: id % 3 === 0 ? 7 : id % 101 === 1 ? undefined : id % 700,
+  day: new Date(86_400_000 * (id % 4)),
+  note: id % 25_000 === 20_000 ? "n".repeat(40_000) : `note ${id % 11}`,
+}));
+type Visit = (typeof visits)[number];
+type Visits = Dataset<Visit>;
+
+const folder = new RunFolder();
+const columns = { id: "int", user: "int?", day: "date", note: "string" } as const;
+const table = from(parquet({ columns }), { path: folder.at("a.parquet") }) as Visits;
+beforeAll(() => run(from(visits), { output: folder.at("a.parquet"), slots: 1 }));
+afterAll(() => folder[Symbol.dispose]());
+
+/** Returns how many rows were listed. */
+async function expectSame<T>(query: (rows: Visits) => Dataset<T>): Promise<number> {
+  const listed = counted("listed groups");
+  const lines = (all: readonly unknown[]) => all.map((it) => JSON.stringify(it)).sort();
+  const found = await query(table).toArray(OPTIONS);
+  expect(lines(found)).toEqual(lines((await testDataset(query(from(visits)), {})).output));
+  return listed.rows;
+}
+
+const ids = (key: object, all: Iterable<Visit>) => [{ key, ids: [...all].map(({ id }) => id) }];
+
+test.each<[string, (rows: Visits) => Dataset<unknown>]>([
+  ["named keys", (rows) => rows.groupBy("user", "day").flatMap(ids)],
+  ["an object as the key", (rows) => rows.groupBy(({ id }) => ({ n: `${id % 9}` })).flatMap(ids)],
+  [
+    "equal keys with different bytes",
+    (rows) =>
+      rows
+        .groupBy(({ id }) => ({ zero: ((id % 5) - 2) * 0 }))
+        .flatMap((key, all) => ids({ isNegative: 1 / key.zero < 0 }, all)),
+  ],
+  [
+    "a function that changes its key",
+    (rows) =>
+      rows.groupBy("day").flatMap((key, all) => {
+        key.day.setUTCFullYear(2000);
+        return [{ key, days: [...all].slice(0, 2).map(({ day }) => day) }];
+      }),
+  ],
+  [
+    "a function that reads only some records",
+    (rows) => rows.groupBy("user").flatMap((_, [first, second]) => [[first?.id, second?.user]]),
+  ],
+])("lists the groups of %s", async (_, query) => {
+  expect(await expectSame(query)).toBeGreaterThan(0.99 * visits.length);
+});
+
+test("single records keep their places among lists", async () => {
+  const listed = await expectSame((rows) => rows.groupBy("user").flatMap((_, all) => [[...all]]));
+  expect(listed).toBeGreaterThan(0);
+  expect(listed).toBeLessThan(visits.length);
+});
+
+test("the reduce tasks count each record of a list", async () => {
+  const query = table.groupBy("user").flatMap((key) => [key]);
+  const { counters } = await run(query, { ...OPTIONS, output: folder.at("keys.ndjson") });
+  expect(counters.task.REDUCE_INPUT_RECORDS).toBe(visits.length);
+  expect(counters.task.MAP_OUTPUT_RECORDS).toBeLessThan(visits.length / 10);
+});
+
+test("listing ends if most groups have one record", async () => {
+  const listed = await expectSame((rows) =>
+    rows
+      .flatMap(({ id }) => [0, 1, 2, 3].map((part) => ({ part, key: (4 * id + part) % 200_000 })))
+      .groupBy("key")
+      .flatMap(({ key }, all) => (key % 97 === 0 ? [[...all]] : [])),
+  );
+  expect(listed).toBeGreaterThan(0);
+  expect(listed).toBeLessThan(200_000);
+});

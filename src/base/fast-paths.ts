@@ -100,6 +100,7 @@ export type FastPath =
   | "stored bytes"
   | "substrings"
   | "substring states"
+  | "table cells"
   | "templated cells"
   | "document bytes"
   | "unwrapped cells"

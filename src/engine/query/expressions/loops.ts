@@ -164,7 +164,7 @@ export function invariantsOf(e: Loop, isWanted: (part: Expression) => boolean): 
   return found;
 }
 
-function variablesOf(e: Loop): Expression[] {
+export function variablesOf(e: Loop): Expression[] {
   const { item, index, states } = partsOf(e);
   return [item, index, ...states.map((state) => state.variable)];
 }

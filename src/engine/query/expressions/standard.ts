@@ -120,6 +120,10 @@ function timeAfter(date: Date, setter: "setTime", ...args: [number]): number {
 }
 define(undefined, "timeAfter", NUMBER);
 
+/** See `compiled/rewrites/table-cells.ts`. */
+const remembered = (memo: { of(cell: unknown): unknown }, cell: unknown) => memo.of(cell);
+define(undefined, "remembered", DATA, never);
+
 /** The values of a `for` loop's counter. */
 function range(first: number, bound: number, test: string, step: number): number[] {
   const all: number[] = [];
@@ -210,6 +214,7 @@ export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
     sortedBy: quickSortedBy,
     reversed,
     matching,
+    remembered,
     allMatches,
     distinctItems,
     requireColumns,

@@ -246,7 +246,7 @@ export function nodesInBody(body: Expression): Set<Expression> {
 }
 
 /** Whether `user` neither compares this operand nor has it in its value. Its parts may be there. */
-function keepsNothing(user: Expression, at: number): boolean {
+export function keepsNothing(user: Expression, at: number): boolean {
   if (user.kind === "object") return user.parts[at]!.name === undefined;
   const copies =
     user.kind === "loop" || (user.kind === "call" && /^(spread|slice)$/.test(user.name));

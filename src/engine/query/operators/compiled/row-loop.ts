@@ -28,6 +28,7 @@ import { withIndexedSearches } from "./rewrites/indexed-searches.ts";
 import { withoutKeyedRecords } from "./rewrites/keyed-records.ts";
 import { withoutObjectStates } from "./rewrites/object-states.ts";
 import { withoutMappedSplits } from "./rewrites/split-lists.ts";
+import { withRememberedCells } from "./rewrites/table-cells.ts";
 import { BLAME, type Bound } from "./writers/cell-writer.ts";
 import type { ColumnWriter } from "./writers/column-writer.ts";
 
@@ -49,7 +50,8 @@ export function bind(given: Expression, input: Slot, key: Expression = given): B
   const simple = withoutChosenRecords(direct, input.type);
   const fused = fusedLoops(withIndexedSearches(withoutChosenOwners(simple, input)), input);
   const scalar = withoutObjectStates(withoutKeyedRecords(fused, input.type), input);
-  const e = withIgnoredNulls(withIndices(withTimeStates(scalar, input), input), input);
+  const indexed = withIndices(withTimeStates(scalar, input), input);
+  const e = withRememberedCells(withIgnoredNulls(indexed, input));
   const inference = infer(e, input.type, DATA);
   const isFixed = ([name, , more]: readonly Expression[]) =>
     name?.kind === "constant" && typeof name.value === "string" && !more;

@@ -10,7 +10,6 @@ import type { Expression, ExpressionOf, Property } from "../../../expressions/ex
 import type { Turns } from "../../../expressions/loops.ts";
 import {
   isEndless,
-  isLengthOfLoop,
   type Loop,
   lengthOf,
   mayNotEnd,
@@ -48,7 +47,7 @@ export class ItemWriter extends CellWriter {
   protected override isCostly(e: Expression): boolean {
     const owner = e.kind === "field" && e.name === "length" ? e.of : e;
     if (/^(text|primitives)$/.test(this.slot(owner)?.kind ?? "")) return true;
-    return (/^(call|loop)$/.test(e.kind) && isPrimitive(this.type(e))) || isLengthOfLoop(e);
+    return (/^(call|loop)$/.test(e.kind) && isPrimitive(this.type(e))) || super.isCostly(e);
   }
 
   protected override row(e: Expression): string {

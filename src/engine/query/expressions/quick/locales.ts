@@ -100,30 +100,36 @@ export function quickLocaleMethod(prototype: object, name: string): object {
 
 const REMEMBERED_MAX = 1024;
 
+/** A level for each word of a call, since to join them into one key takes most of a microsecond. */
+interface Calls<T> {
+  readonly next: Map<unknown, Calls<T>>;
+  result?: T;
+}
+
 /** Gives the same result for a locale and options that are spelt alike. */
 function remembering<T>(
   make: (locale: Locale, options: Options) => T,
 ): (locale?: unknown, options?: unknown) => T {
-  const known = new Map<string, T>();
+  const all: Calls<T> = { next: new Map() };
+  let count = 0;
   return (locale, options) => {
-    const key = keyOf(locale, options);
-    const made = (key && known.get(key)) || make(locale as Locale, options as Options);
-    if (known.size === REMEMBERED_MAX) known.clear();
-    if (key) known.set(key, made);
-    return made;
+    const words = wordsOf(locale, options);
+    if (words === undefined) return make(locale as Locale, options as Options);
+    let calls = all;
+    for (const word of words)
+      calls = calls.next.get(word) ?? calls.next.set(word, { next: new Map() }).get(word)!;
+    if (calls.result === undefined && ++count % REMEMBERED_MAX === 0) all.next.clear();
+    calls.result ??= make(locale as Locale, options as Options);
+    return calls.result;
   };
 }
 
 /** Undefined unless all values are primitives. */
-function keyOf(locale: unknown, options: unknown): string | undefined {
+function wordsOf(locale: unknown, options: unknown): unknown[] | undefined {
   if (typeof options !== "object" || options === null) return undefined;
-  const locales = Array.isArray(locale) ? locale : [locale];
-  let key = locales === locale ? `${locales.length} locales` : "";
-  for (const it of [...locales, ...Object.keys(options), ...Object.values(options)]) {
-    if (isObject(it)) return undefined;
-    key += typeof it === "string" ? `${it.length}"${it}` : `<${typeof it} ${it}>`;
-  }
-  return key;
+  const words: unknown[] = Array.isArray(locale) ? [locale.length, ...locale] : [-1, locale];
+  for (const name of Object.keys(options)) words.push(name, Reflect.get(options, name));
+  return words.some(isObject) ? undefined : words;
 }
 
 /** The constructors of formatters, which cannot change. */

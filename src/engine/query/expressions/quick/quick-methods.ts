@@ -4,6 +4,7 @@
  */
 
 import { standIns } from "../../../../base/shipped-folder.ts";
+import { quickFormat, quickFormatToParts } from "./date-formats.ts";
 import { quickIso } from "./iso-string.ts";
 import { quickLocaleMethod } from "./locales.ts";
 import { quickCreateHash } from "./quick-hash.ts";
@@ -18,6 +19,10 @@ export function useQuickMethods(): void {
     "toLocaleString",
     quickLocaleMethod(Number.prototype, "toLocaleString"),
   );
+  const { prototype } = Intl.DateTimeFormat;
+  replace(prototype, "formatToParts", quickFormatToParts(prototype.formatToParts));
+  const { get } = Reflect.getOwnPropertyDescriptor(prototype, "format")!;
+  if (isNative(get)) Reflect.defineProperty(prototype, "format", { get: quickFormat(get!) });
 }
 
 /** The same for `createHash`, before the job's `code` is loaded. Few jobs need the module. */
@@ -33,7 +38,11 @@ export function useQuickHash(code: string): void {
 
 /** A method that a preloaded module has replaced stays. */
 function replace(prototype: object, name: string, value: object): void {
-  if (!String(Reflect.get(prototype, name)).includes("[native code]")) return;
+  if (!isNative(Reflect.get(prototype, name))) return;
   standIns.set(value, name);
   Reflect.defineProperty(prototype, name, { value });
+}
+
+function isNative(f: unknown): boolean {
+  return String(f).includes("[native code]");
 }

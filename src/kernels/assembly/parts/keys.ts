@@ -81,13 +81,14 @@ function writeDouble(at: usize, value: f64): usize {
 export function writeTextKey(at: usize, from: usize, length: usize): usize {
   store<u8>(at, TEXT);
   let plain: usize = 0;
-  while (plain < length) {
+  do {
     const bytes = v128.load(from + plain);
     v128.store(at + plain, bytes, 1);
-    const low = i8x16.bitmask(i8x16.eq(i8x16.shr_u(bytes, 1), i8x16.splat(0)));
-    plain += ctz(low | 0x10000) as usize;
-    if (low !== 0) break;
-  }
+    const low = i8x16.bitmask(i8x16.eq(i8x16.sub_sat_u(bytes, i8x16.splat(1)), i8x16.splat(0)));
+    // No branch depends on the bytes after the text, which are hard to predict.
+    if ((ctz(low | 0x10000) as usize) < min<usize>(16, length - plain)) break;
+    plain += 16;
+  } while (plain < length);
   let end = at + 1 + min(plain, length);
   for (let i = plain; i < length; i++) {
     const byte = load<u8>(from + i);

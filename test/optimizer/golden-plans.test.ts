@@ -53,6 +53,11 @@ const QUERIES = {
     .aggregate((of) => ({ a: of.first("note"), all: of.list("note") }))`,
   "many distinct values get a shuffle of their own, and few do not": `sales.aggregate((of) => ({
     shops: of.countDistinct("shop"), notes: of.countDistinct("note"), n: of.countDistinct("amount") }))`,
+  "distinct records are counted in one shuffle": `sales.select("shop", "product").distinct()
+    .groupBy("shop").count()`,
+  "a value that may be missing is counted in a list": `sales.distinct((it) => [it.shop, it.note])
+    .groupBy("shop").count()`,
+  "distinct stays if it does not decide the group": `sales.distinct("note").groupBy("shop").count()`,
   "an aggregate that is spelt twice runs once": `totals().concat(totals().take(1))`,
   "small tables are joined first": `sold
     .join(towns, ([, shop]) => shop.town, "id").filter(([, town]) => town.country === "NO")`,

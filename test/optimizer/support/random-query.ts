@@ -224,6 +224,16 @@ export function randomQuery(below: (count: number) => number): string {
     const rare = [
       () => same(".distinct()"),
       () => {
+        const calls = one([
+          '.select("k", "s", "t").distinct()',
+          '.distinct("n", "k")',
+          ".distinct((r) => ({ a: r.k, b: r.s, c: r.n % 2 }))",
+          '.distinct("t")',
+        ]);
+        const counts = '.groupBy("k").count().map(({ k, count }) => ({ k, n: count, s: "x" }))';
+        return flat(table().code + calls + counts, "k", "n", "s");
+      },
+      () => {
         const [how, names] = [one(["leftJoin", "fullJoin"]), one(['"id", "t"', '"id", "t", "s"'])];
         const pairs = `b.select("k", "n", "s").${how}(a.select(${names}), "n", "id")`;
         return group(flat(`${pairs}.map(([x, y]) => ({ ...x, ...y }))`, "id", "k", "n", "s", "t"));

@@ -26,6 +26,7 @@ import { nodesOf as expressionNodesOf } from "../../query/expressions/walk.ts";
 import type { Cardinality } from "../../query/logical/cardinality.ts";
 import {
   countsAllValues,
+  countsDistinctRecords,
   functionsOf,
   isScan,
   joinedNodes,
@@ -175,6 +176,7 @@ function mayGain(nodes: readonly PlanNode[]): boolean {
     (node.kind === "aggregate" &&
       node.measures.filter((it) => it.kind === "quantile").length > 1) ||
     countsAllValues(node) ||
+    countsDistinctRecords(node) ||
     (node.kind === "take" && /^(map|select)$/.test(node.parent.kind));
   return nodes.length <= OPTIMIZED_NODES_MAX && nodes.some(isOpen);
 }

@@ -23,6 +23,7 @@ import { Properties } from "../../query/logical/properties.ts";
 import type { Source } from "../../query/physical/operators.ts";
 import { recordTypeOf } from "../../query/physical/schema/record-type.ts";
 import { largeCounts } from "../../query/rules/distinct-aggregation.ts";
+import { countedBy } from "../../query/rules/distinct-counting.ts";
 import {
   COST_BASED_RULES,
   HEURISTIC_RULES,
@@ -104,7 +105,7 @@ export class Optimizer {
     });
     for (const node of nodes) trial.rowsOf(node);
     for (const node of others)
-      for (const ask of [largeCounts, totalsOf, manyCellsOf])
+      for (const ask of [countedBy, largeCounts, totalsOf, manyCellsOf])
         ask(node, { properties: this.properties, cardinality: trial });
     const found = new Map<Site, Statistics>();
     for (const [site, columns] of wanted) {

@@ -91,6 +91,15 @@ export function countsAllValues(node: PlanNode): node is NodeOf<"aggregate"> {
   return node.measures.some(({ kind }) => kind === "countDistinct");
 }
 
+/** Whether a node does nothing but count the results of a `distinct`, in groups. */
+export function countsDistinctRecords(
+  node: PlanNode,
+): node is NodeOf<"aggregate"> & { readonly parent: NodeOf<"distinct"> } {
+  if (node.kind !== "aggregate" || node.parent.kind !== "distinct") return false;
+  const onlyCounts = node.measures.every(({ kind, by }) => kind === "count" && by === undefined);
+  return onlyCounts && node.key !== undefined && node.orders.length === 0;
+}
+
 /** Whether a node is a scan, or filters one directly. */
 export function isScan(node: PlanNode): boolean {
   return node.kind === "filter" ? isScan(node.parent) : node.kind === "files";

@@ -5,6 +5,7 @@ import { inputsOf, type LogicalPlan, mapInputs, nodesOf, type PlanNode } from ".
 import type { Properties } from "../logical/properties.ts";
 import { disjunctionPushdown } from "./disjunction-pushdown.ts";
 import { distinctAggregation } from "./distinct-aggregation.ts";
+import { distinctCounting } from "./distinct-counting.ts";
 import { antiJoin } from "./joins/anti-join.ts";
 import { joinOrder } from "./joins/join-order.ts";
 import { keyDeduplication } from "./joins/key-deduplication.ts";
@@ -51,6 +52,7 @@ export const COST_BASED_RULES: readonly Rule[] = [
   runtimeFilters,
   keyDeduplication,
   outerJoinSplitting,
+  distinctCounting,
   distinctAggregation,
   pivotAggregation,
 ];

@@ -79,3 +79,11 @@ test("recordTypeOf gives the JavaScript types of declared columns", () => {
   const others = { kind: "string", isNullable: true };
   expect(recordTypeOf(format, UNKNOWN)).toEqual({ kind: "object", fields, isOpen: true, others });
 });
+
+test("tableStatistics sees different keys in a table of monthly snapshots", async () => {
+  using folder = new InputFolder();
+  const file = fileIn(folder, "a.csv", `id\n${`${ids.join("\n")}\n`.repeat(12)}`);
+  const { sample } = await tableStatistics(csv({ columns: { id: "int" } }), [file], ID);
+  const keys = new Set(sample.map((it) => (it as { id: number }).id));
+  expect([sample.length, keys.size]).toEqual([1024, 1024]);
+});

@@ -41,6 +41,7 @@ const [KEY_SAMPLE_ROWS, LARGE_ROWS_MIN] = [4096, 2_000_000];
 const FOOTERS_MAX = 16;
 const PLACES_MAX = 8;
 const FILLS_MAX = 32;
+const GOLDEN_RATIO = 1.618034;
 /** The sample comes from as many places as these bytes allow. */
 const SAMPLE_BYTES = MIB;
 /** What a place in a file of text takes. */
@@ -126,7 +127,10 @@ function rangesOf(files: readonly FileStatistics[]): TableStatistics["ranges"] {
   return ranges;
 }
 
-/** Reads at evenly spaced places. `spanBytes` is how much of a text the records have taken. */
+/**
+ * Reads once in each of several equal parts. At even distances, a table of monthly snapshots would
+ * show the same keys each time. `spanBytes` is how much of a text the records have taken.
+ */
 async function sampleOf(
   format: Format,
   files: readonly InputFile[],
@@ -140,7 +144,8 @@ async function sampleOf(
   const result = { sample: [] as unknown[], spanBytes: 0 };
   let [index, before, previous] = [0, 0, -1];
   for (let place = 0; place < places; place++) {
-    const offset = Math.floor((place * totalBytes) / places);
+    const slack = Math.max(0, totalBytes / places - lengthBytes);
+    const offset = Math.floor((place * totalBytes) / places + ((place * GOLDEN_RATIO) % 1) * slack);
     while (before + files[index]!.sizeBytes <= offset) before += files[index++]!.sizeBytes;
     const file = files[index]!;
     const isCut = format.splittable && mayBeCut(file) && file.sizeBytes > lengthBytes;

@@ -100,7 +100,7 @@ export function planOutputs(stated: readonly StatedOutput[], named: NamedOutput)
     if (output.name !== "" && name.isFile) {
       throw usage(
         `Cannot write ${name.stream ? "standard output" : `the file ${name.output}`}: the ` +
-          "program has named outputs, and each gets a folder. Name a folder, such as -o results/.",
+          "program has named outputs, and each gets a folder. End the name with a slash, as in -o results/.",
       );
     }
     if (how !== undefined && "sink" in how)

@@ -49,6 +49,8 @@ function nameOf(operator: Operator, { broadcasts, outputs }: LabelledStep): stri
   if (operator.kind === "join" && operator.isRuntimeFilter) return "runtime filter";
   if (operator.kind === "join")
     return `${broadcasts.has(operator) ? "broadcast" : "shuffle"} ${operator.how}`;
+  // Most of its time is that of the shuffle.
+  if (operator.kind === "groups" && typeof operator.each === "function") return "shuffle, flatMap";
   if (operator.kind === "map" && operator.pickers) return "compute keys and values";
   return ADDED[operator.kind] ?? operator.calls.at(-1)?.method ?? operator.kind;
 }

@@ -17,6 +17,11 @@ export interface ExplainedPlan {
   readonly opaque: readonly { place: string; method: string; reason: string }[];
 }
 
+const HIDDEN_CODE: Readonly<Record<string, string>> = {
+  calls: "it is asynchronous",
+  groups: "it gets the records of a group",
+};
+
 /** Undefined for a plan that is too large for the optimizer. */
 export async function explainPlan(
   bound: BoundGraph,
@@ -35,8 +40,7 @@ export async function explainPlan(
     if (isPivoted(node)) return [];
     const evaluated = inputsOf(node).flatMap((_, port) => properties.evaluatedBy(node, port));
     const reasons = new Set(evaluated.flatMap((it) => opaqueReasons(it)));
-    if (hasHiddenCode(node))
-      reasons.add(node.kind === "calls" ? "it is asynchronous" : "it gets the records of a group");
+    if (hasHiddenCode(node)) reasons.add(HIDDEN_CODE[node.kind] ?? "it has a fold");
     const { place } = userLineOf(node.site, bundle);
     return [...reasons].map((reason) => ({ place, method: node.method, reason }));
   });

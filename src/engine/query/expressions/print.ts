@@ -63,8 +63,8 @@ function wholeText(e: Expression, outer: number): string {
       return `${of}${dot}[${/^\d+$/.test(e.name) ? e.name : JSON.stringify(e.name)}]`;
     }
     case "object": {
-      const parts = e.parts.map(({ name, value }) => {
-        const text = print(value);
+      const parts = e.parts.map(({ name, value, except = [] }) => {
+        const text = print(value) + (except.length > 0 ? ` without (${except.join(", ")})` : "");
         return name === undefined ? `...${text}` : name === text ? name : `${name}: ${text}`;
       });
       return `{ ${parts.join(", ")} }`;

@@ -133,14 +133,16 @@ test.each<[string, (row: Row) => object]>([
     "a generator's list",
     (it) => {
       const all = [...each(it.items)];
-      return { spread: [...all] === all, from: Array.from(all) === all };
+      const copy = [...all];
+      return { spread: copy === all, from: Array.from(all) === all };
     },
   ],
   [
     "a list of matches",
     (it) => {
       const all = [...it.text.matchAll(/[1-4]/g)];
-      return { spread: [...all] === all, from: Array.from(all) === all };
+      const copy = [...all];
+      return { spread: copy === all, from: Array.from(all) === all };
     },
   ],
 ])("a copy of %s is another list", async (_, f) => {

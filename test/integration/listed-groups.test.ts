@@ -34,7 +34,7 @@ async function expectSame<T>(query: (rows: Visits) => Dataset<T>): Promise<numbe
 
 const ids = (key: object, all: Iterable<Visit>) => [{ key, ids: [...all].map(({ id }) => id) }];
 
-test.each<[string, (rows: Visits) => Dataset<unknown>]>([
+test.each<[string, (rows: Visits) => object]>([
   ["named keys", (rows) => rows.groupBy("user", "day").flatMap(ids)],
   ["an object as the key", (rows) => rows.groupBy(({ id }) => ({ n: `${id % 9}` })).flatMap(ids)],
   [
@@ -57,7 +57,9 @@ test.each<[string, (rows: Visits) => Dataset<unknown>]>([
     (rows) => rows.groupBy("user").flatMap((_, [first, second]) => [[first?.id, second?.user]]),
   ],
 ])("lists the groups of %s", async (_, query) => {
-  expect(await expectSame(query)).toBeGreaterThan(0.99 * visits.length);
+  expect(await expectSame(query as (rows: Visits) => Dataset<unknown>)).toBeGreaterThan(
+    0.99 * visits.length,
+  );
 });
 
 test("single records keep their places among lists", async () => {

@@ -34,7 +34,7 @@ import type { Projection } from "../../physical/projections.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
 import { columnOf, columnOfShapes, listOf, someOf, withNested } from "../batches/columns.ts";
 import { copiedSlot, optionalText, textsOf } from "./copied-values.ts";
-import { isAbsent, isOfRow, type Slot, slotOf } from "./layout.ts";
+import { isAbsent, isItem, isOfRow, ownerOf, type Slot, slotOf } from "./layout.ts";
 import { type FlatMapParts, sitesOf } from "./rewrites/flat-map-parts.ts";
 import { RowLoop } from "./row-loop.ts";
 import { ChosenSpread, Spread } from "./runtime/spread-columns.ts";
@@ -301,6 +301,8 @@ export class MapPlan {
       const isDecimal = each.kind === "call" && !slot && this.#writer.scaleOf(each) !== undefined;
       if (slot && isOfRow(input, each)) this.#passedOn.push(slot.index);
       else if (!isDecimal) for (const source of sourcesOf(each)) reached.add(source);
+      // The loop of a `flatMap` is around the result, so only its item leads to its list.
+      if (this.#copiesItems && each.kind === "variable" && isItem(each)) reached.add(ownerOf(each));
       if (/^(array|object)$/.test(each.kind) || isNewDate(each) || makesList(each) || isDecimal)
         this.#noteObject(each);
     }

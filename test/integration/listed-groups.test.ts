@@ -85,3 +85,15 @@ test("listing ends if most groups have one record", async () => {
   expect(listed).toBeGreaterThan(0);
   expect(listed).toBeLessThan(200_000);
 });
+
+test("listing also ends if each task is too small to show that", async () => {
+  const listed = counted("listed groups");
+  for (const part of [0, 1, 2, 3, 4])
+    await run(from(visits), { ...OPTIONS, output: folder.at(`parts/${part}.parquet`) });
+  const query = (from(parquet({ columns }), { path: folder.at("parts") }) as Visits)
+    .groupBy("id")
+    .flatMap(({ id }, all) => (id === 7 ? [[...all].length] : []));
+  expect(await query.toArray(OPTIONS)).toEqual([5]);
+  expect(listed.rows).toBeGreaterThan(0);
+  expect(listed.rows).toBeLessThan(3 * visits.length);
+});

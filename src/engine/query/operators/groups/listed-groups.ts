@@ -27,8 +27,17 @@ const [TRIAL_ROWS, AVERAGE_LENGTH_MIN] = [128 * 1024, 1.6];
 /** The buffer of the shuffle keeps its size, so the table and the lists get half of their room. */
 const ROOM_PARTS = 2;
 
-/** Those whose lists were too short in this thread. Its later tasks are much alike. */
-const unlisted = new WeakSet<Groups>();
+/** What the tasks of this thread have listed so far. Its later tasks are much alike. */
+const trials = new WeakMap<Groups, Trial>();
+
+class Trial {
+  rows = 0;
+  lists = 0;
+
+  get hasFailed(): boolean {
+    return this.rows > TRIAL_ROWS && this.rows < AVERAGE_LENGTH_MIN * this.lists;
+  }
+}
 
 /** `single` sends records one by one. */
 export function listingSink(
@@ -38,20 +47,22 @@ export function listingSink(
   single: Sink,
 ): Sink {
   const { each, descending, picked } = operator;
-  if (typeof each === "number" || descending.length > 0 || unlisted.has(operator)) return single;
+  const trial = trials.get(operator) ?? new Trial();
+  trials.set(operator, trial);
+  if (typeof each === "number" || descending.length > 0 || trial.hasFailed) return single;
   const lists = batchedAggregate(task, listingOf(operator), writer.marking(LISTED), ROOM_PARTS);
   if (lists === undefined) return single;
   const projector = new Projector(listedProjection(task.graph, operator));
-  let listed = 0;
+  const { table } = lists.parts.states;
   let isHolding = false;
   const list = (batch: Batch): boolean => {
-    const columns = unlisted.has(operator) ? undefined : pickedColumns(batch, picked);
+    const columns = trial.hasFailed ? undefined : pickedColumns(batch, picked);
+    const before = table.added;
     const rows = columns && listOf([...columns.values, projector.column(columns.record)]);
     if (!rows || !lists.takeBatch(asBatch(columnOf(rows), batch.rows))) return false;
     noteFastPath("listed groups", batch.rows.length);
-    listed += batch.rows.length;
-    const { added } = lists.parts.states.table;
-    if (listed > TRIAL_ROWS && listed < AVERAGE_LENGTH_MIN * added) unlisted.add(operator);
+    trial.rows += batch.rows.length;
+    trial.lists += table.added - before;
     isHolding = true;
     return true;
   };

@@ -59,6 +59,21 @@ const QUERIES: Query[] = [
   ],
   [
     "listed fields",
+    "a reduce that assigns to its state",
+    (rows) =>
+      rows
+        .map((it) => ({ id: it.id, shop: it.shop, at: it.at, price: it.price }))
+        .map((it) =>
+          Object.entries(it).reduce<Record<string, unknown>>((all, [name, value]) => {
+            if (name === "at") return all;
+            all[name.toUpperCase()] = value;
+            return all;
+          }, {}),
+        )
+        .sortBy((it) => Number(it.ID)),
+  ],
+  [
+    "listed fields",
     "records and pairs, whose names change between the inputs",
     (rows) => {
       const narrow = rows.map((it) => ({ id: it.id, 7: ` ${it.shop} `, price: it.price }));

@@ -143,6 +143,10 @@ const BRANCHES: Record<string, string> = {
     r.os.flatMap((it) => (<B> ? r.ns.map((v) => it.c?.trim() + v) : [it.c?.trim()])) § Object.entries(r.o ?? {}).map(([k, w]) => typeof w === "number" ? k : w) § Object.values(r.o).indexOf(r.o.d) §
     Object.fromEntries(<S>.split("a").map((w) => w.split("b"))) § [<A>, <A>].flat().includes(<A>) § [r.pair, r.ns].indexOf(Object.values(r).at(-1)) § (() => { const c = { ...r }; return c[<S>] === r.ts || c.os === r.os; })() §
     [...<S>.matchAll(ALL)].length § (() => { const o = {}; for (const [k, w] of Object.entries(<R>)) if (<B>) o[k] = w; return o; })() § (() => { const o = { ...r }; for (const k of ["s", "d"]) delete o[k]; return Object.keys(o); })() §
+    Object.entries(r).reduce((o, [k, w]) => { if (k < "e" && <B>) o[k + k] = w; return o; }, {}) § ["s", "n"].reduce((o, k) => Object.assign(o, { [k]: r[k], a: o.a + k }), { a: <A> }) §
+    ["s", "n", "m"].reduce((o, k) => { if (<B>) return o; o[k] = <A>; delete o.a; return o; }, { a: 1 }) § ["s", "n", "m"].reduce((o, k) => { o[k] = 1; return <B> ? r.o : { o }; }, {}) §
+    (() => { const first = ["s"].reduce((o, k) => { o[k] = <A>; return o; }, {}); return [["n", "m"].reduce((o, k) => { o[k] = 1; if (<B>) return first; return o; }, {}), first]; })() §
+    ["s", "n"].reduce((o, k) => { if (o.o) touch(o.o); o[k] = <N>; if (<B>) return o; return { o }; }, {}) §
     <N> § <S> § <D> § <B> § [<A>, [<S>, <N>]] § { n: <N>, s: <S>, 1: <B> } § { ...r, n: <N> } § { n: <A>, ...r.o } §
     ({ m: <A>, s: <A>, ...r }).m § ({ c: <S>, ...r, n: <N> }).c § ({ ...r.o, ...r }).c § ({ c: <N>, ...{ ...r.o } }).c + 1 §
     { x: <A>, ...r, e: <D> } § { m: <N>, ...r } § { ...{ ...r, s: <S> }, 1: r.s } §

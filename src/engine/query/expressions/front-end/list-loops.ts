@@ -42,8 +42,7 @@ import {
   type Machine,
   type Value,
 } from "./machine.ts";
-import { ownStateOf, ownStates } from "./object-drafts.ts";
-import type { Name } from "./parsed.ts";
+import { isOwnStart, ownStateOf, ownStates } from "./object-drafts.ts";
 
 const METHODS = /^(some|every|find|findIndex|filter|map|flatMap|reduce)$/;
 const TYPED_NODES_MAX = 1000;
@@ -132,13 +131,6 @@ export function reduced(
   const error = call("new TypeError", constant("Reduce of empty array with no initial value"));
   machine.build.step(operator("?:", field(last, "1"), UNDEFINED, { kind: "throw", args: [error] }));
   return field(last, "0");
-}
-
-/** Whether the call is `reduce((all) => ..., {})`, and only a result hands `all` on. */
-function isOwnStart({ build }: Machine, start: Expression, f: Value, maker: Node): boolean {
-  const literal = "arguments" in maker ? maker.arguments[1] : undefined;
-  if (literal?.type !== "ObjectExpression" || !build.isMadeBy(start, literal)) return false;
-  return f.kind === "closure" && (f.node.params[0] as Name | undefined)?.local?.isDraft === true;
 }
 
 /**

@@ -15,10 +15,12 @@ import {
   UNDEFINED,
 } from "../expression.ts";
 import { isCallOf } from "../walk.ts";
-import { BAILOUT, type Frame, type Machine } from "./machine.ts";
+import { BAILOUT, type Frame, isExpression, type Machine, type Value } from "./machine.ts";
 import type { Name } from "./parsed.ts";
 
 const changedDrafts = new WeakSet<Expression>();
+/** For each unrolled `reduce` that is in a turn: what its state has been in it, if it is a draft. */
+const turns: Set<Expression>[] = [];
 
 /** False if `variable` is no draft. `change` gets the parts of a literal that equals its object. */
 export function changeDraft(
@@ -29,9 +31,10 @@ export function changeDraft(
 ): boolean {
   const { local } = variable as Name;
   const old = local?.isDraft && frame.isExact ? machine.expression(variable, frame) : undefined;
-  if (!old || old.kind === "opaque" || !mayChange(machine, variable as Name)) return false;
+  if (!old || old.kind === "opaque" || !mayChange(machine, variable as Name, old)) return false;
   const changed = machine.build.make({ kind: "object", parts: change(partsOf(old)) }, maker);
   changedDrafts.add(changed);
+  turnOf(old)?.add(changed);
   frame.locals.set(local!.id, changed);
   return true;
 }
@@ -57,7 +60,44 @@ export function eitherObject(
   const parts = [...shorter.parts, { value: operator("?:", test, ...rests) }];
   const merged = build.make({ kind: "object", parts }, maker);
   changedDrafts.add(merged);
+  if (turnOf(yes) === turnOf(no)) turnOf(yes)?.add(merged);
   return merged;
+}
+
+/** Whether the call is `reduce((all) => ..., {})`, and only a result hands `all` on. */
+export function isOwnStart({ build }: Machine, start: Value, f: Value, maker: Node): boolean {
+  const literal = "arguments" in maker ? maker.arguments[1] : undefined;
+  if (literal?.type !== "ObjectExpression" || start.kind !== "object") return false;
+  if (f.kind !== "closure" || !build.isMadeBy(start, literal)) return false;
+  return (f.node.params[0] as Name | undefined)?.local?.isDraft === true;
+}
+
+/** Unrolls such a call. The state is a draft for as long as each turn returns it. */
+export function reducedDraft(
+  start: Value,
+  count: number,
+  next: (state: Value, index: number) => Value,
+): Value {
+  let [state, isOwn] = [start, true];
+  for (let index = 0; index < count; index++) {
+    const turn = new Set(isOwn && isExpression(state) ? [resultOf(state)] : []);
+    turns.push(turn);
+    try {
+      state = next(state, index);
+      isOwn = isExpression(state) && turnOf(state) === turn;
+    } finally {
+      turns.pop();
+    }
+  }
+  return state;
+}
+
+function turnOf(whole: Expression): Set<Expression> | undefined {
+  const e = resultOf(whole);
+  const own = turns.find((it) => it.has(e));
+  if (own || e.kind !== "operator" || e.name !== "?:") return own;
+  const [yes, no] = e.args.slice(1).map(turnOf);
+  return yes === no ? yes : undefined;
 }
 
 /** The states of `reduce` that begin as a new literal, and that only their callback has. */
@@ -96,7 +136,8 @@ export function assigned(
   const { callee, arguments: given }: CallExpression = maker;
   const isDirect = "property" in callee && (callee.property as Name).name === "assign";
   if (!isDirect || !target || target.kind === "opaque") return undefined;
-  const isDraft = (given[0] as Name).local?.isDraft && mayChange(machine, given[0] as Name);
+  const variable = given[0] as Name;
+  const isDraft = variable.local?.isDraft && mayChange(machine, variable, target);
   if (!isDraft && given[0]!.type !== "ObjectExpression") return undefined;
   // Unlike a spread, it would take such a field for the prototype.
   for (const source of sources.flatMap(spreadIn)) {
@@ -105,12 +146,14 @@ export function assigned(
     machine.build.step(operator("?:", operator("&&", isThere, hasField), BAILOUT, UNDEFINED));
   }
   const parts = [...partsOf(target), ...sources.map((value) => ({ value }))];
-  return machine.build.make({ kind: "object", parts }, maker);
+  const changed = machine.build.make({ kind: "object", parts }, maker);
+  turnOf(target)?.add(changed);
+  return changed;
 }
 
-/** A caller sees the changes of an argument, unless that is a batch which has only columns. */
-function mayChange(machine: Machine, { local }: Name): boolean {
-  if (!local!.isParameter) return true;
+/** A caller sees the changes of an argument, unless that is such a state or has only columns. */
+function mayChange(machine: Machine, { local }: Name, old: Expression): boolean {
+  if (!local!.isParameter || turnOf(old)) return true;
   if (!machine.isSpeculative || !machine.isRecord(local!.id)) return false;
   machine.build.step(call("requireColumns", INPUT));
   return true;

@@ -4,6 +4,7 @@ import type { Node } from "@babel/types";
 import { constant, type Expression, isObject, operator, UNDEFINED } from "../expression.ts";
 import { joined } from "./list-drafts.ts";
 import { type Frame, type Machine, UNROLLED_MAX, type Value } from "./machine.ts";
+import { isOwnStart, reducedDraft } from "./object-drafts.ts";
 import { noteFiltered } from "./selections.ts";
 
 interface Iteration {
@@ -84,6 +85,8 @@ export function unrolled(
     noteFiltered(list, { kind: "selection", items: tested, maker });
     return list;
   }
+  if (name === "reduce" && isOwnStart(machine, start!, f, maker))
+    return reducedDraft(start!, items.length, (state, index) => at(index, state));
   if (name === "reduce") return items.reduce((sum, _, index) => at(index, sum), start!);
   if (name === "map")
     return build.make(

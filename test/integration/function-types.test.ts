@@ -96,6 +96,34 @@ test.each([
   expect(await typesIn(`rows.${calls}`, files)).toBe(expected);
 });
 
+const UPPER = "ID int32; D day; P decimal(9,2); U uint64";
+const upper = (of: string) =>
+  `Object.fromEntries(Object.entries(${of}).map(([k, v]) => [k.toUpperCase(), v]))`;
+
+test.each([
+  [`map((r) => ${upper("r")})`, UPPER],
+  [`flatMap((r) => [${upper("r")}])`, UPPER],
+  ["map((r) => { const o = {}; for (const k in r) o[k.toUpperCase()] = r[k]; return o; })", UPPER],
+  [
+    "map((r) => Object.keys(r).reduce((o, k) => { o[k.toUpperCase()] = r[k]; return o; }, {}))",
+    UPPER,
+  ],
+  [`join(rows, 'id', 'id').map(([a, b]) => ({ ...a, ...${upper("b")} }))`, `${ALL}; ${UPPER}`],
+  [
+    "map((r) => { const o = {}; for (const k in r) o[k === 'id' ? 'p' : k === 'p' ? 'id' : k] = r[k]; return o; })",
+    "p int32; d day; id decimal(9,2); u uint64",
+  ],
+])("the loop of %s renames typed fields", async (calls, expected) => {
+  expect(await typesIn(`rows.${calls}`, files)).toBe(expected);
+});
+
+test("a renamed time of day is inferred again, as its unit may have changed", async () => {
+  const files = { in: await tableOf({ t: "time(ms)" }, [{ t: 5000 }]) };
+  const loop = "for (const k in r) o[k.toUpperCase()] = k === 't' && r[k] > 0 ? r[k] / 1e3 : r[k];";
+  const renamed = `rows.map((r) => { const o = {}; ${loop} return o; })`;
+  expect(await typesIn(renamed, files)).toBe("T int64");
+});
+
 test("a sum after mapAsync adds decimals exactly", async () => {
   const sum = 'rows.mapAsync(async (r) => ({ ...r })).aggregate((of) => ({ p: of.sum("p") }))';
   expect((await outputOf(sum, files)).text).toBe("p\n0.3\n");

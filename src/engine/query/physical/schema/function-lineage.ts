@@ -9,6 +9,8 @@ import {
   resultOf,
 } from "../../expressions/expression.ts";
 import { inputUse } from "../../expressions/field-uses.ts";
+import type { FieldsAt } from "../../expressions/front-end/machine.ts";
+import { liftByFieldsOf } from "../../expressions/lift.ts";
 import { addedBy, partsOf } from "../../expressions/loops.ts";
 import { type FieldUse, NO_USES, type Path, type TracedUse } from "../../expressions/uses.ts";
 import {
@@ -211,7 +213,11 @@ function functionLineage(root: Expression, local?: Origin): FunctionLineage {
       : guess({ kind: "object", parts: [{ origin }, ...assigned] });
   };
   const record = () => withAssigned(recordOf(root, result));
-  return { result, escaped, exposed, conversions, record, item };
+  const withFields = (fieldsAt: FieldsAt) => {
+    const listed = liftByFieldsOf(root)?.(fieldsAt);
+    return listed && functionLineage(listed);
+  };
+  return { result, escaped, exposed, conversions, record, item, withFields };
 }
 
 /** The values of `?:`, `??` or `||`, also in `(a ?? b).name`. */

@@ -6,6 +6,7 @@
  */
 
 import type { MeasureKind, Picker } from "../../../../api/dataset/nodes.ts";
+import type { FieldsAt } from "../../expressions/front-end/machine.ts";
 import type { Path } from "../../expressions/uses.ts";
 import { isFilter, type Operator, type OperatorOf, type Picked } from "../operators.ts";
 
@@ -59,6 +60,8 @@ export interface FunctionLineage extends Lineage {
   record(): Origin;
   /** Where the items of the result come from. */
   item(): Origin;
+  /** Set if it goes through the fields of its record: the same for a record with these. */
+  withFields?(fieldsAt: FieldsAt): FunctionLineage | undefined;
 }
 
 /**

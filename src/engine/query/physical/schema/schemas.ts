@@ -33,6 +33,7 @@ import {
   type Origin,
   originsIn,
 } from "./lineage.ts";
+import { withRenamedFields } from "./renamed-fields.ts";
 
 /** A type that still changes after so many rounds, as one that nests itself does, is unknown. */
 const ROUNDS_MAX = 4;
@@ -66,12 +67,23 @@ export class Schemas {
       const operator = this.#operators[this.#types.length]!;
       if (operator.kind === "source") this.#types.push(required(this.#ofSource(operator.source)));
       else if (this.#loops.has(operator)) this.#addLoop(this.#loops.get(operator)!);
-      else {
-        const { result, input } = this.lineageOf(operator);
-        this.#types.push(typeOf(result, input));
-      }
+      else this.#types.push(this.#resultsOf(operator));
     }
     return this.#types[id]!;
+  }
+
+  #resultsOf(operator: Operator): DataType {
+    const { result, input } = this.lineageOf(operator);
+    const type = typeOf(result, input);
+    if (operator.kind !== "map" && operator.kind !== "flatMap") return type;
+    const [record, lineage] = [memberOf(input, "0"), this.#lineages.get(operator.f)];
+    return withRenamedFields(
+      type,
+      record,
+      (fieldsAt) =>
+        lineage?.withFields?.(fieldsAt)?.[operator.kind === "map" ? "record" : "item"](),
+      (path) => tentative(confirmable(path.reduce(memberOf, record))),
+    );
   }
 
   /** A round gets the start or the result of a round, so its type must hold both. */

@@ -1,5 +1,6 @@
 /** Map tasks list the records of a group. Its function gets what the array model gives it. */
 
+import { readFileSync } from "node:fs";
 import { type Dataset, from, parquet, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -93,7 +94,8 @@ test("listing also ends if each task is too small to show that", async () => {
   const query = (from(parquet({ columns }), { path: folder.at("parts") }) as Visits)
     .groupBy("id")
     .flatMap(({ id }, all) => (id === 7 ? [[...all].length] : []));
-  expect(await query.toArray(OPTIONS)).toEqual([5]);
+  await run(query, { ...OPTIONS, mapTasks: 5, output: folder.at("sevens.ndjson") });
+  expect(readFileSync(folder.at("sevens.ndjson"), "utf8")).toBe("5\n");
   expect(listed.rows).toBeGreaterThan(0);
   expect(listed.rows).toBeLessThan(3 * visits.length);
 });

@@ -388,6 +388,7 @@ test.each([
   "{ const o = {}; let i = 0; o[KEYS[i]] = [r.n, r.m][i++]; return o; }",
   "{ const o = { p: r.n, q: 1 }; let i = 0; o[KEYS[i++]]++; return [o.p, o.q, i]; }",
   "{ const o = { p: r.n }; o[(count('a'), 'p')] += 1; return o.p; }",
+  "({ ...{ n: r.os.find(() => (count('a'), r.o))?.n, ...(r.nn ? undefined : r) }, n: r.v })",
   "{ const all = r.ns.map((n) => ({ n })); return (r.n > 1 ? all[0] : all[1]) === all[0]; }",
   "{ const all = r.ns.map((n) => ({ n })); return (r.n > 1 && all.find((it) => it.n)) === all[0]; }",
   "{ const all = r.ns.slice(1); return (r.n > 1 ? all : r.ns) === all; }",

@@ -189,7 +189,8 @@ export class SpeltRecords {
     const failing = dropped.filter((it) => this.#bound.inference.failing.has(it));
     return {
       shapes,
-      code: this.#after(failing, code),
+      // A branch of a dropped value must find the earlier steps done, or it would count again.
+      code: failing.length > 0 ? this.#after([code, ...failing], code) : code,
       fields,
       base: before.base ?? part.base,
       objects: [],

@@ -23,7 +23,7 @@ export function isDraft(variable: Variable, variables: Variables): boolean {
     if (parent.type === "VariableDeclarator")
       return parent.id.type === "ObjectPattern" && !isChangedIn(parent);
     if (parent.type === "SpreadElement") return around.type === "ObjectExpression";
-    if (targetOf(parent) === mention) return isResult(parent) && !isChangedIn(parent);
+    if (targetOf(parent, variables) === mention) return isResult(parent) && !isChangedIn(parent);
     if (listsFields(parent, variables)) return true;
     const isReceiver = ("callee" in around && around.callee === parent) || "tag" in around;
     const isOwner =
@@ -42,15 +42,19 @@ function isClone(node: Node | undefined, { named }: Variables): boolean {
 }
 
 /** `target` in `Object.assign(target, ...)`. */
-function targetOf(node: Node): Node | undefined {
-  if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression") return undefined;
-  return memberName(node.callee, node.callee.object) === "assign" ? node.arguments[0] : undefined;
+function targetOf(node: Node, variables: Variables): Node | undefined {
+  const isAssign = node.type === "CallExpression" && objectMethodOf(node, variables) === "assign";
+  return isAssign ? node.arguments[0] : undefined;
 }
 
-/** Whether it is a call such as `Object.keys(...)`. One of another `Object` is opaque. */
-function listsFields(node: Node, { named }: Variables): boolean {
-  if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression") return false;
+function listsFields(node: Node, variables: Variables): boolean {
+  return /^(keys|values|entries)$/.test(objectMethodOf(node, variables) ?? "");
+}
+
+/** `keys` for the call `Object.keys(...)`. One of another `Object` is opaque. */
+function objectMethodOf(node: Node, { named }: Variables): string | undefined {
+  if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression") return undefined;
   const { object } = node.callee;
   const isGlobal = object.type === "Identifier" && object.name === "Object" && !named.get(object);
-  return isGlobal && /^(keys|values|entries)$/.test(memberName(node.callee, object) ?? "");
+  return isGlobal ? memberName(node.callee, object) : undefined;
 }

@@ -135,15 +135,6 @@ test.each(Object.entries({ ...UNNESTING, ...GENERATING }))("flatMap lists %s", a
   expect(taken).toBeGreaterThan(5000);
 });
 
-test("an item that a flatMap chooses is still the one in its list", async () => {
-  const pairs = ({ id, lines }: Order) =>
-    id > 900 ? [] : lines.map((it) => ({ line: it.units > 1 ? it : null, lines }));
-  const place = ({ line, lines }: ReturnType<typeof pairs>[number]) => lines.indexOf(line!);
-  expect(await linesOf(table.flatMap(pairs).map(place))).toBe(
-    asLines(orders.flatMap(pairs).map(place)),
-  );
-});
-
 const BERLIN = new Intl.DateTimeFormat("de", { weekday: "long", timeZone: "Europe/Berlin" });
 const IDIOMS: Record<string, (order: Order) => unknown> = {
   "a formatter": ({ at }) => ({ day: BERLIN.format(at) }),

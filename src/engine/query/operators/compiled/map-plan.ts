@@ -34,7 +34,7 @@ import type { Projection } from "../../physical/projections.ts";
 import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
 import { columnOf, columnOfShapes, listOf, someOf, withNested } from "../batches/columns.ts";
 import { copiedSlot, optionalText, textsOf } from "./copied-values.ts";
-import { isAbsent, isItem, isOfRow, ownerOf, type Slot, slotOf } from "./layout.ts";
+import { isAbsent, isOfRow, type Slot, slotOf } from "./layout.ts";
 import { type FlatMapParts, sitesOf } from "./rewrites/flat-map-parts.ts";
 import { RowLoop } from "./row-loop.ts";
 import { ChosenSpread, Spread } from "./runtime/spread-columns.ts";
@@ -85,6 +85,8 @@ export class MapPlan {
   readonly #items = new Map<Expression, number>();
   /** The new objects that are in the result. */
   readonly #placed = new Set<Expression>();
+  /** The others, once for each place. */
+  readonly #given: Expression[] = [];
 
   constructor(bound: Bound, { mayCopy, gives, varied, used }: PlanOptions) {
     const writer = new ResultWriter(bound);
@@ -95,12 +97,16 @@ export class MapPlan {
     this.#copiesItems = gives === "listed";
     this.#varied = varied;
     // The types of a layout may rule out all results.
-    this.isPossible = gives !== "listed" || sitesOf(bound.e).length > 0;
+    this.isPossible =
+      gives === "listed"
+        ? sitesOf(bound.e).length > 0
+        : gives !== "guarded" || (bound.e.kind === "operator" && bound.e.name === "&&");
     if (!this.isPossible) return;
     const storeRecord = (value: Expression) => {
       // Each place that makes a record comes to the same plan.
       for (const all of [this.encodings, this.#computed, this.#passedOn, this.#spreads])
         all.length = 0;
+      this.#given.length = 0;
       this.#placed.clear();
       this.#items.clear();
       this.assemble = this.#place(value, used, "result");
@@ -268,6 +274,7 @@ export class MapPlan {
     const { index } = slotOf(input, e)!;
     this.#writer.step(e);
     if (isUsed) this.#passedOn.push(index);
+    if (isUsed && !isPrimitive(slotOf(input, e)!.type)) this.#noteGiven(e);
     if (isOfRow(input, e)) return (made) => made.copy(index);
     let item = e;
     while (item.kind === "field" && !slotOf(input, item.of)!.item) item = item.of;
@@ -291,6 +298,12 @@ export class MapPlan {
     this.#placed.add(e);
   }
 
+  /** What a `flatMap` has from its loop may be any object of the record, or a part of one. */
+  #noteGiven(e: Expression): void {
+    if (this.#mayCopy || !this.#copiesItems || this.#given.push(e) === 1) return;
+    if (!this.#given.every((it) => isOfRow(this.#bound.input, it))) this.isPossible = false;
+  }
+
   #compute(e: Expression): Assemble {
     const { input, inference } = this.#bound;
     const type = inference.types.get(e)!;
@@ -301,8 +314,7 @@ export class MapPlan {
       const isDecimal = each.kind === "call" && !slot && this.#writer.scaleOf(each) !== undefined;
       if (slot && isOfRow(input, each)) this.#passedOn.push(slot.index);
       else if (!isDecimal) for (const source of sourcesOf(each)) reached.add(source);
-      // The loop of a `flatMap` is around the result, so only its item leads to its list.
-      if (this.#copiesItems && each.kind === "variable" && isItem(each)) reached.add(ownerOf(each));
+      if (each.kind === "variable" || (slot && isOfRow(input, each))) this.#noteGiven(each);
       if (/^(array|object)$/.test(each.kind) || isNewDate(each) || makesList(each) || isDecimal)
         this.#noteObject(each);
     }

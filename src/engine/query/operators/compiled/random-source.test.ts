@@ -362,6 +362,7 @@ const RARE_MODULE = `var KEYS = ["p", "q"], UNITS = new Set(["kg"]);
     if (r.n > 2) return r.m ? null : undefined;
     return { name: r.s.trim(), size: r.n + 1, at: new Date(r.n) };
   }
+  var set = (o, k, v) => { o[k] = v; }, util = { assign(o, k, v) { set(o, k, v); return o; } };
   class Tree {
     constructor(r) { this.r = r; }
     size(unit) { return unit ? this.r.n * this.r.m : this.size("net"); }
@@ -388,6 +389,8 @@ test.each([
   "{ const o = {}; let i = 0; o[KEYS[i]] = [r.n, r.m][i++]; return o; }",
   "{ const o = { p: r.n, q: 1 }; let i = 0; o[KEYS[i++]]++; return [o.p, o.q, i]; }",
   "{ const o = { p: r.n }; o[(count('a'), 'p')] += 1; return o.p; }",
+  "['p', 'q'].reduce((o, k) => util.assign(o, k, r.n), {})",
+  "r.is instanceof Date ? [{ n: r.n }] : []",
   "({ ...{ n: r.os.find(() => (count('a'), r.o))?.n, ...(r.nn ? undefined : r) }, n: r.v })",
   "{ const all = r.ns.map((n) => ({ n })); return (r.n > 1 ? all[0] : all[1]) === all[0]; }",
   "{ const all = r.ns.map((n) => ({ n })); return (r.n > 1 && all.find((it) => it.n)) === all[0]; }",

@@ -1,0 +1,60 @@
+/** What is one object in a result of `flatMap` is one object for the next function too. */
+
+import { type Dataset, from, ndjson, parquet, run } from "sheaf";
+import { afterAll, describe, expect, test } from "vitest";
+import { IN_THIS_THREAD } from "../support/fast-paths.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+const orders = Array.from({ length: 1000 }, (_, id) => ({
+  first: { units: id },
+  lines: [0, 1, 2].map((units) => ({ units, parts: [{ n: 0 }, { n: 1 }] })),
+}));
+type Order = (typeof orders)[number];
+type Pair = { one: unknown; all: unknown[] };
+
+const folder = new RunFolder();
+afterAll(() => folder[Symbol.dispose]());
+
+const PAIRS: Record<string, (order: Order) => Pair[]> = {
+  "a chosen item": ({ lines }) => lines.map((it) => ({ one: it.units ? it : null, all: lines })),
+  "a chosen item of an inner list": ({ lines }) =>
+    lines.flatMap(({ parts }) => parts.map((it) => ({ one: it.n ? it : null, all: [it] }))),
+  "the item before": ({ lines }) => {
+    const pairs: Pair[] = [];
+    let one: unknown = null;
+    for (const it of lines) {
+      pairs.push({ one, all: lines });
+      one = it;
+    }
+    return pairs;
+  },
+  "the start of a loop's variable": ({ first, lines }) => {
+    const pairs: Pair[] = [];
+    let one: unknown = first;
+    for (const it of lines) {
+      pairs.push({ one, all: [first] });
+      one = it;
+    }
+    return pairs;
+  },
+};
+
+describe.each(Object.entries({ parquet, ndjson }))("from %s", async (name, format) => {
+  const path = folder.at(`orders.${name}`);
+  await run(from(orders), { ...IN_THIS_THREAD, output: path });
+  const table = from((format as typeof ndjson)(), { path }) as Dataset<Order>;
+
+  test.each(Object.entries(PAIRS))("%s", async (_, f) => {
+    const place = ({ one, all }: Pair) => all.indexOf(one);
+    const found = await table.flatMap(f).map(place).toArray(IN_THIS_THREAD);
+    expect(found).toEqual(orders.flatMap(f).map(place));
+  });
+
+  test("an item beside the whole record", async () => {
+    const found = await table
+      .flatMap((order) => order.lines.map((line) => ({ order, line })))
+      .map(({ order, line }) => order.lines.indexOf(line))
+      .toArray(IN_THIS_THREAD);
+    expect(found).toEqual(orders.flatMap(() => [0, 1, 2]));
+  });
+});

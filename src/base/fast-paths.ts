@@ -116,6 +116,7 @@ export type FastPath =
   | "shredded columns"
   | "listed fields"
   | "listed groups"
+  | "shuffled shapes"
   | "listed rows"
   | "window columns"
   | "uuid bytes"

@@ -27,9 +27,12 @@ export interface Destination {
   readonly verbatim?: readonly string[];
   /**
    * Whether a writer must know the shapes of all records before it begins, as for the header of a
-   * CSV. Then the records are stored first, and written by another step.
+   * CSV. Then the records are stored first, and written by another step, unless a shuffle can
+   * bring it the shapes.
    */
   readonly needsShapes: boolean;
+  /** Whether a shuffle may. It is absent in the work of an earlier version, for a replay. */
+  readonly mayShuffleShapes?: boolean;
   /** The types that `write({ columns })` states. */
   readonly columns?: readonly (readonly [name: string, type: OutputColumnType])[];
   /** The columns of the table whose partitions it replaces. See `table-types.ts`. */

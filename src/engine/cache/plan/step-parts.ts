@@ -12,7 +12,7 @@ import { INPUT } from "../../query/expressions/expression.ts";
 import { fieldUsesOf } from "../../query/expressions/field-uses.ts";
 import { liftAlone } from "../../query/expressions/lift-alone.ts";
 import type { Work, WorkLink } from "../../query/operators/work.ts";
-import type { WholeGraph } from "../../query/physical/add-writers.ts";
+import { outputsShapedBy, type WholeGraph } from "../../query/physical/add-writers.ts";
 import type { Operator } from "../../query/physical/operators.ts";
 import {
   joinProjection,
@@ -196,7 +196,9 @@ class DatasetParts {
             ? joinProjection(this.#graph, operator, port)
             : sentProjection(this.#graph, operator),
         );
-      return [this.#fieldsOf(sent), channel, isCalled, projections];
+      const shaped = outputsShapedBy(this.#graph, destinations, operator);
+      const noted = shaped.map((output) => [output, destinations[output]]);
+      return [this.#fieldsOf(sent), channel, isCalled, projections, ...noted];
     });
     const placed = links.map(([from, to, port]) => [ids.indexOf(from), ids.indexOf(to), port]);
     const hasSink = operators.some(

@@ -226,7 +226,7 @@ async function bind(
   const destinations = planned.destinations.map((destination, index) => {
     if (typed !== undefined) return { ...typed.destinations[index]!, verbatim };
     const schema = outputSchema(schemas.of(outputs[index]!.of), destination.schema);
-    return withSchema({ ...destination, verbatim }, schema);
+    return withSchema({ ...destination, verbatim, mayShuffleShapes: true }, schema);
   });
   const aggregates = [...seenByFunctions(written.graph, destinations)].filter(
     ({ kind }) => kind === "aggregate" || kind === "window",

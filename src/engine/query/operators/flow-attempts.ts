@@ -24,6 +24,7 @@ import type {
   ReduceResult,
   ReduceTaskSpec,
 } from "../../task/task-spec.ts";
+import { outputsShapedBy } from "../physical/add-writers.ts";
 import type { Operator } from "../physical/operators.ts";
 import { asBatch } from "./batches/columns.ts";
 import { channelReducer, channelSink } from "./channels.ts";
@@ -33,6 +34,8 @@ import type { FlowTask, Push, TakeBatch } from "./flow-task.ts";
 import { HashedRecords } from "./hash-shuffle/hashed-records.ts";
 import { broadcastBytes } from "./join/broadcast-table.ts";
 import { prunedFormat } from "./scan.ts";
+import type { ChannelReducer } from "./shuffle/channel.ts";
+import { notingShapes } from "./shuffle/noted-shapes.ts";
 import { type ReducedChannel, ResultsReader } from "./shuffle/results-reader.ts";
 import { ShuffleGroups } from "./shuffle/shuffle-groups.ts";
 import { ShuffleWriter } from "./shuffle/shuffle-writer.ts";
@@ -85,7 +88,8 @@ export async function runFlowMap(task: FlowTask, spec: MapTaskSpec): Promise<Att
     links,
     units: loop.units,
     files,
-    shuffleSink: (operator, port) => channelSink(task, operator, port, shuffle!),
+    shuffleSink: (operator, port) =>
+      notingShapes(task, operator, shuffle!, channelSink(task, operator, port, shuffle!)),
   });
   const start = share?.start ?? 0;
   const counters = (): Counters => {
@@ -167,7 +171,9 @@ export async function runFlowReduce(
     new FlowLoop(task, spec),
     new ReduceMemory(memoryBytes),
   ];
-  const flow = new Flow({ task, links: work.reduced, units: loop.units, files });
+  let summaries: unknown[][] = [];
+  const shapesOf = (output: number) => summaries.flatMap((it) => it[output] ?? []);
+  const flow = new Flow({ task, links: work.reduced, units: loop.units, files, shapesOf });
   const sums = context.task;
   let merged: MergedRuns | undefined;
   let hashed: HashedRecords | undefined;
@@ -182,10 +188,21 @@ export async function runFlowReduce(
     return context.counters();
   };
   try {
+    const shuffles = work.shuffles.map((id) => graph.operators[id]!);
+    const reducers: ChannelReducer[] = [];
+    for (const operator of shuffles) reducers.push(await channelReducer(task, operator));
+    const readsAhead = !work.isHashed && reducers.some((it) => it.reduceBatch);
+    const area = memory.forMerge;
+    merged = mergeRuns(regions, { memoryBytes, directory, fileName, area, readsAhead });
+    sums.SPILLED_RECORDS += merged.spilledRecords;
+    hashed = work.isHashed ? new HashedRecords(merged, task) : undefined;
+    const grouped = hashed && { records: hashed, batches: merged.batches && hashed };
+    groups = new ShuffleGroups(grouped ?? merged, progress);
+    if (shuffles.some((it) => outputsShapedBy(graph, work.destinations, it).length > 0))
+      summaries = groups.readSummaries();
     const channels: ReducedChannel[] = [];
     const takes = new Map<Push, TakeBatch>();
-    for (const id of work.shuffles) {
-      const operator = graph.operators[id]!;
+    for (const [channel, operator] of shuffles.entries()) {
       const next = await flow.from(operator);
       const counted: Push = (record) => {
         sums.JOIN_OUTPUT_RECORDS++;
@@ -195,21 +212,13 @@ export async function runFlowReduce(
         operator.kind === "join" ? counted : next,
         flow.batchesInto(next, operator),
       ];
-      const reducer = await channelReducer(task, operator);
-      channels.push({ reducer, push, takesBatches: take !== undefined });
+      channels.push({ reducer: reducers[channel]!, push, takesBatches: take !== undefined });
       if (take === undefined) continue;
       takes.set(push, (batch, base) => {
         if (push === counted) sums.JOIN_OUTPUT_RECORDS += batch.rows.length;
         take(batch, base);
       });
     }
-    const readsAhead = !work.isHashed && channels.some(({ reducer }) => reducer.reduceBatch);
-    const area = memory.forMerge;
-    merged = mergeRuns(regions, { memoryBytes, directory, fileName, area, readsAhead });
-    sums.SPILLED_RECORDS += merged.spilledRecords;
-    hashed = work.isHashed ? new HashedRecords(merged, task) : undefined;
-    const grouped = hashed && { records: hashed, batches: merged.batches && hashed };
-    groups = new ShuffleGroups(grouped ?? merged, progress);
     const { isGuarded } = loop.units;
     reader = new ResultsReader(groups, channels, {
       progress,

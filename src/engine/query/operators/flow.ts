@@ -45,6 +45,8 @@ export interface FlowParts {
   readonly files: TaskFiles | undefined;
   /** The sink that sends the records of an operator's parent `port` to the shuffle or a sample. */
   readonly shuffleSink?: (operator: Operator, port: number) => Sink;
+  /** The summaries that the shuffle has brought for an output. */
+  readonly shapesOf?: (output: number) => unknown[];
 }
 
 /** What has to be done after the last record. */
@@ -80,7 +82,7 @@ export class Flow {
    * of a stored operator are not written again.
    */
   async from(operator: Operator, isStored = false): Promise<Push> {
-    const { task, links, files } = this.#parts;
+    const { task, links, files, shapesOf } = this.#parts;
     const branches: Branch[] = [];
     const known = this.#ways.nearest.length;
     const output = isStored ? -1 : outputOf(task, operator);
@@ -88,7 +90,8 @@ export class Flow {
       const open = () => files.open(output, task.work.outputs[output]!.location);
       const to = operator.id + (operator.kind === "write" ? 0 : STORE_ID);
       const connect = async () => {
-        const sink = await outputSink(task, operator, open, this.#allowsBatches);
+        const shuffled = operator.kind === "write" ? shapesOf?.(operator.output) : undefined;
+        const sink = await outputSink(task, operator, open, this.#allowsBatches, shuffled);
         const push = this.#entryOf(sink);
         if (sink instanceof CollectingSink || !sink.takeBatch) return push;
         if (!sink.firstPiece) return this.#collected(readingAll(operator.id + STORE_ID), push);

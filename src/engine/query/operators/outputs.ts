@@ -37,6 +37,7 @@ export async function outputSink(
   operator: Operator,
   open: () => OpenFile,
   mayCollect: boolean,
+  shuffledShapes: readonly unknown[] = [],
 ): Promise<Sink> {
   const destination =
     operator.kind === "write" ? task.work.destinations[operator.output] : undefined;
@@ -50,7 +51,7 @@ export async function outputSink(
     );
   if (destination.format === "sink" || destination.format === "records")
     return await encodedSink(task, operator as OperatorOf<"write">, open());
-  const summaries: unknown[] = [];
+  const summaries = [...shuffledShapes];
   for (const need of operator.needs) await readSide(task, need, (it) => summaries.push(it));
   const parts = await partsSink(task, operator, destination, summaries, open);
   // Other formats and folders may refuse a value, and must then name its record (`LoopCollector`).

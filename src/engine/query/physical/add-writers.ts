@@ -18,7 +18,7 @@ import {
   useAt,
 } from "../expressions/uses.ts";
 import { GraphBuilder, PASSES, READS_ALL } from "./graph-builder.ts";
-import type { Graph, Operator, Source } from "./operators.ts";
+import { type Graph, isRangeSort, type Operator, type Source } from "./operators.ts";
 import { usedFields } from "./used-fields.ts";
 
 /** An input, and the fields of it that are used; undefined for all. */
@@ -41,10 +41,12 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
   const builder = new GraphBuilder(graph.operators);
   const written = new Map<Operator, readonly string[]>();
   const writers = graph.outputs.map(({ of, how, call }, output) => {
-    const { needsShapes, partitionBy, schema, verbatim = [] } = destinations[output]!;
+    const destination = destinations[output]!;
+    const { needsShapes, partitionBy, schema, verbatim = [] } = destination;
     const { site } = call;
     const all = { from: of, reads: READS_ALL };
-    const needs = needsShapes ? [builder.add({ kind: "shapes", output }, [all], { site })] : [];
+    const waits = needsShapes && !shufflesShapes(destination, of);
+    const needs = waits ? [builder.add({ kind: "shapes", output }, [all], { site })] : [];
     let from = of;
     if (partitionBy.length > 0) {
       // The records of a folder come together, so a writer has one file open at a time.
@@ -87,6 +89,28 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
     return [{ ...source, operator, fields, format: format.only!(fields, read) }];
   });
   return { ...graph, operators, sources, writers, used };
+}
+
+/**
+ * Whether the map tasks of the last shuffle note the shapes. A sort changes the order in which
+ * fields first appear, so the plan must have that of the columns.
+ */
+function shufflesShapes(destination: Destination, of: Operator): boolean {
+  const { mayShuffleShapes, partitionBy, schema, verbatim = [] } = destination;
+  if (!mayShuffleShapes || verbatim.length > 0) return false;
+  const isClosed = schema.kind === "struct" && !schema.isOpen && !schema.isPartial;
+  return partitionBy.length > 0 || (isRangeSort(of) && isClosed);
+}
+
+/** The outputs whose writers get their shapes through this shuffle. */
+export function outputsShapedBy(
+  { writers }: WholeGraph,
+  destinations: readonly Destination[],
+  shuffle: Operator,
+): number[] {
+  return writers.flatMap(({ parents, needs }, output) =>
+    parents[0] === shuffle && needs.length === 0 && destinations[output]!.needsShapes ? output : [],
+  );
 }
 
 /**

@@ -105,16 +105,25 @@ export class ShuffleGroups {
     this.groups += groups;
   }
 
-  #readShapes(): void {
+  /** Before the first group: what each map task has noted for writers, if they all have. */
+  readSummaries(): unknown[][] {
+    return this.source.nextGroup() ? this.#readShapes() : [];
+  }
+
+  #readShapes(): unknown[][] {
+    const summaries: unknown[][] = [];
     const { source, value } = this;
     const decoders = new Map<string, RecordDecoder>();
     for (; source.next(); this.#shapeRecords++) {
       value.reset(source.valueBytes, source.valueStart, source.valueEnd);
       const task = readNumber(value);
-      const shapes = value.bytes.toString("utf8", value.position, value.end);
+      const text = value.bytes.toString("utf8", value.position, value.end);
+      const [shapes, noted] = text.split("\n") as [string, string?];
+      if (noted !== undefined) summaries.push(JSON.parse(noted));
       if (!decoders.has(shapes)) decoders.set(shapes, new RecordDecoder(JSON.parse(shapes)));
       this.decoders[task] = decoders.get(shapes)!;
     }
+    return summaries;
   }
 
   /** Moves to the next record of the group; false after the last. */

@@ -5,7 +5,8 @@
  *     value   [map task][what the channel writes]
  *
  * The channel and the group decide the partition. Each map task also sends the shapes of its
- * records to each partition that gets some, with a key that sorts before all others.
+ * records to each partition that gets some, with a key that sorts before all others. A second line
+ * has its summaries for writers (`noted-shapes.ts`), and then all partitions get it.
  */
 
 import { writeInt } from "../../../../api/codec/int.ts";
@@ -224,6 +225,8 @@ export class ShuffleWriter implements ShuffleOutput {
   readonly collector: MapOutputCollector;
   /** The records so far, without those of the shapes. */
   records = 0;
+  /** By output. */
+  readonly summaries: unknown[] = [];
   #moreRows = 0;
   readonly #isUsed: Uint8Array;
   /** The collector asks for a record's partition while it takes the record. */
@@ -290,6 +293,10 @@ export class ShuffleWriter implements ShuffleOutput {
     const value = new ByteWriter();
     writeNumber(value, this.spec.task);
     value.writeText(JSON.stringify(this.encoder.shapes));
+    if (this.summaries.length > 0) {
+      value.writeText(`\n${JSON.stringify(this.summaries)}`);
+      this.#isUsed.fill(1);
+    }
     for (const [partition, isUsed] of this.#isUsed.entries()) {
       this.#partition = partition;
       if (isUsed)

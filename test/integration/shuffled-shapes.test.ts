@@ -16,21 +16,16 @@ const ids = Array.from({ length: COUNT }, (_, id) => ({ id }));
 await run(from(ids).write({ format: "parquet" }), { ...OPTIONS, output: path });
 const table = from(parquet({ columns: { id: "int" } }), { path });
 
+const schemaOf = (part: Buffer) => parquetMetadata(Uint8Array.from(part).buffer).schema;
 let runs = 0;
 
-async function written(query: Output, options = {}) {
-  const [output, noted] = [folder.at(`out-${runs++}`), counted("shuffled shapes")];
-  const { steps } = await run(query, { ...OPTIONS, ...options, output });
+async function written(query: Output) {
+  const [output, noted] = [folder.at(`written-${runs++}`), counted("shuffled shapes")];
+  const { steps } = await run(query, { ...OPTIONS, output });
   const names = readdirSync(output, { recursive: true, encoding: "utf8" });
   const parts = names.filter((it) => it.endsWith(".parquet")).sort();
   const bytes = parts.map((it) => readFileSync(`${output}/${it}`));
-  const schemas = new Set(
-    bytes.map((it) =>
-      JSON.stringify(
-        parquetMetadata(it.buffer.slice(it.byteOffset, it.byteOffset + it.length)).schema,
-      ),
-    ),
-  );
+  const schemas = new Set(bytes.map((it) => JSON.stringify(schemaOf(it))));
   return { output, steps: steps.length, noted: noted.rows, bytes, schemas: [...schemas] };
 }
 
@@ -67,11 +62,23 @@ test("a partition knows the columns that only others have", async () => {
   expect(read.filter(({ n }) => n === 0.5)).toHaveLength(1);
 });
 
-test("each output of one sort has its own columns", async () => {
-  const rows = sorted((id) => id);
-  const stated = rows.write({ format: "parquet", columns: { id: "string" } });
-  const found = await written(outputs({ inferred: asParquet(rows), stated }));
+test("two partitioned outputs of one step have their own columns", async () => {
+  const rows = table.map(({ id }) => ({ day: id % 2, n: id / 2 }));
+  const how = { format: "parquet", partitionBy: ["day"] } as const;
+  const labels = rows.map(({ day, n }) => ({ day, n: `${n}` }));
+  const found = await written(outputs({ numbers: rows.write(how), labels: labels.write(how) }));
   expect([found.steps, found.schemas.length]).toEqual([1, 2]);
+});
+
+test("a sort with another reader is stored, so that a skipped record still reaches that", async () => {
+  const rows = sorted((id) => id / 2);
+  const found = await written(outputs({ a: asParquet(rows), b: rows.write({ format: "ndjson" }) }));
+  expect([found.steps, found.noted]).toEqual([2, 0]);
+});
+
+test("the shuffle names a value that it cannot carry", async () => {
+  const rows = sorted(() => /a/);
+  await expect(written(asParquet(rows))).rejects.toThrow("Cannot pass on a record");
 });
 
 test("mixed types are refused, also if different tasks have them", async () => {
@@ -80,7 +87,15 @@ test("mixed types are refused, also if different tasks have them", async () => {
 });
 
 test("a skipped record leaves no type", async () => {
-  const rows = sorted((id) => (id === RARE ? [0.5, Symbol.iterator] : [id]));
-  const found = await written(asParquet(rows), { skipBadRecords: 1 });
-  expect(found.schemas).toEqual((await written(asParquet(sorted((id) => [id])))).schemas);
+  folder.write(
+    "job.ts",
+    `import { from, parquet } from "sheaf";
+    export default from(parquet())
+      .map(({ id }) => ({ id, value: id === ${RARE} ? [0.5, Symbol.iterator] : [id] }))
+      .sortBy("id")
+      .write({ format: "parquet" });`,
+  );
+  const { result, parts } = await folder.run({ skipBadRecords: 1, partitions: 1 });
+  expect([result.steps.length, result.counters.task.MAP_SKIPPED_RECORDS]).toEqual([1, 1]);
+  expect(schemaOf(Buffer.from(parts[0]!, "latin1")).at(-1)!.type).toBe("INT64");
 });

@@ -12,7 +12,7 @@ import { INPUT } from "../../query/expressions/expression.ts";
 import { fieldUsesOf } from "../../query/expressions/field-uses.ts";
 import { liftAlone } from "../../query/expressions/lift-alone.ts";
 import type { Work, WorkLink } from "../../query/operators/work.ts";
-import { outputsShapedBy, type WholeGraph } from "../../query/physical/add-writers.ts";
+import { outputShapedBy, type WholeGraph } from "../../query/physical/add-writers.ts";
 import type { Operator } from "../../query/physical/operators.ts";
 import {
   joinProjection,
@@ -196,8 +196,8 @@ class DatasetParts {
             ? joinProjection(this.#graph, operator, port)
             : sentProjection(this.#graph, operator),
         );
-      const shaped = outputsShapedBy(this.#graph, destinations, operator);
-      const noted = shaped.map((output) => [output, destinations[output]]);
+      const shaped = outputShapedBy(this.#graph, destinations, operator);
+      const noted = shaped === -1 ? [] : [shaped, destinations[shaped]];
       return [this.#fieldsOf(sent), channel, isCalled, projections, ...noted];
     });
     const placed = links.map(([from, to, port]) => [ids.indexOf(from), ids.indexOf(to), port]);

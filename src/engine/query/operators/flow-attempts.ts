@@ -24,7 +24,7 @@ import type {
   ReduceResult,
   ReduceTaskSpec,
 } from "../../task/task-spec.ts";
-import { outputsShapedBy } from "../physical/add-writers.ts";
+import { outputShapedBy } from "../physical/add-writers.ts";
 import type { Operator } from "../physical/operators.ts";
 import { asBatch } from "./batches/columns.ts";
 import { channelReducer, channelSink } from "./channels.ts";
@@ -198,7 +198,7 @@ export async function runFlowReduce(
     hashed = work.isHashed ? new HashedRecords(merged, task) : undefined;
     const grouped = hashed && { records: hashed, batches: merged.batches && hashed };
     groups = new ShuffleGroups(grouped ?? merged, progress);
-    if (shuffles.some((it) => outputsShapedBy(graph, work.destinations, it).length > 0))
+    if (shuffles.some((it) => outputShapedBy(graph, work.destinations, it) !== -1))
       summaries = groups.readSummaries();
     const channels: ReducedChannel[] = [];
     const takes = new Map<Push, TakeBatch>();

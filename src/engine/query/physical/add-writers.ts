@@ -45,7 +45,7 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
     const { needsShapes, partitionBy, schema, verbatim = [] } = destination;
     const { site } = call;
     const all = { from: of, reads: READS_ALL };
-    const waits = needsShapes && !shufflesShapes(destination, of);
+    const waits = needsShapes && !shufflesShapes(graph, destination, of);
     const needs = waits ? [builder.add({ kind: "shapes", output }, [all], { site })] : [];
     let from = of;
     if (partitionBy.length > 0) {
@@ -93,23 +93,27 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
 
 /**
  * Whether the map tasks of the last shuffle note the shapes. A sort changes the order in which
- * fields first appear, so the plan must have that of the columns.
+ * fields first appear, so the plan must have that of the columns. It may have no other reader, which
+ * would lose the records that are skipped for this output.
  */
-function shufflesShapes(destination: Destination, of: Operator): boolean {
+function shufflesShapes(graph: Graph, destination: Destination, of: Operator): boolean {
   const { mayShuffleShapes, partitionBy, schema, verbatim = [] } = destination;
   if (!mayShuffleShapes || verbatim.length > 0) return false;
   const isClosed = schema.kind === "struct" && !schema.isOpen && !schema.isPartial;
-  return partitionBy.length > 0 || (isRangeSort(of) && isClosed);
+  const read = graph.operators.flatMap(({ parents, needs }) => [...parents, ...needs]);
+  const isShared = read.includes(of) || graph.outputs.filter((it) => it.of === of).length > 1;
+  return partitionBy.length > 0 || (isRangeSort(of) && isClosed && !isShared);
 }
 
-/** The outputs whose writers get their shapes through this shuffle. */
-export function outputsShapedBy(
+/** The output whose writer gets its shapes through this shuffle; -1 if there is none. */
+export function outputShapedBy(
   { writers }: WholeGraph,
   destinations: readonly Destination[],
   shuffle: Operator,
-): number[] {
-  return writers.flatMap(({ parents, needs }, output) =>
-    parents[0] === shuffle && needs.length === 0 && destinations[output]!.needsShapes ? output : [],
+): number {
+  return writers.findIndex(
+    ({ parents, needs }, output) =>
+      parents[0] === shuffle && needs.length === 0 && destinations[output]!.needsShapes,
   );
 }
 

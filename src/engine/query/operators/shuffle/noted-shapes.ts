@@ -6,7 +6,7 @@
 import { valueAt } from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { Shapes } from "../../../../formats/records/shapes.ts";
-import { outputsShapedBy } from "../../physical/add-writers.ts";
+import { outputShapedBy } from "../../physical/add-writers.ts";
 import type { Operator, Picked } from "../../physical/operators.ts";
 import { asBatch, pickedColumns } from "../batches/columns.ts";
 import type { FlowTask, Sink } from "../flow-task.ts";
@@ -20,26 +20,26 @@ export function notingShapes(
   shuffle: ShuffleWriter,
   channel: Sink,
 ): Sink {
-  return outputsShapedBy(graph, work.destinations, operator).reduce((sink, output) => {
-    const shapes = new Shapes(work.destinations[output]!);
-    const noting = shapesSink(operator.parents[0]!, shapes, (summary) => {
-      noteFastPath("shuffled shapes", 1);
-      shuffle.summaries[output] = summary;
-    });
-    return together(sink, noting, (operator as { picked: Picked }).picked);
-  }, channel);
+  const output = outputShapedBy(graph, work.destinations, operator);
+  if (output === -1) return channel;
+  const shapes = new Shapes(work.destinations[output]!);
+  const noting = shapesSink(operator.parents[0]!, shapes, (summary) => {
+    noteFastPath("shuffled shapes", 1);
+    shuffle.summaries[output] = summary;
+  });
+  return together(channel, noting, (operator as { picked: Picked }).picked);
 }
 
-/** It does no harm to note a record twice. */
+/** The channel refuses a record first, as a shuffle is stricter. To note one twice does no harm. */
 function together(channel: Sink, noting: Sink, picked: Picked): Sink {
   return {
     check(row) {
-      noting.check(picked.record(row));
       channel.check(row);
+      noting.check(picked.record(row));
     },
     push(row) {
-      noting.push(picked.record(row));
       channel.push(row);
+      noting.push(picked.record(row));
     },
     takeBatch(batch, base) {
       const records = pickedColumns(batch, picked)?.record;

@@ -93,8 +93,8 @@ export function addWriters(graph: Graph, destinations: readonly Destination[]): 
 
 /**
  * Whether the map tasks of the last shuffle note the shapes. A sort changes the order in which
- * fields first appear, so the plan must have that of the columns. It may have no other reader, which
- * would lose the records that are skipped for this output.
+ * fields first appear, so the plan must have that of the columns. It may have no other reader,
+ * which would lose the records that are skipped for this output.
  */
 function shufflesShapes(graph: Graph, destination: Destination, of: Operator): boolean {
   const { mayShuffleShapes, partitionBy, schema, verbatim = [] } = destination;

@@ -31,7 +31,7 @@ export interface Destination {
    * bring it the shapes.
    */
   readonly needsShapes: boolean;
-  /** Whether a shuffle may. It is absent in the work of an earlier version, for a replay. */
+  /** Absent in an earlier version's work, whose graph a replay must build again. */
   readonly mayShuffleShapes?: boolean;
   /** The types that `write({ columns })` states. */
   readonly columns?: readonly (readonly [name: string, type: OutputColumnType])[];

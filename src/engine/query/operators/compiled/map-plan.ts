@@ -85,7 +85,7 @@ export class MapPlan {
   readonly #items = new Map<Expression, number>();
   /** The new objects that are in the result. */
   readonly #placed = new Set<Expression>();
-  /** The others, once for each place. */
+  /** The objects of the record and of its loop that are in the result, once for each place. */
   readonly #given: Expression[] = [];
 
   constructor(bound: Bound, { mayCopy, gives, varied, used }: PlanOptions) {

@@ -27,6 +27,7 @@ export function withRenamedFields(
   });
   if (renamed.length === 0) return type;
   const own = type.kind === "struct" ? type : structOf([], true);
+  // An old name loses its guess, unless a field or a spread may still give it unchanged.
   const isGone = (name: string) =>
     renamed.some(({ path }) => path.at(-1) === name) &&
     (renamed.some((it) => it.name === name) || parts.every((it) => (it.name ?? name) !== name));

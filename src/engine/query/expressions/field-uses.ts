@@ -19,10 +19,13 @@ import { usedPartsOf } from "./item-uses.ts";
 import {
   AS_LIST,
   bothUses,
+  closed,
   type FieldUse,
   type FieldUses,
   itemUse,
   NO_USES,
+  namedUse,
+  OTHERS,
   REORDERED,
   type Returned,
   usesEachItem,
@@ -35,6 +38,8 @@ type Wanted = FieldUse | undefined;
 const TAKES_NUMBERS = /^([<>]=?|[-*/%])$/;
 const READS_DATE =
   /^(get(UTC)?(FullYear|Month|Date|Day|Hours|Minutes|Seconds)|getTime|toISOString)$/;
+const PASSES_OPEN = /^(input|field|sequence)$/;
+const ALL_FIELDS: FieldUses = new Map([[OTHERS, "kept"]]);
 const LIST: FieldUses = new Map([[AS_LIST, NO_USES]]);
 
 /** Undefined if the function may use the record as a whole, or change it. */
@@ -48,12 +53,16 @@ export function inputUse(e: Expression, wanted: Wanted): Wanted {
   return useIn(e, wanted, "any");
 }
 
-/** The same for a record of plain data. It also tells what is used of the items of its lists. */
-export function dataUse(e: Expression, wanted: Wanted): Wanted {
-  return useIn(e, wanted, "data");
+/**
+ * The same, but `wanted` and the result may be open. So a function that takes a join's match out of
+ * a record and passes on the rest needs only what it reads of the match. For a record of plain
+ * data, it also tells what is used of the items of its lists.
+ */
+export function openUse(e: Expression, wanted: Wanted, isData: boolean): Wanted {
+  return useIn(e, wanted, isData ? "data" : "any", true);
 }
 
-/** The same for each record of the map that the scope has under this name. */
+/** The use of each record of the map that the scope has under this name. */
 export function sideUse(e: Expression, wanted: Wanted, name: string): FieldUse {
   const nameOf = (it?: Expression) => it?.kind === "field" && it.of.kind === "scope" && it.name;
   const ofSide = transform(e, (it, original) => {
@@ -79,9 +88,12 @@ function ownUse(e: Expression, wanted: Wanted): Wanted {
 type RecordKind = "any" | "own" | "data";
 
 /** Each use of an item leads to its list, so a chain of loops would take exponential time. */
-function useIn(root: Expression, wanted: Wanted, record: RecordKind): Wanted {
+function useIn(root: Expression, wanted: Wanted, record: RecordKind, mayOpen = false): Wanted {
   const known = new Map<Expression, Map<string, Wanted>>();
-  const of = (e: Expression, use: Wanted): Wanted => {
+  const of = (e: Expression, given: Wanted): Wanted => {
+    if (mayOpen && e.kind === "object" && given !== undefined && !usesEachItem(given))
+      return useOfNode(e, typeof given === "object" ? given : ALL_FIELDS, record, of);
+    const use = mayOpen && given !== undefined && !PASSES_OPEN.test(e.kind) ? closed(given) : given;
     if (e.kind !== "variable") return useOfNode(e, use, record, of);
     const [uses, key] = [known.get(e) ?? new Map<string, Wanted>(), keyOf(use)];
     if (!uses.has(key)) known.set(e, uses.set(key, useOfNode(e, use, record, of)));
@@ -156,7 +168,7 @@ function together(uses: readonly Wanted[]): Wanted {
 
 export function fieldOf(use: Wanted, name: string): Wanted {
   if (usesEachItem(use)) return "kept";
-  return typeof use === "object" ? use.get(name) : use && "kept";
+  return typeof use === "object" ? namedUse(use, name) : use && "kept";
 }
 
 function useOfPart({ parts }: ExpressionOf<"object">, at: number, wanted: Wanted): Wanted {
@@ -164,7 +176,10 @@ function useOfPart({ parts }: ExpressionOf<"object">, at: number, wanted: Wanted
   if (name !== undefined) return fieldOf(wanted, name);
   if (typeof wanted !== "object" || usesEachItem(wanted)) return wanted && "kept";
   const hidden = [...(except ?? []), ...parts.slice(at + 1).map((it) => it.name)];
-  return new Map([...wanted].filter(([each]) => !hidden.includes(each)));
+  const shown = new Map([...wanted].filter(([each]) => !hidden.includes(each)));
+  if (wanted.has(OTHERS))
+    for (const each of hidden) if (each !== undefined) shown.set(each, NO_USES);
+  return shown;
 }
 
 /** A value of which the function only asks whether it is there has `NO_USES`. */

@@ -24,6 +24,11 @@ export interface TracedUse {
 export const AS_LIST = "\0[]";
 /** Is among those of a list whose items may get other indices, also where it has another name. */
 export const REORDERED = "\0[~]";
+/**
+ * Is among those of a record whose unnamed fields are all kept, as by `{ a, ...rest }`. Such a use
+ * is *open*. Only `openUse` makes one, and all that does not ask for one gets it `closed`.
+ */
+export const OTHERS = "\0...";
 export const NO_USES: FieldUses = new Map();
 
 /** The names that lead from a record to a value in it. */
@@ -55,13 +60,24 @@ export function bothUses(
   if (one === undefined || other === undefined || one === other) return one ?? other;
   if (typeof one === "object" && typeof other === "object") {
     const all = new Map(one);
-    for (const [name, use] of other) all.set(name, bothUses(all.get(name), use)!);
+    for (const name of other.has(OTHERS) ? [...one.keys(), ...other.keys()] : other.keys())
+      all.set(name, bothUses(namedUse(one, name), namedUse(other, name))!);
     return all;
   }
   const keeps = (use: FieldUse) => use === "kept" || (typeof use === "object" && use.size > 0);
   if (keeps(one) || keeps(other)) return "kept";
   const isAsked = [one, other].every((use) => use === "asked" || typeof use === "object");
   return isAsked ? "asked" : "looked at";
+}
+
+export function namedUse(uses: FieldUses, name: string): FieldUse | undefined {
+  return uses.get(name) ?? uses.get(OTHERS);
+}
+
+/** The same use, with "kept" for each open one in it. */
+export function closed(use: FieldUse): FieldUse {
+  if (typeof use !== "object" || use.size === 0) return use;
+  return use.has(OTHERS) ? "kept" : new Map([...use].map(([name, it]) => [name, closed(it)]));
 }
 
 /** The use of a record of which the value at this path has this use. */

@@ -1,10 +1,11 @@
 /** Finds the fields that each operator's records must have, from the outputs back to the inputs. */
 
 import { type Expression, yieldedBy } from "../expressions/expression.ts";
-import { dataUse, fieldOf, inputUse, sideUse } from "../expressions/field-uses.ts";
+import { fieldOf, inputUse, openUse, sideUse } from "../expressions/field-uses.ts";
 import { isOfData } from "../expressions/item-uses.ts";
 import {
   bothUses,
+  closed,
   type FieldUse,
   listUse,
   NO_USES,
@@ -32,6 +33,9 @@ export function usedFields(
   const ofRows = new Map<number, FieldUse[]>();
   for (const [{ id }, names] of needed) used[id] = new Map(names.map((name) => [name, "kept"]));
   for (const operator of [...operators].reverse()) {
+    const open = used[operator.id]!;
+    const wanted = closed(open);
+    used[operator.id] = wanted;
     const stored =
       operator.kind === "repeat" ? [...operator.needs, operator.after] : operator.needs;
     for (const it of stored) {
@@ -39,11 +43,10 @@ export function usedFields(
       used[it.id] =
         typeof use === "object" && !usesEachItem(use) ? bothUses(used[it.id], use)! : "kept";
     }
-    const wanted = used[operator.id]!;
     const getsData = operator.parents.every(({ id }) => plain.has(id));
     const useBy = (e: Expression, result: FieldUse) => {
-      const use = getsData ? dataUse(e, result) : inputUse(e, result);
-      return typeof use === "object" ? withItemsOf(use, tracedUses.get(e)?.(result)) : use;
+      const use = openUse(e, result, getsData);
+      return typeof use === "object" ? withItemsOf(use, tracedUses.get(e)?.(closed(result))) : use;
     };
     // What is read keeps a lacking field absent, so it may be less than a function's `uses`.
     const readBy = (by: object | string | undefined, result: FieldUse = "kept"): FieldUse => {
@@ -61,13 +64,15 @@ export function usedFields(
     const makesPairs =
       operator.kind === "join" ? !isFilter(operator.how) : operator.kind === "window";
     const mapped = operator.kind === "map" ? expressions.get(operator.f) : undefined;
-    const ofResult = operator.kind === "flatMap" ? listUse(wanted) : "kept";
+    // Of a predicate's value only its truth counts, so `([, match]) => match` reads no field.
+    const ofResult =
+      operator.kind === "flatMap" ? listUse(wanted) : operator.kind === "filter" ? NO_USES : "kept";
     for (const [port, { id }] of operator.parents.entries()) {
       const { fields, others, functions = [] } = operator.reads[port]!;
-      const passed = makesPairs ? fieldOf(wanted, String(port)) : wanted;
+      const passed = makesPairs ? fieldOf(open, String(port)) : open;
       const own = narrowed ?? [
         ...fields.map((name) => readBy(name)),
-        ...(mapped ? [useBy(mapped, wanted)] : functions.map((f) => readBy(f, ofResult))),
+        ...(mapped ? [useBy(mapped, open)] : functions.map((f) => readBy(f, ofResult))),
       ];
       used[id] = [
         ...own,

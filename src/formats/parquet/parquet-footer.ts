@@ -3,7 +3,7 @@
  * sources as those of other formats, so a file may be on S3 or HDFS too.
  */
 
-import type { InputFile } from "../../api/input.ts";
+import { type InputFile, isRemote } from "../../api/input.ts";
 import { messageOf, SheafError } from "../../base/error.ts";
 import { UnreadableContent } from "../../files/input-error.ts";
 import type { Reading } from "../../files/read/byte-source.ts";
@@ -14,8 +14,10 @@ import { type Metadata, metadataOf, TAIL_BYTES } from "./parquet-metadata.ts";
 export const DAMAGED = "It may be truncated or damaged: write or fetch it again.";
 export const ENCRYPTED = "Write it without encryption.";
 
-/** Most footers are within this many bytes of the end, so one read gets them. */
+/** A file of this size is read whole. Most footers are smaller too, so one request gets them. */
 const FOOTER_BYTES = 64 * 1024;
+/** On a disk, a second read costs less than new memory for each file. This fits Node's pool. */
+const LOCAL_FOOTER_BYTES = 4000;
 
 /** The bytes as they are stored: pandas users name a file `.parquet.gz` for the gzip inside it. */
 export function storedBytesOf(file: InputFile, { open }: Reading): FileBytes {
@@ -65,7 +67,8 @@ export async function readFooter<T>(
   const isSmall = file.sizeBytes <= FOOTER_BYTES;
   const head = await read(0, isSmall ? FOOTER_BYTES : KIND_BYTES);
   requireParquet(file, head.subarray(0, KIND_BYTES));
-  let tail = isSmall ? head : await read(file.sizeBytes - FOOTER_BYTES, FOOTER_BYTES);
+  const guess = isRemote(file) ? FOOTER_BYTES : LOCAL_FOOTER_BYTES;
+  let tail = isSmall ? head : await read(file.sizeBytes - guess, guess);
   if (tail.length < TAIL_BYTES || tail.toString("latin1", tail.length - 4) !== "PAR1") {
     throw unreadable(file, "it does not end with a footer", DAMAGED);
   }

@@ -192,7 +192,7 @@ function useOfOperand(
   if (name === "?:" || name === "&&" || name === "!") return at === 0 ? NO_USES : wanted;
   if (name === "||" || name === "??") return at === 0 ? bothUses(NO_USES, wanted) : wanted;
   if (TAKES_NUMBERS.test(name)) return "number";
-  if (args.length === 1) return "looked at";
+  if (args.length === 1) return name === "typeof" ? NO_USES : "looked at";
   // Two equal dates of one record are two objects.
   const other = args[1 - at]!;
   if (!/^[=!]=/.test(name) || other.kind !== "constant") return "kept";

@@ -260,7 +260,8 @@ export async function tracedUseOf(
   if (!known.parsed.has(text)) await parse([text], known, context);
   const parsed = known.parsed.get(text);
   if (!parsed) return () => "kept";
-  const { touched, kept, globals, results, overridden } = parsed.tracedUses[given];
+  const { touched, kept, globals, results, overridden, changes, merges } = parsed.tracedUses[given];
+  if (merges && given !== "first") return () => "kept";
   const closures = new Closures(known.read);
   try {
     const frame = { f, parsed, locals: new Map(), outer: undefined, isExact: true };
@@ -276,8 +277,12 @@ export async function tracedUseOf(
       return bothUses(all, useAt(path, typeof use === "object" ? use : "kept"))!;
     }, own);
   const passesOn =
-    own !== "kept" && results.some(({ path, isList }) => isList && path.length === 0);
-  return passesOn ? Object.assign(useOf, { passesOnExcept: overridden }) : useOf;
+    own !== "kept" && !changes && results.some(({ path, isList }) => isList && path.length === 0);
+  return Object.assign(useOf, {
+    passesOnExcept: passesOn ? overridden : undefined,
+    changes,
+    merges,
+  });
 }
 
 /** For a constant, or for the whole expression of a function. */

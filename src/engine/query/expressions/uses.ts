@@ -17,7 +17,11 @@ export type FieldUses = ReadonlyMap<string, FieldUse>;
 export interface TracedUse {
   (wanted: FieldUse): FieldUse;
   /** Set if some items of its result are its records, or copies that may have these fields anew. */
-  readonly passesOnExcept?: readonly string[];
+  readonly passesOnExcept?: readonly string[] | undefined;
+  /** Whether it may assign fields of its records, or copy them by a call. */
+  readonly changes?: boolean | undefined;
+  /** Whether it assigns fields to a side of its pair. The use holds only if no one else has that. */
+  readonly merges?: boolean | undefined;
 }
 
 /** Is among the uses of a value that is read as a list. The NUL tells it from a field. */
@@ -104,11 +108,12 @@ export function usesEachItem(use: FieldUse | undefined): boolean {
   return typeof use === "object" && use.has(EACH_ITEM);
 }
 
-/** Of two uses that both hold: the first, with what only the second knows about items. */
-export function withItemsOf(use: FieldUses, other: FieldUse | undefined): FieldUses {
-  if (typeof other !== "object" || usesEachItem(other) || usesEachItem(use)) return use;
-  const narrowed = (own: FieldUse, its: FieldUse | undefined) =>
-    typeof own === "object" ? withItemsOf(own, its) : usesEachItem(its) ? its! : own;
+/** Of two uses that both hold: the first, with the second in place of what it needs whole. */
+export function narrowed(use: FieldUse, other: FieldUse | undefined): FieldUse {
+  if (typeof other !== "object") return use;
+  if (typeof use !== "object") return use === "kept" || usesEachItem(other) ? other : use;
+  if (usesEachItem(other) || usesEachItem(use)) return use;
+  if (use.has(OTHERS)) return other;
   return new Map([...use].map(([name, own]) => [name, narrowed(own, other.get(name))]));
 }
 

@@ -297,3 +297,7 @@ export function chosenItemsOf(e: Expression): readonly Expression[] | undefined 
   const all = childrenOf(e).slice(Number(isChoice)).map(chosenItemsOf);
   return all.every((it) => it !== undefined) ? all.flat() : undefined;
 }
+
+export function testsForField(e: Expression): boolean {
+  return e.kind === "operator" && e.name === "in";
+}

@@ -1,5 +1,6 @@
 /** Lifts the functions of a graph's operators, and derives what operators ask about them. */
 
+import { generatedFrom } from "../expressions/compile.ts";
 import { effectsOf } from "../expressions/effects.ts";
 import { type Expression, yieldedBy } from "../expressions/expression.ts";
 import { fieldUsesOf, returnedBy } from "../expressions/field-uses.ts";
@@ -17,7 +18,7 @@ import {
 } from "../expressions/lift.ts";
 import { stateFieldsOf } from "../expressions/state-fields.ts";
 import type { Effects, FieldUses, Returned, TracedUse } from "../expressions/uses.ts";
-import { has, nodesOf } from "../expressions/walk.ts";
+import { has, nodesOf, testsForField } from "../expressions/walk.ts";
 import { functionsAt, type Graph, type Operator } from "./operators.ts";
 
 export type { BundleText, Remember };
@@ -72,7 +73,7 @@ export async function factsOf(
   for (const [f, lifted] of await liftAll([...resources.keys()], { remember, bundle })) {
     const e = foldVarying(lifted);
     addFacts(facts, f, e, effectsOf(e, resources.get(f)));
-    if (has(e, "opaque"))
+    if (generatedFrom(f) === undefined && nodesOf(e).some(mayHideUses))
       facts.tracedUses.set(e, await tracedUseOf(f, { remember, bundle }, "first"));
     const exact = (it: Expression) =>
       has(yieldedBy(it) ?? it, "opaque") || effectsOf(it, resources.get(f)).reads ? undefined : it;
@@ -88,6 +89,11 @@ export async function factsOf(
     });
   }
   return facts;
+}
+
+/** The expression then needs values whole, of which the source may show that parts are enough. */
+function mayHideUses(e: Expression): boolean {
+  return e.kind === "opaque" || e.kind === "loop" || testsForField(e);
 }
 
 export function addFacts(facts: Facts, f: object, e: Expression, effects: Effects): void {

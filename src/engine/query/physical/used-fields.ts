@@ -9,11 +9,11 @@ import {
   type FieldUse,
   listUse,
   NO_USES,
+  narrowed,
   useAt,
   usesEachItem,
-  withItemsOf,
 } from "../expressions/uses.ts";
-import { has, nodesOf } from "../expressions/walk.ts";
+import { has, nodesOf, testsForField } from "../expressions/walk.ts";
 import { pickedUses, wholeUseOf } from "./group-uses.ts";
 import { functionsAt, type Graph, isFilter, type Operator } from "./operators.ts";
 
@@ -45,8 +45,9 @@ export function usedFields(
     }
     const getsData = operator.parents.every(({ id }) => plain.has(id));
     const useBy = (e: Expression, result: FieldUse) => {
-      const use = openUse(e, result, getsData);
-      return typeof use === "object" ? withItemsOf(use, tracedUses.get(e)?.(closed(result))) : use;
+      const [use, traced] = [openUse(e, result, getsData), tracedUses.get(e)];
+      if (use === undefined || (traced?.merges && !ownsPairs(operator, operators))) return use;
+      return narrowed(use, traced?.(closed(result)));
     };
     // What is read keeps a lacking field absent, so it may be less than a function's `uses`.
     const readBy = (by: object | string | undefined, result: FieldUse = "kept"): FieldUse => {
@@ -60,7 +61,7 @@ export function usedFields(
     const hasRows = picked?.recordIndex !== undefined;
     if (ofValues && hasRows) ofRows.set(operator.parents[0]!.id, ofValues);
     const pickers = operator.kind === "map" ? operator.pickers : hasRows ? [] : picked?.fields;
-    const narrowed = ofValues && pickers?.map((by, at) => readBy(by, ofValues[at]));
+    const ofPickers = ofValues && pickers?.map((by, at) => readBy(by, ofValues[at]));
     const makesPairs =
       operator.kind === "join" ? !isFilter(operator.how) : operator.kind === "window";
     const mapped = operator.kind === "map" ? expressions.get(operator.f) : undefined;
@@ -70,7 +71,7 @@ export function usedFields(
     for (const [port, { id }] of operator.parents.entries()) {
       const { fields, others, functions = [] } = operator.reads[port]!;
       const passed = makesPairs ? fieldOf(open, String(port)) : open;
-      const own = narrowed ?? [
+      const own = ofPickers ?? [
         ...fields.map((name) => readBy(name)),
         ...(mapped ? [useBy(mapped, open)] : functions.map((f) => readBy(f, ofResult))),
       ];
@@ -86,6 +87,16 @@ export function usedFields(
     }
   }
   return used;
+}
+
+/** Whether it replaces the pairs of a join, which no other operator gets. */
+function ownsPairs(
+  { kind, parents: [parent], ...own }: Operator,
+  all: readonly Operator[],
+): boolean {
+  const replaces = kind === "flatMap" || (kind === "map" && !("pickers" in own && own.pickers));
+  const isJoin = parent?.kind === "join" && !isFilter(parent.how);
+  return replaces && isJoin && all.filter((it) => it.parents.includes(parent)).length === 1;
 }
 
 /** The ids of the operators whose records have no object that opaque code has made. */
@@ -131,6 +142,7 @@ export function resultUse(used: readonly FieldUse[], operator: Operator): FieldU
 export function mayTellLacking({ operators, expressions }: Graph, { id }: Operator): boolean {
   const tells = (e: Expression) =>
     e.kind === "opaque" ||
+    testsForField(e) ||
     (e.kind === "object" && e.parts.some(({ name }, at) => name === undefined && at > 0));
   const reached = new Set([id]);
   return operators.some((it) => {

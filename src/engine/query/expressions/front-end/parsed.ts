@@ -39,6 +39,9 @@ export interface TracedUses {
   readonly globals: readonly string[];
   /** The fields that it names beside the spread of such a value. */
   readonly overridden: readonly string[];
+  /** See `TracedUse`. */
+  readonly changes?: boolean;
+  readonly merges?: boolean;
 }
 
 /** An identifier in `root`. */

@@ -24,14 +24,20 @@ export function namesIn(node: Node): string[] {
   return all.flatMap((it) => ("key" in it ? (nameOf(it.key, false) ?? []) : []));
 }
 
-/** Whether only its truth or its identity matters. */
+/** The name in `"name" in node`. */
+export function nameTestedIn(node: Node, parent: Node): string | undefined {
+  const isTest = parent.type === "BinaryExpression" && parent.operator === "in";
+  return isTest && parent.right === node ? nameOf(parent.left, true) : undefined;
+}
+
+/** Whether only its truth, its type or its identity matters, or nothing of it. */
 export function isOnlyTested(node: Node, parent: Node): boolean {
   if (parent.type === "BinaryExpression")
     return (
       /^[=!]==$/.test(parent.operator) ||
       (/^[=!]=$/.test(parent.operator) && parent.right.type === "NullLiteral")
     );
-  if (parent.type === "UnaryExpression") return parent.operator === "!";
+  if (parent.type === "UnaryExpression") return /^(!|typeof|delete)$/.test(parent.operator);
   // An object is not falsy, so it is never the result of `&&`.
   if (parent.type === "LogicalExpression") return parent.operator === "&&" && parent.left === node;
   return parent.type === "ExpressionStatement" || ("test" in parent && parent.test === node);

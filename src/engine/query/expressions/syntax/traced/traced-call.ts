@@ -31,7 +31,15 @@ import {
   partOf,
   within,
 } from "./flow.ts";
-import { isCalled, isOnlyTested, isPlainLiteral, isResult, namesIn } from "./node-roles.ts";
+import {
+  isCalled,
+  isOnlyTested,
+  isPlainLiteral,
+  isResult,
+  namesIn,
+  nameTestedIn,
+} from "./node-roles.ts";
+import { copyOf, globalCalledBy } from "./standard-calls.ts";
 
 /** It ends a loop such as `node = node.next`. */
 const PATH_LENGTH_MAX = 3;
@@ -47,11 +55,15 @@ export interface FunctionSyntax {
 export type HelperAt = (source: string, offset: number) => string | undefined;
 
 export interface Found {
+  /** The function that an operator calls. */
+  readonly root: Node;
   readonly touched: Path[];
   readonly kept: Path[];
   readonly spread: Path[];
   readonly globals: string[];
   readonly overridden: string[];
+  changes: boolean;
+  merges: boolean;
   /** Once the record itself is kept, there is nothing more to find. */
   isWhole: boolean;
 }
@@ -72,8 +84,8 @@ export class TracedCall {
   readonly #helperAt: HelperAt;
   readonly #caller: Caller | undefined;
   readonly #followed = new Set<string>();
-  /** The callbacks whose results become a list. */
-  readonly #mappers = new Set<Node | undefined>();
+  /** The callbacks whose results become a list, or the next state of a `reduce`. */
+  readonly #callbacks = new Map<Node | undefined, "map" | "reduce">();
 
   constructor(own: FunctionSyntax, uses: Found, helperAt: HelperAt, caller?: Caller) {
     this.#caller = caller;
@@ -160,7 +172,7 @@ export class TracedCall {
     if (isTooDeep(flow)) return this.#keep(flow);
     if (isOnlyTested(node, parent)) return;
     if (parent.type === "LogicalExpression" || parent.type === "ConditionalExpression")
-      return this.#follow(parent, flow);
+      return this.#follow(parent, flow, origin);
     if (parent.type === "VariableDeclarator") return this.#bind(parent.id, flow);
     const store = storeOf(parent);
     const isStored = store?.values.includes(node);
@@ -178,14 +190,19 @@ export class TracedCall {
       return this.#follow(around, within(`.${nameOf(parent.key, parent.computed)}`, flow), origin);
     if (container?.startsWith(".")) return this.#followObject(node, parent, flow);
     if (container) return this.#followList(node, parent, flow);
+    if (this.#passToCopier(node, parent, flow)) return this.#follow(parent, flow, origin);
     if (parent.type === "SpreadElement" && isPlainLiteral(around)) {
       this.uses.spread.push(flow.path);
       this.uses.overridden.push(...namesIn(around));
       return this.#follow(around, flow, origin);
     }
     const name = this.#fieldName(parent, node);
-    if (name !== undefined && this.#isOnlyRead(parent))
+    const isSet = fieldNamed(name) !== undefined && isWritten(parent, this.#variables.parents);
+    this.uses.changes ||= isSet && flow.path.length === 0;
+    if (name !== undefined && (isSet || this.#isOnlyRead(parent)))
       return this.#follow(parent, this.#into(flow, name));
+    const tested = nameTestedIn(node, parent);
+    if (tested !== undefined) return void this.uses.touched.push([...flow.path, tested]);
     if (flow.path.length === 0) return this.#keep(flow);
     // A value that is no list stays whole under such a use.
     const items = listOf(this.#into(flow, EACH_ITEM));
@@ -202,12 +219,28 @@ export class TracedCall {
     // Only a callback's own argument shows that a real list has called it.
     const { id, writes } = this.#variables.named.get(origin) ?? {};
     // One with a name may also call itself.
-    const isMapper = this.#mappers.has(f) && !("id" in f && f.id);
-    const isMapped = isMapper && id === f.params[0] && writes?.length === 0;
+    const role = ("id" in f && f.id) || f.generator ? undefined : this.#callbacks.get(f);
+    const at = writes?.length === 0 ? f.params.indexOf(id!) : -1;
+    const call = this.#variables.parents.get(f)!;
     if (f === this.#own.root && (!f.generator || isItem || containerOf(flow) === "list"))
       this.results.push(isItem ? listOf(flow) : flow);
-    else if (isMapped && !f.generator) this.#follow(this.#variables.parents.get(f)!, listOf(flow));
-    else this.#keep(flow);
+    else if (role === "map" && at === 0) this.#follow(call, listOf(flow));
+    else if (role === "reduce" && (at === 0 || at === 1)) {
+      this.#bind(f.params[0]!, flow);
+      this.#follow(call, flow);
+    } else this.#keep(flow);
+  }
+
+  /** Whether the call is a standard one whose result has the fields of the node. */
+  #passToCopier(node: Node, call: Node, flow: Flow): boolean {
+    const copy = copyOf(node, call, this.#variables);
+    if (!copy || (copy.isIntoPair && this.#own.root !== this.uses.root)) return false;
+    this.uses.globals.push(copy.global);
+    this.uses.spread.push(flow.path);
+    this.uses.changes ||= flow.path.length === 0;
+    this.uses.merges ||= copy.isIntoPair === true;
+    if (copy.into) this.#bind(copy.into, flow);
+    return true;
   }
 
   /** False unless the node is an argument of a function that is called by its name. */
@@ -284,10 +317,11 @@ export class TracedCall {
       return this.#bind(parent.left, item);
     if (parent.type === "SpreadElement" && around.type === "ArrayExpression")
       return this.#follow(around, list);
-    if (isCall(parent) && parent.arguments[0] === node && this.#isArrayFrom(parent.callee)) {
+    const isFrom = globalCalledBy(parent, this.#variables) === "Array.from";
+    if (isCall(parent) && parent.arguments[0] === node && isFrom) {
       this.uses.globals.push("Array");
       const [, f] = parent.arguments;
-      this.#mappers.add(f);
+      this.#callbacks.set(f, "map");
       return f ? this.#callBack(f, [item]) : this.#follow(parent, list);
     }
     if (!isMember(parent) || parent.object !== node) return this.#keep(list);
@@ -298,26 +332,19 @@ export class TracedCall {
     if (!params || !isCall(around)) return this.#keep(list);
     const [f, start] = around.arguments;
     this.#fillContents(storeOf(around)?.values ?? [], whole);
-    // Without a start, `reduce` begins with an item.
-    if (name === "reduce" && (!start || start.type === "SpreadElement")) return this.#keep(list);
+    if (name === "map" || name === "reduce") this.#callbacks.set(f, name);
+    // Without a start, `reduce` begins with an item, and may give it.
+    if (name === "reduce" && (!start || start.type === "SpreadElement")) {
+      this.#callBack(f, [item]);
+      this.#follow(around, item);
+    }
     if (/^(sort|reverse|shift|unshift)$/.test(name) && list.path.at(-1) === EACH_ITEM)
       this.uses.touched.push(list.path.with(-1, REORDERED));
-    if (name === "map") this.#mappers.add(f);
     if (params.length > 0)
       this.#callBack(
         f,
         params.map((it) => it && partOf(whole, it)),
       );
     if (result) this.#follow(around, partOf(whole, result));
-  }
-
-  #isArrayFrom(callee: Node): boolean {
-    if (callee.type !== "MemberExpression" || callee.object.type !== "Identifier") return false;
-    const { object } = callee;
-    return (
-      object.name === "Array" &&
-      !this.#variables.named.get(object) &&
-      memberName(callee, object) === "from"
-    );
   }
 }

@@ -24,6 +24,7 @@ const MODULE = `var seen, helper = (it) => { seen = it; }, same = (it) => it, ot
     for (const it of all) if (by.has(f(it))) by.get(f(it)).push(it); else by.set(f(it), [it]);
     return by;
   };
+  var merge = ([a, b]) => { Object.assign(a, b); };
   var again = (it) => again(it), replace = () => { other = helper; };`;
 
 async function useOf(source: string, module = MODULE, wanted: FieldUse = "kept") {
@@ -41,7 +42,22 @@ test.each([
   ["f([...rows].sort((x, y) => x.a - y.b).filter((it) => it.c > 1).length)", "{a* b* c*}"],
   ["f(Array.from(rows).map((it, n, all) => it.a - all[n - 1].b))", "{a* b*}"],
   ["f(Array.from(rows, (it) => it.a), [...rows].reduce((sum, it) => sum + it.b, 0))", "{a* b*}"],
-  ["for (const it of rows) { it.a.b = 1; f(it.c[n]); }", "{a* c*}"],
+  ["for (const it of rows) { it.a.b = 1; f(it.c[n]); }", "{a{b{}} c*}"],
+  [
+    "for (const it of rows) { it.a++; it.b ??= 1; delete it.c; it.d = it.e; }",
+    "{a* b{} c{} d{} e*}",
+  ],
+  ["[...rows].forEach(merge)", "{\0[]{} 0{} 1*}"],
+  ["for (const it of rows) f('a' in it, typeof it.b)", "{a{} b{}}"],
+  ["f([...rows].reduce((x, y) => (x.a > y.b ? x : y)).c)", "{a* b* c*}"],
+  ["f([...rows].reduce((x, y) => { if (x && x.a) return x; return y; }, null).c)", "{a{} c*}"],
+  ["f([...rows].reduce((x, y) => (y.a ? [x] : y))[0].b)", "*"],
+  [
+    "for (const it of rows) f(Object.assign({ n: 1 }, it, seen).a, Object.assign(it, seen).b)",
+    "{a* b*}",
+  ],
+  ["const all = {}; for (const it of rows) Object.assign(all, it); f(all.a)", "{a*}"],
+  ["for (const it of rows) f(Object.freeze(it).a, structuredClone(it).b)", "{a* b*}"],
   ["for (const it of rows) for (const { b } of it.a) f(b)", "{a{\0[*]{b*} \0[]{}}}"],
   [
     "for (const it of rows) f(it.a.sort((x, y) => x.b - y.b).pop().c)",
@@ -93,7 +109,10 @@ test.each([
     "map((it) => it).join()",
     "map((...all) => all)",
     "sort()",
-    "reduce((a) => a)",
+    "reduce((a) => a).f()",
+    "reduce((a, b) => f(a))",
+    "reduce((a, b, n, all) => all[n])",
+    "reduce(function own(a, b) { seen = own; return b; })",
     "join()",
   ].map((call) => `[...rows].${call}`),
   ...[
@@ -104,12 +123,22 @@ test.each([
     "f([it])",
     "f(it[n])",
     "it.a()",
-    "it.a++",
+    "it[n] = 1",
+    "it.__proto__ = seen",
+    "it.a = it",
+    "Object.assign(seen, it)",
+    "Object.assign(key, it)",
+    "Object.assign({ set a(v) {} }, it)",
+    "Object.assign(...seen, it)",
+    "let all = {}; all = seen; Object.assign(all, it)",
+    "const [a] = Object.assign(it, seen)",
+    "const Object = seen; Object.freeze(it)",
+    "eval('it')",
   ]
     .concat(
       "for (const n in it);",
       "const { a, ...rest } = it",
-      "f('a' in it)",
+      "f(n in it)",
       "o.a = it",
       "f(it || 1)",
       "f(it == 1)",

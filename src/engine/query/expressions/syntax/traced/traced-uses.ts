@@ -21,11 +21,14 @@ export function tracedUsesOf(
   helperAt: HelperAt,
 ): TracedUses {
   const uses: Found = {
+    root: f.root,
     touched: [],
     kept: [],
     spread: [],
     globals: [],
     overridden: [],
+    changes: false,
+    merges: false,
     isWhole: false,
   };
   let calls = 0;
@@ -44,6 +47,8 @@ export function tracedUsesOf(
     results: distinct(results),
     globals: distinct(uses.globals),
     overridden: distinct(uses.overridden),
+    changes: uses.changes,
+    merges: uses.merges,
   };
 }
 

@@ -1,4 +1,4 @@
-/** A function that passes on the rest of a record needs only what it reads of the other fields. */
+/** A function that copies, changes or passes on a record needs only the columns that show. */
 
 import { from, parquet, run } from "sheaf";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -7,7 +7,12 @@ import { sheaf } from "./support/command.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const sales = Array.from({ length: 600 }, (_, id) => ({ id, buyer: id % 50, units: id % 7 }));
-const people = Array.from({ length: 40 }, (_, key) => ({ key, name: `n${key}`, age: key + 20 }));
+const people = Array.from({ length: 40 }, (_, key) => ({
+  key,
+  name: `n${key}`,
+  age: key + 20,
+  city: "x",
+}));
 const joined = sales.map((sale) => ({ ...sale, who: people[sale.buyer] }));
 
 const folder = new RunFolder();
@@ -28,6 +33,11 @@ const CASES = [
   ["filter((it) => it.units && it.who).map(({ who, ...sale }) => sale)", "key"],
   ["map((it) => ({ ...it, n: 1 })).map(({ who, ...sale }) => [sale, who?.name])", "key, name"],
   ["map(({ who, ...sale }) => JSON.stringify(sale) + who?.name)", "key, name"],
+  ["map((it) => Object.assign({}, it, it.who)).map((it) => [it.id, it.age])", "key, age"],
+  ["map((it) => { it.n = it.who?.age; return it; }).map((it) => [it.id, it.n])", "key, age"],
+  ["map((it) => structuredClone(it)).map((it) => [it.who?.age, typeof it.who])", "key, age"],
+  ["map(({ who }) => (who && 'name' in who ? who.age : 0))", "key, name, age"],
+  ["map((it) => { it.n = it.who; return it; }).map((it) => it.n?.age ?? 0)", ALL],
   ["map(({ id, ...sale }) => sale)", ALL],
   ["map((sale) => ({ who: sale.who?.name, ...sale }))", ALL],
   ["map(({ who, ...sale }) => ({ ...sale, ...who }))", ALL],
@@ -43,7 +53,7 @@ const JOIN = 'read("sales").leftJoin(read("people"), "buyer", "key", { as: "who"
 test.each(CASES)("%s gives the records of an array", async (calls) => {
   const read = (name: string) => from(parquet(), { path: folder.at(`${name}.parquet`) });
   const found = await new Function("read", `return ${JOIN}.${calls}`)(read).toArray(IN_THIS_THREAD);
-  const expected = new Function("all", `return all.${calls}`)(joined);
+  const expected = new Function("all", `return all.${calls}`)(structuredClone(joined));
   expect(JSON.stringify(found)).toBe(JSON.stringify(expected));
 });
 
@@ -61,4 +71,15 @@ test("of the match of a named join, only the columns that are used are read", as
   expect(names.map((name) => columnsOf(name)?.split(", ").sort())).toEqual(
     CASES.map(([, columns]) => columns?.split(", ").sort()),
   );
+});
+
+test("a function that merges one side of a pair into the other gives the fields of both", async () => {
+  const read = (name: string) => from(parquet(), { path: folder.at(`${name}.parquet`) });
+  const pairs = read("sales").join(read("people"), "buyer", "key");
+  const merged = pairs.map(([sale, who]) => {
+    Object.assign(sale, who);
+    return sale;
+  });
+  const expected = joined.filter(({ who }) => who).map(({ who }) => who!.age);
+  expect(await merged.map(({ age }) => age).toArray(IN_THIS_THREAD)).toEqual(expected);
 });

@@ -1,0 +1,48 @@
+/** The calls of global functions through which a record can be followed. */
+
+import type { Node } from "@babel/types";
+import { isCall, isMember, memberName } from "../function-code.ts";
+import type { Variables } from "../variables.ts";
+import { isPlainLiteral } from "./node-roles.ts";
+
+/** A call whose result has the fields of one of its arguments. */
+export interface Copy {
+  /** The name that must mean the global. */
+  readonly global: string;
+  /** The variable whose object gets these fields too. */
+  readonly into?: Node;
+  readonly isIntoPair?: boolean;
+}
+
+/** Such as `structuredClone` or `Array.from`, unless the code declares that name itself. */
+export function globalCalledBy(call: Node, { named }: Variables): string | undefined {
+  if (!isCall(call)) return undefined;
+  const { callee } = call;
+  const owner = isMember(callee) ? callee.object : callee;
+  if (owner.type !== "Identifier" || named.get(owner)) return undefined;
+  return owner === callee ? owner.name : `${owner.name}.${memberName(callee, owner)}`;
+}
+
+/** `Object.assign` counts as a spread, so a column named `__proto__` is read only if it is used. */
+export function copyOf(argument: Node, call: Node, variables: Variables): Copy | undefined {
+  const name = globalCalledBy(call, variables) ?? "";
+  if (!isCall(call) || !/^(Object\.(assign|freeze)|structuredClone)$/.test(name)) return undefined;
+  const [global, target] = [name.split(".")[0]!, call.arguments[0]];
+  if (target === argument) return { global };
+  if (target === undefined || name !== "Object.assign") return undefined;
+  if (isPlainLiteral(target)) return { global };
+  const variable = variables.named.get(target);
+  if (variable === undefined || variable.writes.length > 0) return undefined;
+  // Any other object may have a name that the trace does not find.
+  const value = variables.fixedValueOf(target);
+  if (value !== undefined) return isPlainLiteral(value) ? { global, into: target } : undefined;
+  return isInPair(variable.id, variables) ? { global, into: target, isIntoPair: true } : undefined;
+}
+
+/** Whether it is declared as in `([left, right]) =>` by the outermost function. */
+function isInPair(id: Node, { parents }: Variables): boolean {
+  const pattern = parents.get(id)!;
+  const f = parents.get(pattern)!;
+  const isFirst = "params" in f && f.params[0] === pattern;
+  return pattern.type === "ArrayPattern" && isFirst && parents.get(f) === f;
+}

@@ -44,6 +44,8 @@ import { csv, from, resource, text } from "sheaf";
 const columns = { id: "int", file: "string", at: "date", n: "int?", price: "decimal(9,2)" };
 const rows = from(csv({ columns }));
 const [tally, ranks] = [new Tally(), new Map()];
+const [DIGITS, RULES, captured] = [/\\d+/g, { e: [/e\\d/g] }, () => RegExp.$1];
+const redact = (text) => (DIGITS.test(text) ? text.replace(DIGITS, "#") : text);
 function rankOf({ n }) { if (!ranks.has(n)) ranks.set(n, ranks.size); return ranks.get(n); }
 const timeOf = (r) => r.at.getTime(), dayOf = (r) => nextDay(r.at), toRow = (r) => ({ day: r.at.toISOString().slice(0, 10), k: next() });
 export default ${query}
@@ -66,6 +68,10 @@ test.each([
   "rows.map((r) => (r.n ? { id: r.id, sum: tally.add(r.n) } : { k: next() }))",
   "rows.map((r) => ({ rank: rankOf(r), year: r.at.getUTCFullYear() })).groupBy('rank', 'year').count().sortBy('rank', 'year')",
   "rows.map((r) => toRow(r))",
+  "rows.map((r) => ({ f: RULES.e[0].test(r.file) ? r.file.replace(RULES.e[0], '#') : r.file }))",
+  "rows.map((r) => ({ f: r.file.replace(DIGITS, ''), has: DIGITS.test(r.file) })).select('has')",
+  "rows.map((r) => ({ id: r.id, file: redact(r.file.slice(0, 2)) }))",
+  "rows.aggregate((of) => ({ n: of.sum((r) => (DIGITS.test(r.file) ? r.file.match(DIGITS).length : 0)) }))",
   "rows.map((r) => ({ id: r.id, text: Buffer.from(r.file).toString('base64'), v: either(r.id) }))",
   "rows.flatMap((r) => (next() % 3 ? [{ id: r.id }, { k: next() }] : []))",
   "rows.join(rows, 'id', 'id').map(([a, b]) => ({ ...a, day: nextDay(a.at), file: b.file })).sortBy('id')",
@@ -103,14 +109,14 @@ test.each([
   using folder = folderFor(query);
   const { error } = await folder.fail({ ...OPTIONS, optimize: false });
   const textOf = ({ message }: Error) => message.replace(/sheaf replay .*/, "");
-  expect(error.message).toMatch(/job\.ts:11[\s\S]*2000,a2000/);
+  expect(error.message).toMatch(/job\.ts:13[\s\S]*2000,a2000/);
   expect(textOf((await folder.fail(OPTIONS)).error)).toBe(textOf(error));
 });
 
 test("an error that a second call does not repeat has the line of its operator", async () => {
   using folder = folderFor("rows.map((r) => ({ id: r.id, k: refuse(next() - 1) }))");
   expect((await folder.fail(OPTIONS)).error.message).toMatch(
-    /not 2000[\s\S]*job\.ts:11[\s\S]*2000,a2000/,
+    /not 2000[\s\S]*job\.ts:13[\s\S]*2000,a2000/,
   );
 });
 
@@ -165,3 +171,7 @@ if (!isMainThread) subscribe("sheaf:fast-path", ({ path, rows }) => {
     expect(folder.read("called").length).toBeGreaterThan(bad === 1 ? ROWS / 2 : 0);
   },
 );
+
+test("a helper that reads RegExp.$1 gets the match of its own record", async () => {
+  await expectAsWritten("rows.map((r) => ({ n: /(\\d+)/.test(r.file) ? captured() : '' }))");
+});

@@ -152,6 +152,13 @@ export function effectsOfReading(root: unknown, changeable: readonly Path[]): Ef
   return isActive ? READS_ACTIVE : mayChange || objects > OBJECTS_MAX ? READS : undefined;
 }
 
+/** Whether a constant is or holds a global pattern, whose `lastIndex` each of its uses may set. */
+export function hasGlobalPattern(value: unknown, depth = 0): boolean {
+  if (!isObject(value) || depth > DEPTH_MAX) return false;
+  if (types.isRegExp(value)) return value.global;
+  return contentsOf(value)?.some((it) => hasGlobalPattern(it, depth + 1)) ?? false;
+}
+
 /** Whether it is a date, a pattern, a formatter, a decimal, or a container of primitives. */
 export function isFlat(value: unknown): boolean {
   return (

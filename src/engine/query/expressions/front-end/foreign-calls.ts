@@ -15,7 +15,7 @@ import {
   sequence,
 } from "../expression.ts";
 import { globalNamed } from "../standard.ts";
-import { childrenOf, has } from "../walk.ts";
+import { childrenOf, has, nodesOf } from "../walk.ts";
 import { effectsOfReading } from "./captured.ts";
 import { type Foreign, isExpression, type Machine, type Value } from "./machine.ts";
 
@@ -50,7 +50,8 @@ export class ForeignCalls implements Foreign {
       const [steps, value] = build.apart(follow);
       const found = isExpression(value) ? [...steps, value] : steps;
       const mayUseResource = isHelper && found.some((it) => has(it, "scope"));
-      if (!isForced && !mayUseResource && !found.some((it) => has(it, "opaque"))) {
+      const isExact = !isForced && !mayUseResource && !found.some((it) => has(it, "opaque"));
+      if (isExact || found.flatMap(nodesOf).some(readsLastMatch)) {
         for (const step of steps) build.step(step);
         return value;
       }
@@ -100,6 +101,11 @@ export function foreignCall(
 /** Stands for an object or a function as it is, whatever it holds. */
 export function referenceTo(value: unknown): Expression {
   return { kind: "opaque", reason: "", args: [], reference: { value } };
+}
+
+/** `RegExp.$1` needs the match before it in its place, so such a function runs as written. */
+function readsLastMatch(e: Expression): boolean {
+  return e.kind === "opaque" && e.reason.startsWith("reads RegExp.");
 }
 
 function mayGiveLiteral(given: Expression): boolean {

@@ -1,10 +1,12 @@
 /**
  * Finds the *foreign* nodes of an expression with foreign calls: those whose values or effects
- * depend on when they are evaluated. They are the calls, the objects that a call may get, and all
- * that is computed from either. Any other node can be evaluated later, and for a whole batch.
+ * depend on when they are evaluated. They are the calls, the objects that a call may get, shared
+ * global patterns, and all that is computed from these. Any other node can be evaluated later, and
+ * for a whole batch.
  */
 
 import { type Expression, INPUT, resultOf } from "../../../expressions/expression.ts";
+import { hasGlobalPattern } from "../../../expressions/front-end/captured.ts";
 import {
   evaluatedNodesOf,
   isForeignCall,
@@ -70,6 +72,8 @@ export class ForeignNodes {
   #isForeign(e: Expression): boolean {
     const path = pathOf(e);
     if (path) return this.shared.some((it) => isWithin(path, it));
+    // A call may `test` it, and rely on a `replace` to reset it.
+    if (e.kind === "constant") return hasGlobalPattern(e.value);
     if (e.kind === "scope") return this.#hasResources;
     if (/^(opaque|count|throw)$/.test(e.kind) || this.#escaped.has(e)) return true;
     const all = operandsOf(e);

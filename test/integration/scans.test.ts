@@ -130,3 +130,19 @@ test("only the used fields of a struct are read, also after an edit with a cache
   );
   await expect(run("fails.js", "-o", "-")).rejects.toThrow('{"at":{"geo":{"zip":"0150"}}}');
 });
+
+test("a filter by a partition column skips no folder whose value an earlier filter may change", async () => {
+  using folder = new RunFolder({
+    "t/land=NO/a.csv": "id\n1\n",
+    "t/land=se/a.csv": "id\n2\n",
+    "job.js": `import { csv, from } from "sheaf";
+      const read = (name) => from(csv({ columns: { id: "int", land: "string" } }), { name, path: "t" });
+      const lowered = read("a").filter((row) => (row.land = row.land.toLowerCase()));
+      const logged = read("b").filter((row) => console.log(row.id) ?? true);
+      export default lowered.filter("land", (it) => it === "no")
+        .concat(logged.filter("land", (it) => it === "se"));`,
+  });
+  const { stdout, stderr } = await analyzed(folder);
+  expect(stdout).toBe("id,land\n1,no\n2,se\n");
+  expect(stderr).toMatch(/scan a +2 .*scan b +1 /s);
+});

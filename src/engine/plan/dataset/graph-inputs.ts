@@ -92,7 +92,7 @@ async function withoutRuledOut(
   files: readonly InputFile[],
   sharesInstance: boolean,
 ): Promise<readonly InputFile[]> {
-  const [{ effects }, { format, withKeys, operator: source }] = [graph, read];
+  const [{ effects, uses }, { format, withKeys, operator: source }] = [graph, read];
   const { folderValue } = format;
   if (folderValue === undefined || withKeys || !files.some(({ path }) => path.includes("=")))
     return files;
@@ -107,7 +107,9 @@ async function withoutRuledOut(
       const isByName = mayTry && reader.field !== undefined && reader.sides.length === 0;
       const known = isByName ? await folderValue!(file, reader.field!) : undefined;
       if (known !== undefined && isRefused(reader.f, known.value)) continue;
-      if (!(await isRuledOut(file, reader))) return false;
+      // One that gets the whole record may assign the field that a later one tests.
+      const mayChange = !reader.field && !uses.has(reader.f) && !effects.get(reader.f)?.isPure;
+      if (mayChange || !(await isRuledOut(file, reader))) return false;
     }
     return true;
   }

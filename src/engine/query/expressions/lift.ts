@@ -77,6 +77,8 @@ export interface Origin {
  */
 type Mode = "exact" | "speculative" | "guarded" | "calling";
 
+type Given = Pick<Program, "fieldsAt" | "isLocal">;
+
 const byBundle = new WeakMap<BundleText, Promise<Known>>();
 /** A helper may lead into a large package. */
 const HELPERS_MAX = 200;
@@ -91,8 +93,11 @@ const speculations = new WeakMap<Expression, Expression>();
 const withCalls = new WeakMap<Expression, () => Expression | undefined>();
 const byFields = new WeakMap<Expression, LiftByFields>();
 
-/** Gives a speculative expression for records with these fields. It may have opaque parts. */
-export type LiftByFields = (fieldsAt: FieldsAt) => Expression | undefined;
+/**
+ * Gives a speculative expression for records with these fields. It may have opaque parts. See
+ * `Program` for `isLocal`.
+ */
+export type LiftByFields = (fieldsAt: FieldsAt, isLocal?: boolean) => Expression | undefined;
 
 /** Every function gets an expression, at worst an opaque one. */
 export async function liftAll(
@@ -153,17 +158,20 @@ function lift(f: object, known: Known, closures: Closures): string[] {
   const ask = (): undefined => {
     asksForFields = true;
   };
-  const { e, missing, captures, hasVarying } = evaluate(f, known, closures, "exact", ask);
+  const { e, missing, captures, hasVarying } = evaluate(f, known, closures, "exact", {
+    fieldsAt: ask,
+  });
   if (missing.length > 0) return missing;
   const mode = effectsOf(e).changes ? "speculative" : "guarded";
   if (has(e, "opaque")) {
-    const speculative = evaluate(f, known, closures, mode, ask);
+    const speculative = evaluate(f, known, closures, mode, { fieldsAt: ask });
     if (speculative.missing.length > 0) return speculative.missing;
     const isExact = !has(yieldedBy(speculative.e) ?? speculative.e, "opaque");
     if (isExact) speculations.set(e, speculative.e);
-    withCalls.set(e, () => liftAgain(f, known, "calling", () => undefined));
+    withCalls.set(e, () => liftAgain(f, known, "calling", {}));
   }
-  if (asksForFields) byFields.set(e, (fieldsAt) => liftAgain(f, known, mode, fieldsAt));
+  if (asksForFields)
+    byFields.set(e, (fieldsAt, isLocal) => liftAgain(f, known, mode, { fieldsAt, isLocal }));
   known.expressions.set(f, e);
   const origin = { f, nodes: nodesOf(e), captures, hasVarying, isSealed: known.isSealed };
   for (const node of origin.nodes)
@@ -173,22 +181,17 @@ function lift(f: object, known: Known, closures: Closures): string[] {
 }
 
 /** It runs within a task, which cannot wait for the parser. */
-function liftAgain(
-  f: object,
-  known: Known,
-  mode: Mode,
-  fieldsAt: FieldsAt,
-): Expression | undefined {
+function liftAgain(f: object, known: Known, mode: Mode, given: Given): Expression | undefined {
   const closures = new Closures(known.read);
   try {
-    const { e, missing } = evaluate(f, known, closures, mode, fieldsAt);
+    const { e, missing } = evaluate(f, known, closures, mode, given);
     return missing.length === 0 ? e : undefined;
   } finally {
     closures.close();
   }
 }
 
-function evaluate(f: object, known: Known, closures: Closures, mode: Mode, fieldsAt: FieldsAt) {
+function evaluate(f: object, known: Known, closures: Closures, mode: Mode, given: Given) {
   const missing: string[] = [];
   const captures = new Map<object, Map<string, unknown>>();
   let hasVarying = false;
@@ -215,7 +218,7 @@ function evaluate(f: object, known: Known, closures: Closures, mode: Mode, field
   const program: Program = {
     parsed,
     lookUp,
-    fieldsAt,
+    ...given,
     isSealed: known.isSealed,
     isSpeculative: mode === "speculative" || mode === "guarded",
     keepsCalls: mode === "calling",

@@ -299,5 +299,5 @@ export function chosenItemsOf(e: Expression): readonly Expression[] | undefined 
 }
 
 export function testsForField(e: Expression): boolean {
-  return e.kind === "operator" && e.name === "in";
+  return (e.kind === "operator" && e.name === "in") || isCallOf(e, "Object.hasOwn");
 }

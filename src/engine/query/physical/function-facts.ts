@@ -84,7 +84,7 @@ export async function factsOf(
     if (withCalls) facts.withCalls.set(f, withCalls);
     if (lift === undefined) continue;
     facts.byFields.set(f, (fieldsAt) => {
-      const found = lift(fieldsAt);
+      const found = lift(fieldsAt, true);
       return found && exact(foldVarying(found));
     });
   }

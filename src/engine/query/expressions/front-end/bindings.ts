@@ -53,7 +53,7 @@ export function read(
   if (typeof found !== "object") return build.opaque(`uses "${name}"`, [], READS_ACTIVE);
   if (program.isSealed) return captured(name, found.value, []);
   const { fixed, imported, varying } = frame.parsed;
-  const source = varying.includes(name) ? found.source : undefined;
+  const source = varying.includes(name) && !program.isLocal ? found.source : undefined;
   // Another thread may have chosen another function.
   const isChosen = source && typeof found.value === "function" && !isClass(found.value);
   if (Object.hasOwn(fixed, name) && !isChosen) {

@@ -21,6 +21,8 @@ import {
 
 const ENTRIES_MAX = 32;
 
+type Entry = readonly [name: string, value: () => Value];
+
 /** `frame` is needed if `evaluate` may assign its variables. */
 export function forEachSide(
   machine: Machine,
@@ -63,13 +65,25 @@ export function entryOf(
   if (!machine.isSpeculative || table.kind !== "captured" || !isExpression(given)) return undefined;
   const entries = effectsOfReading(table.value, table.changeable) && entriesOf(table, type);
   if (!entries || entries.length > ENTRIES_MAX) return undefined;
+  const all = entries.map(({ name, value, changeable }): Entry => {
+    return [name, () => captured(`${table.name}.${name}`, value, changeable)];
+  });
+  return choiceByName(machine, given, all, type);
+}
+
+/** A branch for each entry of an object or a map. It bails out at an inherited name. */
+export function choiceByName(
+  machine: Machine,
+  given: Expression,
+  entries: readonly Entry[],
+  type: "Object" | "Map",
+): Value {
   const { build } = machine;
   const key = build.step(type === "Map" ? given : build.make(operator("`", constant(""), given)));
   const from = (at: number): Value => {
     if (at === entries.length) return missing(machine, key, type);
-    const { name, value, changeable } = entries[at]!;
+    const [name, found] = entries[at]!;
     const test = build.make(operator("===", key, constant(name)));
-    const found = () => captured(`${table.name}.${name}`, value, changeable);
     return machine.branch(test, noLocals(), found, () => from(at + 1));
   };
   return from(0);

@@ -15,6 +15,7 @@ import { callStandard } from "./calls.ts";
 import { type Captured, effectsOfReading, isClass, propertyOf } from "./captured.ts";
 import { entryOf, forEachSide, presenceOf } from "./choices.ts";
 import { yielded } from "./collections.ts";
+import { chosenField } from "./computed-keys.ts";
 import { ForeignCalls, referenceTo } from "./foreign-calls.ts";
 import { endsWith, generatorOf, isDrained } from "./generators.ts";
 import { escaped, memberOfInstance } from "./instances.ts";
@@ -62,6 +63,7 @@ export interface Findings {
 export class Evaluator implements Machine {
   readonly build: Builder;
   readonly isSpeculative: boolean;
+  readonly isLocal: boolean;
   readonly #program: Program;
   readonly #findings: Findings;
   /** The functions that are being called. */
@@ -76,6 +78,7 @@ export class Evaluator implements Machine {
     this.#program = program;
     this.#findings = findings;
     this.isSpeculative = program.isSpeculative === true;
+    this.isLocal = program.isLocal === true;
     this.build = new Builder(findings.escaping);
     this.#foreign = program.keepsCalls ? new ForeignCalls(this) : undefined;
   }
@@ -148,9 +151,10 @@ export class Evaluator implements Machine {
     const name = nameIn(key);
     const entry = name === undefined && entryOf(this, of, key, "Object");
     if (entry) return entry;
-    // The key may come from a list of names, which is unrolled further once those are known.
-    if (name === undefined && of.kind === "input") this.spelt(of);
-    if (name === undefined) return this.build.make(operator("[]", this.settle(of), key));
+    if (name === undefined) {
+      const owner = this.settle(of);
+      return chosenField(this, owner, key) ?? this.build.make(operator("[]", owner, key));
+    }
     if (of.kind === "instance") return memberOfInstance(this, of, name);
     if (of.kind === "selection") return memberOfSelection(this, of, name) ?? this.settle(of);
     if (of.kind === "standard") {

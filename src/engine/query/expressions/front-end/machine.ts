@@ -97,6 +97,8 @@ export interface Program {
   /** Set if no captured value changes, whatever `ParsedFunction.fixed` says. */
   readonly isSealed?: boolean;
   readonly isSpeculative?: boolean;
+  /** Set if only this thread uses the expression, so that no constant is varying. */
+  readonly isLocal?: boolean | undefined;
   /** See `foreign-calls.ts`. */
   readonly keepsCalls?: boolean;
   /** Takes plain data that may change. True if the expression will bail out once it has. */
@@ -133,6 +135,7 @@ export interface Foreign {
 export interface Machine {
   readonly build: Builder;
   readonly isSpeculative: boolean;
+  readonly isLocal: boolean;
   /** Set while the code that is being evaluated may make foreign calls. */
   readonly foreign: Foreign | undefined;
   /** Whether this local of the code that is being evaluated is the lifted function's parameter. */

@@ -6,7 +6,7 @@
 import { isBuiltin } from "node:module";
 import type { Identifier, Node } from "@babel/types";
 import { FILE_START } from "../../../../base/bundle-files.ts";
-import { isWritten, moduleTree } from "./function-code.ts";
+import { isWritten, moduleTree, nameOf } from "./function-code.ts";
 import type { Variables } from "./variables.ts";
 
 /** More takes too long to parse. */
@@ -33,6 +33,16 @@ export function isFixedImport(
       isWritten(it, tree!.parents) || tree!.parents.get(it)!.type.startsWith("Import");
     return tree?.variables.some((it) => isMention(it) && isBound(it)) === false;
   });
+}
+
+/** Whether it means Node's `assert`, which only tests its first argument. */
+export function isAssert(id: Identifier, { named, parents }: Variables): boolean {
+  const specifier = parents.get(named.get(id)?.id ?? id)!;
+  const statement = parents.get(specifier)!;
+  if (statement.type !== "ImportDeclaration") return false;
+  const name = "imported" in specifier ? nameOf(specifier.imported, false) : specifier.type;
+  const isFunction = /^(ok|strict|default|ImportDefaultSpecifier)$/.test(name ?? "");
+  return isFunction && /^(node:)?assert(\/strict)?$/.test(statement.source.value);
 }
 
 /** No assignment has a name that is declared, called, or next to the dot of a member. */

@@ -16,7 +16,7 @@ import { constructorOf } from "./constructors.ts";
 import { isDraft } from "./drafts.ts";
 import { Escapes } from "./escapes.ts";
 import { functionTree, isCall, memberName, ownCodeOf } from "./function-code.ts";
-import { isFixedImport } from "./imports.ts";
+import { isAssert, isFixedImport } from "./imports.ts";
 import { endOfDraft, frameOf } from "./pushed-lists.ts";
 import { lentMentionsOf } from "./set-dates.ts";
 import type { HelperAt } from "./traced/traced-call.ts";
@@ -207,12 +207,14 @@ class Module {
   }
 
   helperAt(source: string, offset: number): string | undefined {
+    if (this.#mentionsAt(source, offset)?.every((it) => it && isAssert(it, this.#variables!)))
+      return "(value, message) => { if (!value) throw message; }";
     const [only, other] = new Set(this.fixedAt(source, offset));
     const f = only && !other && this.#variables!.fixedValueOf(only.id);
     const text = f && "params" in f ? this.#own!.text.slice(f.start!, f.end!) : undefined;
     // The trace looks these up in the caller's scope.
     const isHidden = (name: string) => text?.includes(name) && this.#declared(name).length > 0;
-    return ["Map", "Array"].some(isHidden) ? undefined : text;
+    return ["Map", "Array", "Object", "structuredClone"].some(isHidden) ? undefined : text;
   }
 
   /**

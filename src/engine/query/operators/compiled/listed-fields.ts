@@ -1,6 +1,7 @@
 /**
  * Compiles a function that goes through the fields of a record, as with `Object.entries`, for the
- * names that a batch has. Its loops are then unrolled, and each field stays a column.
+ * names that a batch has. Its loops are then unrolled, and each field stays a column. So does a
+ * field whose name comes from a table or a varying constant, such as the environment.
  */
 
 import type { Batch } from "../../../../api/batch.ts";
@@ -38,7 +39,8 @@ export function withListedFields(
       return namesAt(batch, path);
     });
     const asked = Array.from(paths.values(), (path) => [path, namesAt(batch, path)] as const);
-    versions.push({ asked, e: asked.some(([, names]) => names) ? e : undefined });
+    const isBetter = asked.length === 0 || asked.some(([, names]) => names);
+    versions.push({ asked, e: isBetter ? e : undefined });
     return versions.at(-1);
   };
   return (batch, base) => {

@@ -24,12 +24,6 @@ export function namesIn(node: Node): string[] {
   return all.flatMap((it) => ("key" in it ? (nameOf(it.key, false) ?? []) : []));
 }
 
-/** The name in `"name" in node`. */
-export function nameTestedIn(node: Node, parent: Node): string | undefined {
-  const isTest = parent.type === "BinaryExpression" && parent.operator === "in";
-  return isTest && parent.right === node ? nameOf(parent.left, true) : undefined;
-}
-
 /** Whether only its truth, its type or its identity matters, or nothing of it. */
 export function isOnlyTested(node: Node, parent: Node): boolean {
   if (parent.type === "BinaryExpression")

@@ -1,7 +1,7 @@
 /** The calls of global functions through which a record can be followed. */
 
 import type { Node } from "@babel/types";
-import { isCall, isMember, memberName } from "../function-code.ts";
+import { isCall, isMember, memberName, nameOf } from "../function-code.ts";
 import type { Variables } from "../variables.ts";
 import { isPlainLiteral } from "./node-roles.ts";
 
@@ -21,6 +21,14 @@ export function globalCalledBy(call: Node, { named }: Variables): string | undef
   const owner = isMember(callee) ? callee.object : callee;
   if (owner.type !== "Identifier" || named.get(owner)) return undefined;
   return owner === callee ? owner.name : `${owner.name}.${memberName(callee, owner)}`;
+}
+
+/** The name in `"name" in node` or `Object.hasOwn(node, "name")`. */
+export function nameTestedIn(node: Node, parent: Node, variables: Variables): string | undefined {
+  const asksIfOwn = isCall(parent) && globalCalledBy(parent, variables) === "Object.hasOwn";
+  const isIn = parent.type === "BinaryExpression" && parent.operator === "in";
+  const [owner, key] = asksIfOwn ? parent.arguments : isIn ? [parent.right, parent.left] : [];
+  return key && owner === node ? nameOf(key, true) : undefined;
 }
 
 /** `Object.assign` counts as a spread, so a column named `__proto__` is read only if it is used. */

@@ -31,15 +31,8 @@ import {
   partOf,
   within,
 } from "./flow.ts";
-import {
-  isCalled,
-  isOnlyTested,
-  isPlainLiteral,
-  isResult,
-  namesIn,
-  nameTestedIn,
-} from "./node-roles.ts";
-import { copyOf, globalCalledBy } from "./standard-calls.ts";
+import { isCalled, isOnlyTested, isPlainLiteral, isResult, namesIn } from "./node-roles.ts";
+import { copyOf, globalCalledBy, nameTestedIn } from "./standard-calls.ts";
 
 /** It ends a loop such as `node = node.next`. */
 const PATH_LENGTH_MAX = 3;
@@ -201,7 +194,8 @@ export class TracedCall {
     this.uses.changes ||= isSet && flow.path.length === 0;
     if (name !== undefined && (isSet || this.#isOnlyRead(parent)))
       return this.#follow(parent, this.#into(flow, name));
-    const tested = nameTestedIn(node, parent);
+    const tested = nameTestedIn(node, parent, this.#variables);
+    if (tested !== undefined && isCall(parent)) this.uses.globals.push("Object");
     if (tested !== undefined) return void this.uses.touched.push([...flow.path, tested]);
     if (flow.path.length === 0) return this.#keep(flow);
     // A value that is no list stays whole under such a use.

@@ -244,3 +244,8 @@ test("tracedUseOf keeps whole records for a function that calls itself", async (
   const source = "function own(key, rows) { return key ? f(own(0, rows)) : [...rows]; }";
   expect(await useOf(source, MODULE, new Map([["z", "kept"]]))).toBe("*");
 });
+
+test("tracedUseOf does not trust an Object of a helper's own", async () => {
+  const module = "{ const Object = { freeze: String }; var h = (it) => { Object.freeze(it); }; }";
+  expect(await useOf(looped("n", "h(it)"), module)).toBe("*");
+});

@@ -1,0 +1,57 @@
+/** A field whose name comes from a table, the record or the environment is read from its column. */
+
+import { expect, test } from "vitest";
+import { onFastPath } from "../support/fast-paths.ts";
+import { sheaf } from "./support/command.ts";
+import { RunFolder } from "./support/run-folder.ts";
+
+const ROWS = 3000;
+const OPTIONS = { inline: true, slots: 1, splitBytes: 2 ** 24, maxAttempts: 1 };
+const KINDS = ["net", "at", "price", "note", "none", "id"];
+const lines = Array.from({ length: ROWS }, (_, id) => {
+  const kind = id === 77 ? "toString" : KINDS[id % KINDS.length];
+  return `${id},${kind},${id % 4 || ""},${new Date(id * 864e5).toISOString()},${id % 70}.25,n${id}\n`;
+});
+let listed = 0;
+onFastPath("listed fields", (rows) => {
+  listed += rows;
+});
+
+function folderFor(query: string): RunFolder {
+  const job = `import assert from "node:assert/strict";
+import { csv, from } from "sheaf";
+const columns = { id: "int", kind: "string", net: "int?", at: "date", price: "decimal(9,2)", note: "string" };
+const rows = from(csv({ columns }), { path: "in" });
+const COLUMNS = { net: "net", at: "id", none: "other" }, OPS = { gt: (a, b) => a > b, ne: (a, b) => a !== b };
+const CONFIG = JSON.parse(process.env.NO_SUCH_CONFIG ?? \`{ "by": ["kind", "net"], "sum": "id",
+  "where": [{ "name": "net", "op": "gt", "value": 1 }, { "name": "kind", "op": "ne", "value": "at" }] }\`);
+export default ${query}.write({ format: "ndjson" });`;
+  listed = 0;
+  return new RunFolder({ in: `id,kind,net,at,price,note\n${lines.join("")}`, "job.ts": job });
+}
+
+test.each([
+  "rows.map((r) => ({ id: r.id, value: String(r[r.kind]) }))",
+  "rows.filter((r) => r.id !== 77).map((r) => ({ value: r[r.kind], at: r.at }))",
+  "rows.map((r) => ({ value: r[COLUMNS[r.kind]] ?? -1 }))",
+  "rows.map((r) => ({ key: CONFIG.by.map((name) => r[name]).join(), n: r[CONFIG.sum] }))",
+  "rows.map((r) => Object.fromEntries(CONFIG.by.map((name) => [name, r[name]])))",
+  "rows.filter((r) => CONFIG.where.every(({ name, op, value }) => OPS[op](r[name], value)))",
+  "rows.join(rows, 'id', 'id').aggregate((of) => ({ all: of.sum(([, r]) => r[CONFIG.sum]) }))",
+])("%s", async (query) => {
+  using folder = folderFor(query);
+  const expected = await folder.run({ ...OPTIONS, inputs: [], optimize: false });
+  expect((await folder.run({ ...OPTIONS, inputs: [] })).text).toBe(expected.text);
+  expect(listed).toBeGreaterThan(0.9 * ROWS);
+});
+
+test("a record that is only asserted needs no further column", async () => {
+  using folder = folderFor("rows.map((r) => { assert(r, r.note); return r.id; })");
+  const { stdout } = await sheaf(folder.path, "explain", "job.ts");
+  expect(
+    stdout
+      .match(/; columns (.*)/)![1]!
+      .split(", ")
+      .sort(),
+  ).toEqual(["id", "note"]);
+});

@@ -86,3 +86,27 @@ test("a function that merges one side of a pair into the other gives the fields 
   const expected = joined.filter(({ who }) => who).map(({ who }) => who!.age);
   expect(await merged.map(({ age }) => age).toArray(IN_THIS_THREAD)).toEqual(expected);
 });
+
+test("a getter of that side can read the merged fields", async () => {
+  class Sale {
+    buyer: unknown;
+    age = 0;
+    constructor({ buyer }: Record<string, unknown>) {
+      this.buyer = buyer;
+    }
+    get isOld() {
+      return this.age > 40;
+    }
+  }
+  const read = (name: string) => from(parquet(), { path: folder.at(`${name}.parquet`) });
+  const pairs = read("sales")
+    .map((it) => new Sale(it))
+    .join(
+      read("people"),
+      (it) => Number(it.buyer),
+      (it) => Number(it.key),
+    );
+  const found = pairs.map(([sale, who]) => Object.assign(sale, who)).map((it) => it.isOld);
+  const expected = joined.filter(({ who }) => who).map(({ who }) => who!.age > 40);
+  expect(await found.toArray(IN_THIS_THREAD)).toEqual(expected);
+});

@@ -46,7 +46,8 @@ export function usedFields(
     const getsData = operator.parents.every(({ id }) => plain.has(id));
     const useBy = (e: Expression, result: FieldUse) => {
       const [use, traced] = [openUse(e, result, getsData), tracedUses.get(e)];
-      if (use === undefined || (traced?.merges && !ownsPairs(operator, operators))) return use;
+      const mayMerge = () => getsData && ownsPairs(operator, operators);
+      if (use === undefined || (traced?.merges && !mayMerge())) return use;
       return narrowed(use, traced?.(closed(result)));
     };
     // What is read keeps a lacking field absent, so it may be less than a function's `uses`.

@@ -25,6 +25,8 @@ const rows = from(csv({ columns }), { path: "in" });
 const COLUMNS = { net: "net", at: "id", none: "other" }, OPS = { gt: (a, b) => a > b, ne: (a, b) => a !== b };
 const CONFIG = JSON.parse(process.env.NO_SUCH_CONFIG ?? \`{ "by": ["kind", "net"], "sum": "id",
   "where": [{ "name": "net", "op": "gt", "value": 1 }, { "name": "kind", "op": "ne", "value": "at" }] }\`);
+const sizeOf = process.env.NO_SUCH_CONFIG ? (r) => r.net : (r) => r.note.length;
+const logger = { debug(...all) { if (process.env.NO_SUCH_CONFIG) console.log(...all); } };
 export default ${query}.write({ format: "ndjson" });`;
   listed = 0;
   return new RunFolder({ in: `id,kind,net,at,price,note\n${lines.join("")}`, "job.ts": job });
@@ -37,6 +39,8 @@ test.each([
   "rows.map((r) => ({ key: CONFIG.by.map((name) => r[name]).join(), n: r[CONFIG.sum] }))",
   "rows.map((r) => Object.fromEntries(CONFIG.by.map((name) => [name, r[name]])))",
   "rows.filter((r) => CONFIG.where.every(({ name, op, value }) => OPS[op](r[name], value)))",
+  "rows.map((r) => ({ size: sizeOf(r) }))",
+  "rows.map((r) => { logger.debug(r); return { value: r[process.env.NO_SUCH_CONFIG ?? 'note'], n: r[r.id ? 'id' : r.kind] }; })",
   "rows.join(rows, 'id', 'id').aggregate((of) => ({ all: of.sum(([, r]) => r[CONFIG.sum]) }))",
 ])("%s", async (query) => {
   using folder = folderFor(query);
@@ -54,4 +58,12 @@ test("a record that is only asserted needs no further column", async () => {
       .split(", ")
       .sort(),
   ).toEqual(["id", "note"]);
+});
+
+test("a variable of the environment is read again once a function has set it", async () => {
+  using folder =
+    folderFor(`rows.map((r) => { Object.assign(process.env, { STEP: "s" + r.id }); return r; })
+    .map(() => process.env.STEP)`);
+  const { text } = await folder.run({ ...OPTIONS, inputs: [], inline: false });
+  expect(text.match(/"s\d+"/g)).toEqual(lines.map((_, id) => `"s${id}"`));
 });

@@ -4,7 +4,7 @@
  */
 
 import type { Expression } from "./expression.ts";
-import { ANY_EFFECTS, type Effects, READS_ACTIVE } from "./uses.ts";
+import { ANY_EFFECTS, type Effects, READS_ACTIVE, UNSEEN } from "./uses.ts";
 import { childrenOf, nodesOf } from "./walk.ts";
 
 /** `resources` names those in its scope. The other sides are frozen. */
@@ -21,4 +21,11 @@ export function effectsOf(e: Expression, resources: readonly string[] = []): Eff
     changes: all.some((it) => it.changes),
     reads: all.some((it) => it.reads),
   };
+}
+
+/** Whether it may do more outside itself than to print and to read. */
+export function mayChangeData(e: Expression): boolean {
+  return nodesOf(e).some(
+    (it) => it.kind === "opaque" && it.effects !== UNSEEN && (it.effects ?? ANY_EFFECTS).changes,
+  );
 }

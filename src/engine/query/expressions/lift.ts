@@ -3,9 +3,10 @@
  * each thread evaluates it with its own captured values.
  */
 
+import process from "node:process";
 import { WARN } from "../../../api/dataset/nodes.ts";
 import { generatedFrom } from "./compile.ts";
-import { effectsOf } from "./effects.ts";
+import { effectsOf, mayChangeData } from "./effects.ts";
 import {
   call,
   constant,
@@ -16,6 +17,7 @@ import {
   UNDEFINED,
   yieldedBy,
 } from "./expression.ts";
+import { effectsOfReading } from "./front-end/captured.ts";
 import { Closures } from "./front-end/closures.ts";
 import type { FieldsAt, Program } from "./front-end/machine.ts";
 import type { ParsedFunction, RecordArgument } from "./front-end/parsed.ts";
@@ -155,23 +157,29 @@ async function liftWith(
 /** Returns the sources that must be parsed first. */
 function lift(f: object, known: Known, closures: Closures): string[] {
   let asksForFields = false;
-  const ask = (): undefined => {
+  const fieldsAt = (): undefined => {
     asksForFields = true;
   };
-  const { e, missing, captures, hasVarying } = evaluate(f, known, closures, "exact", {
-    fieldsAt: ask,
-  });
+  const liftIn = (mode: Mode, isLocal = false) =>
+    evaluate(f, known, closures, mode, { fieldsAt, isLocal });
+  const { e, missing, captures, hasVarying, hasChosen } = liftIn("exact");
   if (missing.length > 0) return missing;
-  const mode = effectsOf(e).changes ? "speculative" : "guarded";
+  const mode = mayChangeData(e) ? "speculative" : "guarded";
   if (has(e, "opaque")) {
-    const speculative = evaluate(f, known, closures, mode, { fieldsAt: ask });
+    const speculative = liftIn(mode);
     if (speculative.missing.length > 0) return speculative.missing;
     const isExact = !has(yieldedBy(speculative.e) ?? speculative.e, "opaque");
     if (isExact) speculations.set(e, speculative.e);
+    else if (hasChosen) {
+      // A task may know which functions the environment has chosen, but cannot wait for their code.
+      const local = liftIn(mode, true);
+      if (local.missing.length > 0) return local.missing;
+      asksForFields ||= !has(local.e, "opaque");
+    }
     withCalls.set(e, () => liftAgain(f, known, "calling", {}));
   }
   if (asksForFields)
-    byFields.set(e, (fieldsAt, isLocal) => liftAgain(f, known, mode, { fieldsAt, isLocal }));
+    byFields.set(e, (at, isLocal) => liftAgain(f, known, mode, { fieldsAt: at, isLocal }));
   known.expressions.set(f, e);
   const origin = { f, nodes: nodesOf(e), captures, hasVarying, isSealed: known.isSealed };
   for (const node of origin.nodes)
@@ -194,12 +202,14 @@ function liftAgain(f: object, known: Known, mode: Mode, given: Given): Expressio
 function evaluate(f: object, known: Known, closures: Closures, mode: Mode, given: Given) {
   const missing: string[] = [];
   const captures = new Map<object, Map<string, unknown>>();
-  let hasVarying = false;
+  let [hasVarying, hasChosen] = [false, false];
   const lookUp: Program["lookUp"] = (frame, name) => {
     const found = closures.lookUp(frame, name);
     if (typeof found !== "object") return found;
     captures.get(frame.f)!.set(name, found.value);
-    hasVarying ||= frame.parsed.varying.includes(name);
+    const isVarying = frame.parsed.varying.includes(name);
+    hasVarying ||= isVarying;
+    hasChosen ||= isVarying && effectsOfReading(found.value, [])?.changes === true;
     return { ...found, source: [[...captures.keys()].indexOf(frame.f), name] };
   };
   const parsed = (each: object) => {
@@ -209,9 +219,10 @@ function evaluate(f: object, known: Known, closures: Closures, mode: Mode, given
     if (!known.parsed.has(text)) missing.push(text);
     return known.parsed.get(text) ?? undefined;
   };
-  const snapshots = new Map<object, Snapshot>();
-  const guard = (value: object): boolean => {
-    const snapshot = snapshots.has(value) ? undefined : new Snapshot(value);
+  const snapshots = new Map<object | string, Snapshot>();
+  const guard = (value: object | string): boolean => {
+    const read = () => (typeof value === "string" ? process.env[value] : value);
+    const snapshot = snapshots.has(value) ? undefined : new Snapshot(read);
     if (snapshot?.isCurrent()) snapshots.set(value, snapshot);
     return snapshots.has(value);
   };
@@ -226,7 +237,7 @@ function evaluate(f: object, known: Known, closures: Closures, mode: Mode, given
   };
   const e =
     parsed(f) || missing.length === 0 ? evaluateFunction(f, [INPUT, SCOPE], program) : UNDEFINED;
-  return { e: guardedBy([...snapshots.values()], e), missing, captures, hasVarying };
+  return { e: guardedBy([...snapshots.values()], e), missing, captures, hasVarying, hasChosen };
 }
 
 function guardedBy(snapshots: readonly Snapshot[], e: Expression): Expression {

@@ -20,7 +20,10 @@ export interface TracedUse {
   readonly passesOnExcept?: readonly string[] | undefined;
   /** Whether it may assign fields of its records, or copy them by a call. */
   readonly changes?: boolean | undefined;
-  /** Whether it assigns fields to a side of its pair. The use holds only if no one else has that. */
+  /**
+   * Whether it merges fields into a side of its pair. The use then holds only for plain data that
+   * no other code has, since a getter or another name for that side could read any of them.
+   */
   readonly merges?: boolean | undefined;
 }
 
@@ -30,7 +33,7 @@ export const AS_LIST = "\0[]";
 export const REORDERED = "\0[~]";
 /**
  * Is among those of a record whose unnamed fields are all kept, as by `{ a, ...rest }`. Such a use
- * is *open*. Only `openUse` makes one, and all that does not ask for one gets it `closed`.
+ * is *open*. It exists only while `usedFields` works, whose results are `closed`.
  */
 export const OTHERS = "\0...";
 export const NO_USES: FieldUses = new Map();
@@ -145,6 +148,8 @@ export interface Effects {
 
 /** Those of a function whose code has not been read. */
 export const ANY_EFFECTS: Effects = { isPure: false, changes: true, reads: true };
+/** Those of reading the clock, and of printing. No other function has a part in either. */
+export const UNSEEN: Effects = { ...ANY_EFFECTS, reads: false };
 export const NO_EFFECTS: Effects = { isPure: true, changes: false, reads: false };
 export const READS: Effects = { isPure: true, changes: false, reads: true };
 /** Those of reading an object that may have getters, or methods with standard names. */

@@ -14,7 +14,7 @@ import {
   OWN_FUNCTIONS,
   SIGNATURES,
 } from "../standard.ts";
-import { ANY_EFFECTS, type Effects, NO_EFFECTS, READS_ACTIVE } from "../uses.ts";
+import { ANY_EFFECTS, NO_EFFECTS, READS_ACTIVE, UNSEEN } from "../uses.ts";
 import { allSourcesOf, field, has, makesList } from "../walk.ts";
 import { propertyOf } from "./captured.ts";
 import { entryOf, forEachSide } from "./choices.ts";
@@ -36,9 +36,6 @@ import { urlParameterOf } from "./urls.ts";
 const LISTS = /^(keys|values|entries)$/;
 /** They change nothing, but give an iterator, or have no entry in the allow-list. */
 const ONLY_READS = /^(keys|values|entries|matchAll)$/;
-
-/** Those of reading the clock, and of printing. No other function has a part in either. */
-const UNSEEN: Effects = { ...ANY_EFFECTS, reads: false };
 
 const decimalFrom = OWN_FUNCTIONS.get("decimalFrom");
 

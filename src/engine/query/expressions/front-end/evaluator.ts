@@ -160,6 +160,10 @@ export class Evaluator implements Machine {
     if (of.kind === "standard") {
       const path = `${of.name}.${name}`;
       if (/^(Math|Number)\.[A-Z][A-Z\d_a]*$/.test(path)) return constant(globalNamed(path));
+      const { guard } = this.#program;
+      if (guard && path === "process.env") return { kind: "standard", name: path };
+      if (of.name === "process.env" && !(name in Object.prototype) && guard?.(name))
+        return constant(globalThis.process.env[name]);
       const isFunction =
         of.name !== "process" && !of.name.includes(".") && typeof globalNamed(path) === "function";
       if (!isFunction) return this.build.opaque(`reads ${path}`, [], READS);

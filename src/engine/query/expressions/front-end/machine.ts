@@ -101,8 +101,11 @@ export interface Program {
   readonly isLocal?: boolean | undefined;
   /** See `foreign-calls.ts`. */
   readonly keepsCalls?: boolean;
-  /** Takes plain data that may change. True if the expression will bail out once it has. */
-  readonly guard?: ((value: object) => boolean) | undefined;
+  /**
+   * Takes plain data that may change, or the name of a variable of the environment. True if the
+   * expression will bail out once that has changed.
+   */
+  readonly guard?: ((value: object | string) => boolean) | undefined;
   parsed(f: object): ParsedFunction | undefined;
   /** The present value of a name that the function does not declare; undefined if unknown. */
   lookUp(

@@ -1,6 +1,6 @@
 /**
- * Small plain data that may change, as it was when a function was lifted. A speculative expression
- * takes it for a constant, and bails out once it differs.
+ * Small plain data that may change, or a variable of the environment, as it was when a function was
+ * lifted. A speculative expression takes it for a constant, and bails out once it differs.
  */
 
 import { types } from "node:util";
@@ -11,20 +11,20 @@ import { isObject } from "../expression.ts";
 const PARTS_MAX = 1024;
 
 export class Snapshot {
-  readonly #value: object;
+  readonly #read: () => unknown;
   /**
    * Undefined after a change, even one that is undone, since a loop may have been compiled for it.
    */
   #parts: readonly unknown[] | undefined;
 
-  constructor(value: object) {
-    this.#value = value;
-    this.#parts = partsOf(value);
+  constructor(read: () => unknown) {
+    this.#read = read;
+    this.#parts = partsOf(read());
   }
 
   /** Also false if the value is too large. */
   isCurrent(): boolean {
-    const [then, now] = [this.#parts, this.#parts && partsOf(this.#value)];
+    const [then, now] = [this.#parts, this.#parts && partsOf(this.#read())];
     if (now?.length !== then?.length || now?.some((it, at) => !Object.is(it, then![at])))
       this.#parts = undefined;
     return this.#parts !== undefined;
@@ -32,7 +32,7 @@ export class Snapshot {
 }
 
 /** Each object with its size, its names and its values, breadth first. */
-function partsOf(root: object): unknown[] | undefined {
+function partsOf(root: unknown): unknown[] | undefined {
   const parts: unknown[] = [root];
   for (const part of parts) {
     if (!isObject(part)) continue;

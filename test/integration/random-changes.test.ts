@@ -22,7 +22,10 @@ const folder = new RunFolder();
 afterAll(() => folder[Symbol.dispose]());
 const FORMATS = { parquet, ndjson };
 const read = (name: string, format: keyof typeof FORMATS) =>
-  from((FORMATS[format] as typeof ndjson)(), { name, path: folder.at(`${name}.${format}`) });
+  from((FORMATS[format] as typeof ndjson)<{ id: number }>(), {
+    name,
+    path: folder.at(`${name}.${format}`),
+  });
 /** The records as each reader gives them, since only JSON leaves a field out. */
 const whole = new Map<string, unknown[]>();
 for (const [name, rows] of Object.entries({ l: table(["a", "b"], 400), r: table(["c", "b"], 400) }))

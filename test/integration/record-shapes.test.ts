@@ -111,7 +111,7 @@ test.each<[FastPath, string, Query, object]>([
   [
     "lines of several shapes",
     "a test for a field",
-    (it) => it.filter((ticket) => "agent" in ticket && !Object.hasOwn(ticket.at, "y")).select("id"),
+    (it) => it.filter((ticket) => "agent" in ticket && !Object.hasOwn(ticket.at, "y")),
     { format: "csv" },
   ],
   [

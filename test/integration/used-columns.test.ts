@@ -78,7 +78,11 @@ test("of the match of a named join, only the columns that are used are read", as
 
 test("a function that merges one side of a pair into the other gives the fields of both", async () => {
   const read = (name: string) => from(parquet(), { path: folder.at(`${name}.parquet`) });
-  const pairs = read("sales").join(read("people"), "buyer", "key");
+  const pairs = read("sales").join(
+    read("people"),
+    (it) => Number(it.buyer),
+    (it) => Number(it.key),
+  );
   const merged = pairs.map(([sale, who]) => {
     Object.assign(sale, who);
     return sale;

@@ -175,7 +175,9 @@ describe("addWriters", () => {
       ["id"],
     ]);
     expect(await fieldsOf(big.filter((row) => row.id > 0).select("key"))).toEqual([["id", "key"]]);
-    expect(await fieldsOf(big.filter((row) => "id" in row).select("key"))).toEqual([undefined]);
+    expect(await fieldsOf(big.filter((row) => "id" in row).select("key"))).toEqual([["id", "key"]]);
+    const lists = big.filter((row) => Object.keys(row).length > 1);
+    expect(await fieldsOf(lists.select("key"))).toEqual([undefined]);
   });
 });
 

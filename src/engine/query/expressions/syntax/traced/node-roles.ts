@@ -24,14 +24,14 @@ export function namesIn(node: Node): string[] {
   return all.flatMap((it) => ("key" in it ? (nameOf(it.key, false) ?? []) : []));
 }
 
-/** Whether only its truth, its type or its identity matters, or nothing of it. */
+/** Whether only its truth, its type or its identity matters. */
 export function isOnlyTested(node: Node, parent: Node): boolean {
   if (parent.type === "BinaryExpression")
     return (
       /^[=!]==$/.test(parent.operator) ||
       (/^[=!]=$/.test(parent.operator) && parent.right.type === "NullLiteral")
     );
-  if (parent.type === "UnaryExpression") return /^(!|typeof|delete)$/.test(parent.operator);
+  if (parent.type === "UnaryExpression") return /^(!|typeof)$/.test(parent.operator);
   // An object is not falsy, so it is never the result of `&&`.
   if (parent.type === "LogicalExpression") return parent.operator === "&&" && parent.left === node;
   return parent.type === "ExpressionStatement" || ("test" in parent && parent.test === node);
@@ -40,4 +40,12 @@ export function isOnlyTested(node: Node, parent: Node): boolean {
 /** A method gets its owner. */
 export function isCalled(member: Node, parent: Node): boolean {
   return ("callee" in parent && parent.callee === member) || "tag" in parent;
+}
+
+/** Whether the field is assigned or deleted, whatever value it has. */
+export function isReplaced(member: Node, parent: Node): boolean {
+  if (parent.type === "UnaryExpression") return parent.operator === "delete";
+  return (
+    parent.type === "AssignmentExpression" && parent.operator === "=" && parent.left === member
+  );
 }

@@ -2,7 +2,7 @@
 
 import type { Node } from "@babel/types";
 import { EACH_ITEM } from "../../../../../api/batch.ts";
-import { AS_LIST, type Path, REORDERED } from "../../uses.ts";
+import { AS_LIST, REORDERED } from "../../uses.ts";
 import {
   functionTree,
   isCall,
@@ -31,7 +31,15 @@ import {
   partOf,
   within,
 } from "./flow.ts";
-import { isCalled, isOnlyTested, isPlainLiteral, isResult, namesIn } from "./node-roles.ts";
+import type { Found } from "./found.ts";
+import {
+  isCalled,
+  isOnlyTested,
+  isPlainLiteral,
+  isReplaced,
+  isResult,
+  namesIn,
+} from "./node-roles.ts";
 import { copyOf, globalCalledBy, nameTestedIn } from "./standard-calls.ts";
 
 /** It ends a loop such as `node = node.next`. */
@@ -46,20 +54,6 @@ export interface FunctionSyntax {
 
 /** The source of the function that the free name at this offset of a source always means. */
 export type HelperAt = (source: string, offset: number) => string | undefined;
-
-export interface Found {
-  /** The function that an operator calls. */
-  readonly root: Node;
-  readonly touched: Path[];
-  readonly kept: Path[];
-  readonly spread: Path[];
-  readonly globals: string[];
-  readonly overridden: string[];
-  changes: boolean;
-  merges: boolean;
-  /** Once the record itself is kept, there is nothing more to find. */
-  isWhole: boolean;
-}
 
 type Arguments = readonly (Flow | undefined)[];
 
@@ -192,6 +186,7 @@ export class TracedCall {
     const name = this.#fieldName(parent, node);
     const isSet = fieldNamed(name) !== undefined && isWritten(parent, this.#variables.parents);
     this.uses.changes ||= isSet && flow.path.length === 0;
+    if (isSet && isReplaced(parent, around)) return;
     if (name !== undefined && (isSet || this.#isOnlyRead(parent)))
       return this.#follow(parent, this.#into(flow, name));
     const tested = nameTestedIn(node, parent, this.#variables);

@@ -42,11 +42,8 @@ test.each([
   ["f([...rows].sort((x, y) => x.a - y.b).filter((it) => it.c > 1).length)", "{a* b* c*}"],
   ["f(Array.from(rows).map((it, n, all) => it.a - all[n - 1].b))", "{a* b*}"],
   ["f(Array.from(rows, (it) => it.a), [...rows].reduce((sum, it) => sum + it.b, 0))", "{a* b*}"],
-  ["for (const it of rows) { it.a.b = 1; f(it.c[n]); }", "{a{b{}} c*}"],
-  [
-    "for (const it of rows) { it.a++; it.b ??= 1; delete it.c; it.d = it.e; }",
-    "{a* b{} c{} d{} e*}",
-  ],
+  ["for (const it of rows) { it.a.b = 1; f(it.c[n]); }", "{a{} c*}"],
+  ["for (const it of rows) { it.a++; it.b ??= 1; delete it.c; it.d = it.e; }", "{a* b{} e*}"],
   ["[...rows].forEach(merge)", "{\0[]{} 0{} 1*}"],
   ["for (const it of rows) f('a' in it, typeof it.b)", "{a{} b{}}"],
   ["f([...rows].reduce((x, y) => (x.a > y.b ? x : y)).c)", "{a* b* c*}"],

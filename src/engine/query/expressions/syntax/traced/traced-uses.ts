@@ -8,7 +8,8 @@
 import type { RecordArgument, TracedUses } from "../../front-end/parsed.ts";
 import { AS_LIST } from "../../uses.ts";
 import { type Flow, isFlat, listOf } from "./flow.ts";
-import { type Found, type FunctionSyntax, type HelperAt, TracedCall } from "./traced-call.ts";
+import { nothingFoundIn } from "./found.ts";
+import { type FunctionSyntax, type HelperAt, TracedCall } from "./traced-call.ts";
 
 const RECORD: Flow = { path: [], layers: [] };
 const ARGUMENTS = { all: [undefined, listOf(RECORD)], each: [undefined, RECORD], first: [RECORD] };
@@ -20,17 +21,7 @@ export function tracedUsesOf(
   given: RecordArgument,
   helperAt: HelperAt,
 ): TracedUses {
-  const uses: Found = {
-    root: f.root,
-    touched: [],
-    kept: [],
-    spread: [],
-    globals: [],
-    overridden: [],
-    changes: false,
-    merges: false,
-    isWhole: false,
-  };
+  const uses = nothingFoundIn(f.root);
   let calls = 0;
   const traced = new TracedCall(f, uses, (...at) =>
     ++calls > HELPER_CALLS_MAX ? undefined : helperAt(...at),

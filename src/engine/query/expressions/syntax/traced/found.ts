@@ -1,0 +1,24 @@
+/** What the trace of a function and its helpers has found so far. `TracedUses` explains the parts. */
+
+import type { Node } from "@babel/types";
+import type { Path } from "../../uses.ts";
+
+export interface Found {
+  /** The function that an operator calls. */
+  readonly root: Node;
+  readonly touched: Path[];
+  readonly kept: Path[];
+  /** The values whose fields are copied to another object. */
+  readonly spread: Path[];
+  readonly globals: string[];
+  readonly overridden: string[];
+  changes: boolean;
+  merges: boolean;
+  /** Once the record itself is kept, there is nothing more to find. */
+  isWhole: boolean;
+}
+
+export function nothingFoundIn(root: Node): Found {
+  const lists = { touched: [], kept: [], spread: [], globals: [], overridden: [] };
+  return { root, ...lists, changes: false, merges: false, isWhole: false };
+}

@@ -146,7 +146,8 @@ function operandOf(value: DecimalLike): Decimal {
 
 function checkScale(scale: number): number {
   if (Number.isInteger(scale) && scale >= 0 && scale <= SCALE_MAX) return scale;
-  throw new RangeError(`A scale is an integer from 0 to ${SCALE_MAX}, not ${show(scale)}.`);
+  const what = "A scale, the number of digits after the point,";
+  throw new RangeError(`${what} is an integer from 0 to ${SCALE_MAX}, not ${show(scale)}.`);
 }
 
 const powers: bigint[] = [];

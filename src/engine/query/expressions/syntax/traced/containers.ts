@@ -10,7 +10,7 @@ import { type Container, containerOf, type Flow, methodOf, within } from "./flow
 
 export const ASSIGNING: RegExp = /^(|\?\?|\|\||&&)=$/;
 
-/** `target.push(value)`, `target.set(key, value)` or `target.name = value`. */
+/** Such as `target.push(value)`, `target.set(key, value)` or `target.name = value`. */
 export interface Store {
   readonly target: Node;
   readonly container: Container;
@@ -26,9 +26,12 @@ export function storeOf(node: Node): Store | undefined {
   const [target, values] = [node.callee.object, node.arguments];
   const name = memberName(node.callee, target);
   if (name === "push" || name === "unshift") return { target, container: "list", values };
-  if (name !== "set") return undefined;
-  const isSpread = values[0]?.type === "SpreadElement";
-  return { target, container: "map", values: isSpread ? values.slice(0, 1) : values.slice(1) };
+  if (name !== "set" && name !== "splice") return undefined;
+  const first = name === "set" ? 1 : 2;
+  // After an earlier spread, no argument has a known place.
+  const spread = values.slice(0, first).find(({ type }) => type === "SpreadElement");
+  const stored = spread ? [spread] : values.slice(first);
+  return { target, container: name === "set" ? "map" : "list", values: stored };
 }
 
 /** Undefined for a name that every object inherits. */

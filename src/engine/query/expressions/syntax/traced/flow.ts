@@ -55,7 +55,8 @@ type Method = readonly [names: RegExp, params: readonly Part[], result?: Part];
 
 const VISITED = ["item", undefined, "whole"] as const;
 const LIST_METHODS: readonly Method[] = [
-  [/^(slice|reverse|toReversed|toArray)$/, [], "whole"],
+  [/^(slice|splice|reverse|toReversed|toArray|values)$/, [], "whole"],
+  [/^entries$/, [], "entries"],
   [/^(at|pop|shift)$/, [], "item"],
   [/^(push|unshift)$/, []],
   [/^(sort|toSorted)$/, ["item", "item"], "whole"],

@@ -327,7 +327,7 @@ export class TracedCall {
       this.#callBack(f, [item]);
       this.#follow(around, item);
     }
-    if (/^(sort|reverse|shift|unshift)$/.test(name) && list.path.at(-1) === EACH_ITEM)
+    if (/^(sort|reverse|shift|unshift|splice)$/.test(name) && list.path.at(-1) === EACH_ITEM)
       this.uses.touched.push(list.path.with(-1, REORDERED));
     if (params.length > 0)
       this.#callBack(

@@ -168,6 +168,8 @@ test.each([
   ["by = new Map()", "if (by.has(key)) f(by.get(key).a); else by.set(key, it)", "f(by.size)"],
   ["by = new Map()", "by.set(1, []); by.get(1).push(it)", "for (const [k, [v]] of by) f(k, v.a)"],
   ["by = new Map()", "by.set(key, it)", "f([...by.values()][0].a)"],
+  ["all = []", "all.push(it)", "for (const [n, it] of all.entries()) f(n, it.a)"],
+  ["all = []", "all.push(it); if (all.length > 3) f(all.splice(0, 1)[0].a)", ""],
   ["all = [...rows].map((it, n) => ({ it, n }))", "", "f(all[0].it.a, all[0].n)"],
 ])("tracedUseOf follows records through %s: %s", async (...parts) => {
   expect(await useOf(looped(...parts))).toBe("{a*}");
@@ -175,6 +177,7 @@ test.each([
 
 test.each([
   ...["all.push(seen)", "all.push(...seen)", "all[0] = seen", "f(all)", "all.fill(seen)"]
+    .concat("all.splice(0, 0, seen)", "all.splice(...seen)", "f(all.entries().next())")
     .concat("all = [...seen]", "yield* all", "all.forEach(f)", "all.flat()", "[all] = seen")
     .map((other) => ["all = [[]]", `${other}; all[0].push(it)`]),
   ...["s.all = seen", "[s.all] = seen", "s.f()", "f({ ...s })", "f(s[key])", "s.__proto__ = seen"]
@@ -184,6 +187,7 @@ test.each([
     (other) => ["by = new Map()", `${other}; by.get(1).push(it)`],
   ),
   ["by = new Map()", "by.set(it, 1)"],
+  ["by = new Map()", "by.set(...seen, it)"],
   ["by = new Map()", "f(by.set(1, it))"],
   ["Map = f, by = new Map()", "by.set(1, it)"],
   ["s = {}", "s.text += it"],

@@ -6,6 +6,7 @@ import { inParallel } from "../../../base/in-parallel.ts";
 import { MIB } from "../../../base/limits.ts";
 import type { ReadSource, WholeGraph } from "../../query/physical/add-writers.ts";
 import type { Operator } from "../../query/physical/operators.ts";
+import { areSelected } from "../../query/physical/pruning/selecting.ts";
 import { withCutPoints } from "../input/cut-points.ts";
 import { mayBalance, type SkippedRanges, skippedRangesOf } from "../input/skipped-ranges.ts";
 
@@ -68,7 +69,7 @@ function readersOf({ operators }: WholeGraph, operator: Operator): Operator[] | 
 }
 
 async function scanFilterOf(graph: WholeGraph, source: ReadSource) {
-  if (!readersOf(graph, source.operator)?.every(({ kind }) => kind === "filter")) return undefined;
+  if (!areSelected(source.operator, (it) => readersOf(graph, it))) return undefined;
   const { scanFilter } = await import("../../query/physical/pruning/scan-predicate.ts");
   return scanFilter(graph, source, (it) => readersOf(graph, it));
 }

@@ -6,6 +6,7 @@ import { KIB } from "../../../base/limits.ts";
 import type { ReadSource } from "../physical/add-writers.ts";
 import type { Operator, OperatorOf } from "../physical/operators.ts";
 import type { KeyProbe } from "../physical/pruning/scan-predicate.ts";
+import { areSelected } from "../physical/pruning/selecting.ts";
 import type { FlowTask } from "./flow-task.ts";
 import { keepsUnmatched } from "./join/join-table.ts";
 import { isFiltered, keyFilterOf } from "./join/runtime-filter.ts";
@@ -38,7 +39,7 @@ export async function prunedFormat(
       if (reader.kind === "filter" || (probe && reader.isRuntimeFilter)) chain.push(reader);
     }
   }
-  if (chain.length === 1 && probes.size === 0) return format;
+  if (probes.size === 0 && !areSelected(source.operator, readersOf)) return format;
   const { scanFilter } = await import("../physical/pruning/scan-predicate.ts");
   const filter = scanFilter(graph, source, readersOf, probes);
   return filter ? format.pruning({ ...filter, counts }) : format;

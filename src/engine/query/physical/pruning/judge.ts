@@ -21,9 +21,10 @@ import {
 import { interpret } from "../../expressions/interpret.ts";
 import { BINARY } from "../../expressions/operations.ts";
 import { SELECTS } from "../../expressions/standard.ts";
+import { isMovable } from "../../expressions/tree.ts";
 import { infer } from "../../expressions/typing.ts";
 import { BOOLEAN, DATA, typeOfValue, union, type ValueType } from "../../expressions/value-type.ts";
-import { childrenOf, field, has, withChildren } from "../../expressions/walk.ts";
+import { childrenOf, field, has, pathsOf, withChildren } from "../../expressions/walk.ts";
 import { INTERVAL_RULES, Interval } from "./intervals.ts";
 
 /** A value of which only the type is known, and perhaps whether it is truthy. */
@@ -134,13 +135,26 @@ class Evaluation {
     if (e.kind === "field" && e.of.kind === "scope")
       return e.name === "count" ? new Unknown(DATA) : HAS_EFFECT;
     if (e.kind === "operator" && SELECTS.test(e.name)) return this.#selection(e);
-    if (e.kind === "loop") return has(e, "scope", "count", "throw") ? HAS_EFFECT : MAY_THROW;
+    if (e.kind === "loop") return has(e, "scope", "count", "throw") ? HAS_EFFECT : this.#loop(e);
     if (!/^(field|operator|call|check|array|object|sequence|orTrue)$/.test(e.kind))
       return HAS_EFFECT;
     const args = childrenOf(e).map((it) => this.of(it));
     if (e.kind === "orTrue") return args[0] === MAY_THROW ? new Unknown(DATA) : args[0];
     if (e.kind !== "check" && childrenOf(e).some(({ kind }) => kind === "scope")) return HAS_EFFECT;
     return troubleIn(args) ?? (e.kind === "sequence" ? args.at(-1) : applied(e, args));
+  }
+
+  /** It runs if each field that it reads has one value, as the columns of a partition have. */
+  #loop(e: Expression): unknown {
+    const names = pathsOf(e).map(([name]) => name);
+    if (!isMovable(e) || names.includes(undefined)) return MAY_THROW;
+    const entries = names.map((name) => [name, this.#field(name!)]);
+    try {
+      const areExact = entries.every(([, value]) => isExact(value));
+      return areExact ? interpret(e, Object.fromEntries(entries)) : MAY_THROW;
+    } catch {
+      return MAY_THROW;
+    }
   }
 
   #selection({ name, args }: ExpressionOf<"operator">): unknown {

@@ -1,24 +1,33 @@
-/** Derives from the filters above a source the predicate by which its scan may skip rows. */
+/** Derives from the operators above a source the predicate by which its scan may skip rows. */
 
 import type { ColumnTest, ScanFilter } from "../../../../api/scan.ts";
 import { UNKNOWN } from "../../../../types/data-type.ts";
-import { call, constant, type Expression, INPUT, operator } from "../../expressions/expression.ts";
+import {
+  call,
+  constant,
+  type Expression,
+  INPUT,
+  operator,
+  yieldedBy,
+} from "../../expressions/expression.ts";
+import { typeOf } from "../../expressions/typing.ts";
+import type { ValueType } from "../../expressions/value-type.ts";
 import { field, pathsOf, transform } from "../../expressions/walk.ts";
 import type { ReadSource } from "../add-writers.ts";
 import type { Graph, Operator } from "../operators.ts";
 import { recordTypeOf } from "../schema/record-type.ts";
 import { columnTests } from "./column-tests.ts";
 import { judge, KeySet } from "./judge.ts";
-
-/** Undefined if all records of the operator are needed, as when they are stored. */
-export type ReadersOf = (operator: Operator) => readonly Operator[] | undefined;
+import type { ReadersOf } from "./selecting.ts";
+import { beforeMap, mayGiveItems, TRUE } from "./through-maps.ts";
 
 /** Of a join that drops the rows without a match: their key, and where the other side has keys. */
 export interface KeyProbe extends KeySet {
   readonly field: string;
 }
 
-const TRUE = constant(true);
+/** Each field costs statistics, and multiplies the cases of a verdict. */
+const MAPPED_FIELDS_MAX = 8;
 
 /** Undefined if no row can be skipped. */
 export function scanFilter(
@@ -27,29 +36,42 @@ export function scanFilter(
   readersOf: ReadersOf,
   probes: ReadonlyMap<Operator, KeyProbe> = new Map(),
 ): Omit<ScanFilter, "counts"> | undefined {
-  /** It is false for a record that every branch drops. */
-  const isNeeded = (of: Operator): Expression => {
+  if (graph.isOptimized === false || source.withKeys) return undefined;
+  const record = recordTypeOf(source.format, UNKNOWN);
+  /** It is false for a record that every branch drops. With `type`, it looks past maps too. */
+  const isNeeded = (of: Operator, type?: ValueType): Expression => {
     const branches = readersOf(of)?.map((reader) => {
+      if (reader.kind === "map" || reader.kind === "flatMap") {
+        const e = type && !reader.pickers && graph.expressions.get(reader.f);
+        if (!e) return TRUE;
+        if (reader.kind === "flatMap") return mayGiveItems(yieldedBy(e) ?? e);
+        const later = isNeeded(reader, typeOf(e, type));
+        return later === TRUE ? TRUE : beforeMap(later, e, type);
+      }
       const probe = probes.get(reader);
       const own = probe
         ? call("has", constant(new KeySet(probe)), field(INPUT, probe.field))
         : conditionOf(graph, reader);
       if (probe && !(reader.kind === "join" && reader.isRuntimeFilter)) return own!;
-      return own ? operator("&&", own, isNeeded(reader)) : TRUE;
+      return own ? operator("&&", own, isNeeded(reader, type)) : TRUE;
     });
     if (!branches?.length || branches.includes(TRUE)) return TRUE;
     return branches.reduce((all, each) => operator("||", all, each));
   };
-  const predicate =
-    graph.isOptimized === false || source.withKeys ? TRUE : isNeeded(source.operator);
+  const [direct, mapped] = [isNeeded(source.operator), isNeeded(source.operator, record)];
+  const predicate = fieldsIn(mapped).length <= MAPPED_FIELDS_MAX ? mapped : direct;
   if (predicate === TRUE) return undefined;
-  const record = recordTypeOf(source.format, UNKNOWN);
   let tests: ColumnTest[] | undefined;
   return {
-    tests: () => (tests ??= columnTests(predicate, record)),
-    fields: [...new Set(pathsOf(predicate).flatMap((path) => path.slice(0, 1)))],
+    // A test of single rows would compute the columns of a map a second time.
+    tests: () => (tests ??= columnTests(direct, record)),
+    fields: fieldsIn(predicate),
     judge: (zones) => judge(predicate, zones, record),
   };
+}
+
+function fieldsIn(e: Expression): string[] {
+  return [...new Set(pathsOf(e).flatMap((path) => path.slice(0, 1)))];
 }
 
 function conditionOf({ expressions }: Graph, reader: Operator): Expression | undefined {

@@ -67,3 +67,9 @@ test("a variable of the environment is read again once a function has set it", a
   const { text } = await folder.run({ ...OPTIONS, inputs: [], inline: false });
   expect(text.match(/"s\d+"/g)).toEqual(lines.map((_, id) => `"s${id}"`));
 });
+
+test("a rest pattern leaves out a field whose name is computed", async () => {
+  using folder = folderFor("rows.take(1).map(({ [CONFIG.sum]: _, at, price, ...rest }) => rest)");
+  const { text } = await folder.run({ ...OPTIONS, inputs: [] });
+  expect(text).toBe('{"kind":"net","net":null,"note":"n0"}\n');
+});

@@ -4,6 +4,7 @@
  */
 
 import process from "node:process";
+import { types } from "node:util";
 import { WARN } from "../../../api/dataset/nodes.ts";
 import { generatedFrom } from "./compile.ts";
 import { effectsOf, mayChangeData } from "./effects.ts";
@@ -221,6 +222,8 @@ function evaluate(f: object, known: Known, closures: Closures, mode: Mode, given
   };
   const snapshots = new Map<object | string, Snapshot>();
   const guard = (value: object | string): boolean => {
+    // A program may have put an object of its own there, whose reads it could notice.
+    if (typeof value === "string" && !isPlainVariable(value)) return false;
     const read = () => (typeof value === "string" ? process.env[value] : value);
     const snapshot = snapshots.has(value) ? undefined : new Snapshot(read);
     if (snapshot?.isCurrent()) snapshots.set(value, snapshot);
@@ -238,6 +241,10 @@ function evaluate(f: object, known: Known, closures: Closures, mode: Mode, given
   const e =
     parsed(f) || missing.length === 0 ? evaluateFunction(f, [INPUT, SCOPE], program) : UNDEFINED;
   return { e: guardedBy([...snapshots.values()], e), missing, captures, hasVarying, hasChosen };
+}
+
+function isPlainVariable(name: string): boolean {
+  return !types.isProxy(process.env) && !Object.getOwnPropertyDescriptor(process.env, name)?.get;
 }
 
 function guardedBy(snapshots: readonly Snapshot[], e: Expression): Expression {

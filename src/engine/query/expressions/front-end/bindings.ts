@@ -266,7 +266,7 @@ function bindProperties(
     const [whole, except] = [machine.settle(value), names.filter((it) => it !== undefined)];
     const rest =
       except.length < names.length
-        ? build.opaque("has a computed property name", [whole])
+        ? build.opaque("takes the rest after a computed property name", [whole])
         : build.make({ kind: "object", parts: [{ value: whole, except }] }, part);
     bind(machine, part.argument, rest, frame);
   }

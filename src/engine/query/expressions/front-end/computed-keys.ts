@@ -8,7 +8,9 @@ import { has, isConditional, pathOf } from "../walk.ts";
 import { choiceByName } from "./choices.ts";
 import { type Machine, noLocals, type Value } from "./machine.ts";
 
-const NAMES_MAX = 128;
+/** The time to compile a choice grows faster than its size. */
+const [NAMES_MAX, ALL_NAMES_MAX] = [32, 64];
+const namesSoFar = new WeakMap<Machine, number>();
 
 /**
  * Undefined unless the key chooses among constants, or a task knows the names of the fields. Asking
@@ -23,6 +25,8 @@ export function chosenField(machine: Machine, of: Expression, key: Expression): 
   const record = machine.spelt(of);
   if (!machine.isLocal || record.kind !== "object" || record.parts.length > NAMES_MAX)
     return undefined;
+  namesSoFar.set(machine, (namesSoFar.get(machine) ?? 0) + record.parts.length);
+  if (namesSoFar.get(machine)! > ALL_NAMES_MAX) return undefined;
   const entries = record.parts.map(({ name, value }) => [name!, () => value] as const);
   return choiceByName(machine, key, entries, "Object");
 }

@@ -31,10 +31,13 @@ export function nameTestedIn(node: Node, parent: Node, variables: Variables): st
   return key && owner === node ? nameOf(key, true) : undefined;
 }
 
-/** `Object.assign` counts as a spread, so a column named `__proto__` is read only if it is used. */
+/**
+ * `Object.assign` counts as a spread, so a column named `__proto__` is read only if it is used. A
+ * frozen record is needed whole, since deleting a field that it has throws.
+ */
 export function copyOf(argument: Node, call: Node, variables: Variables): Copy | undefined {
   const name = globalCalledBy(call, variables) ?? "";
-  if (!isCall(call) || !/^(Object\.(assign|freeze)|structuredClone)$/.test(name)) return undefined;
+  if (!isCall(call) || !/^(Object\.assign|structuredClone)$/.test(name)) return undefined;
   const [global, target] = [name.split(".")[0]!, call.arguments[0]];
   if (target === argument) return { global };
   if (target === undefined || name !== "Object.assign") return undefined;

@@ -54,7 +54,7 @@ test.each([
     "{a* b*}",
   ],
   ["const all = {}; for (const it of rows) Object.assign(all, it); f(all.a)", "{a*}"],
-  ["for (const it of rows) f(Object.freeze(it).a, structuredClone(it).b)", "{a* b*}"],
+  ["for (const it of rows) f(structuredClone(it).b)", "{b*}"],
   ["for (const it of rows) for (const { b } of it.a) f(b)", "{a{\0[*]{b*} \0[]{}}}"],
   [
     "for (const it of rows) f(it.a.sort((x, y) => x.b - y.b).pop().c)",
@@ -129,7 +129,8 @@ test.each([
     "Object.assign(...seen, it)",
     "let all = {}; all = seen; Object.assign(all, it)",
     "const [a] = Object.assign(it, seen)",
-    "const Object = seen; Object.freeze(it)",
+    "const Object = seen; Object.assign(it)",
+    "Object.freeze(it); delete it.a",
     "eval('it')",
   ]
     .concat(
@@ -247,6 +248,6 @@ test("tracedUseOf keeps whole records for a function that calls itself", async (
 });
 
 test("tracedUseOf does not trust an Object of a helper's own", async () => {
-  const module = "{ const Object = { freeze: String }; var h = (it) => { Object.freeze(it); }; }";
+  const module = "{ const Object = { assign: String }; var h = (it) => { Object.assign(it); }; }";
   expect(await useOf(looped("n", "h(it)"), module)).toBe("*");
 });

@@ -1,7 +1,7 @@
 /** A scan skips partitions for a filter after a map, unless a skipped record would have shown. */
 
 import fc from "fast-check";
-import { from, parquet, run } from "sheaf";
+import { type Dataset, from, parquet, run } from "sheaf";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { IN_THIS_THREAD } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
@@ -30,7 +30,7 @@ async function outcomeOf(calls: string, format: (typeof FORMATS)[number], optimi
   const table = from(format as ReturnType<typeof parquet>, { path: folder.at("t") });
   const job = new Function("rows", `return rows${calls}.map((it) => JSON.stringify(it))`)(table);
   let files = 0;
-  const shown = await run(job, {
+  const shown = await run(job as Dataset<string>, {
     ...{ ...IN_THIS_THREAD, optimize, maxAttempts: 1 },
     onEvent(event) {
       if (event.type === "job-started") files = event.files;

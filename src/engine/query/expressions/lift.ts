@@ -163,7 +163,7 @@ function lift(f: object, known: Known, closures: Closures): string[] {
   };
   const liftIn = (mode: Mode, isLocal = false) =>
     evaluate(f, known, closures, mode, { fieldsAt, isLocal });
-  const { e, missing, captures, hasVarying, hasChosen } = liftIn("exact");
+  const { e, missing, captures, varying } = liftIn("exact");
   if (missing.length > 0) return missing;
   const mode = mayChangeData(e) ? "speculative" : "guarded";
   if (has(e, "opaque")) {
@@ -171,7 +171,7 @@ function lift(f: object, known: Known, closures: Closures): string[] {
     if (speculative.missing.length > 0) return speculative.missing;
     const isExact = !has(yieldedBy(speculative.e) ?? speculative.e, "opaque");
     if (isExact) speculations.set(e, speculative.e);
-    else if (hasChosen) {
+    else if ([...varying].some((it) => effectsOfReading(it, [])?.changes)) {
       // A task may know which functions the environment has chosen, but cannot wait for their code.
       const local = liftIn(mode, true);
       if (local.missing.length > 0) return local.missing;
@@ -182,6 +182,7 @@ function lift(f: object, known: Known, closures: Closures): string[] {
   if (asksForFields)
     byFields.set(e, (at, isLocal) => liftAgain(f, known, mode, { fieldsAt: at, isLocal }));
   known.expressions.set(f, e);
+  const hasVarying = varying.size > 0;
   const origin = { f, nodes: nodesOf(e), captures, hasVarying, isSealed: known.isSealed };
   for (const node of origin.nodes)
     if ((node.kind === "constant" || node === e) && !SHARED.includes(node))
@@ -203,14 +204,12 @@ function liftAgain(f: object, known: Known, mode: Mode, given: Given): Expressio
 function evaluate(f: object, known: Known, closures: Closures, mode: Mode, given: Given) {
   const missing: string[] = [];
   const captures = new Map<object, Map<string, unknown>>();
-  let [hasVarying, hasChosen] = [false, false];
+  const varying = new Set<unknown>();
   const lookUp: Program["lookUp"] = (frame, name) => {
     const found = closures.lookUp(frame, name);
     if (typeof found !== "object") return found;
     captures.get(frame.f)!.set(name, found.value);
-    const isVarying = frame.parsed.varying.includes(name);
-    hasVarying ||= isVarying;
-    hasChosen ||= isVarying && effectsOfReading(found.value, [])?.changes === true;
+    if (frame.parsed.varying.includes(name)) varying.add(found.value);
     return { ...found, source: [[...captures.keys()].indexOf(frame.f), name] };
   };
   const parsed = (each: object) => {
@@ -240,7 +239,7 @@ function evaluate(f: object, known: Known, closures: Closures, mode: Mode, given
   };
   const e =
     parsed(f) || missing.length === 0 ? evaluateFunction(f, [INPUT, SCOPE], program) : UNDEFINED;
-  return { e: guardedBy([...snapshots.values()], e), missing, captures, hasVarying, hasChosen };
+  return { e: guardedBy([...snapshots.values()], e), missing, captures, varying };
 }
 
 function isPlainVariable(name: string): boolean {

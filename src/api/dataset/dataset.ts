@@ -156,8 +156,8 @@ export interface Dataset<T, Used = unknown> extends DatasetOf<T> {
   filter(f: (record: T, scope: Scope<Used>) => Condition): Dataset<T, Used>;
   /**
    * Filters by one field. If that is a partition column, as in `day=2026-01-31/`, folders that `f`
-   * rejects are not read, so `f` must depend on the value alone. Filters before it then do not get the
-   * records of those folders, unless one of these filters may change its record.
+   * rejects are not read, so `f` must depend on the value alone. Filters before it then do not get
+   * the records of those folders, unless one of these filters may change its record.
    */
   filter<Name extends keyof T & string>(
     name: Name,

@@ -280,7 +280,8 @@ export async function tracedUseOf(
   if (!known.parsed.has(text)) await parse([text], known, context);
   const parsed = known.parsed.get(text);
   if (!parsed) return () => "kept";
-  const { touched, kept, globals, results, overridden, changes, merges } = parsed.tracedUses[given];
+  const { touched, kept, globals, results, overridden, assignsOrCopies, merges } =
+    parsed.tracedUses[given];
   if (merges && given !== "first") return () => "kept";
   const closures = new Closures(known.read);
   try {
@@ -297,10 +298,12 @@ export async function tracedUseOf(
       return bothUses(all, useAt(path, typeof use === "object" ? use : "kept"))!;
     }, own);
   const passesOn =
-    own !== "kept" && !changes && results.some(({ path, isList }) => isList && path.length === 0);
+    own !== "kept" &&
+    !assignsOrCopies &&
+    results.some(({ path, isList }) => isList && path.length === 0);
   return Object.assign(useOf, {
     passesOnExcept: passesOn ? overridden : undefined,
-    changes,
+    assignsOrCopies,
     merges,
   });
 }

@@ -19,7 +19,7 @@ export interface TracedUse {
   /** Set if some items of its result are its records, or copies that may have these fields anew. */
   readonly passesOnExcept?: readonly string[] | undefined;
   /** Whether it may assign fields of its records, or copy them by a call. */
-  readonly changes?: boolean | undefined;
+  readonly assignsOrCopies?: boolean | undefined;
   /**
    * Whether it merges fields into a side of its pair. The use then holds only for plain data that
    * no other code has, since a getter or another name for that side could read any of them.

@@ -46,9 +46,8 @@ export function usedFields(
     const getsData = operator.parents.every(({ id }) => plain.has(id));
     const useBy = (e: Expression, result: FieldUse) => {
       const [use, traced] = [openUse(e, result, getsData), tracedUses.get(e)];
-      const mayMerge = () => getsData && ownsPairs(operator, operators);
-      if (use === undefined || (traced?.merges && !mayMerge())) return use;
-      return narrowed(use, traced?.(closed(result)));
+      const holds = !traced?.merges || (getsData && ownsPairs(operator, operators));
+      return use && holds ? narrowed(use, traced?.(closed(result))) : use;
     };
     // What is read keeps a lacking field absent, so it may be less than a function's `uses`.
     const readBy = (by: object | string | undefined, result: FieldUse = "kept"): FieldUse => {
@@ -91,11 +90,9 @@ export function usedFields(
 }
 
 /** Whether it replaces the pairs of a join, which no other operator gets. */
-function ownsPairs(
-  { kind, parents: [parent], ...own }: Operator,
-  all: readonly Operator[],
-): boolean {
-  const replaces = kind === "flatMap" || (kind === "map" && !("pickers" in own && own.pickers));
+function ownsPairs(operator: Operator, all: readonly Operator[]): boolean {
+  const [parent] = operator.parents;
+  const replaces = operator.kind === "flatMap" || (operator.kind === "map" && !operator.pickers);
   const isJoin = parent?.kind === "join" && !isFilter(parent.how);
   return replaces && isJoin && all.filter((it) => it.parents.includes(parent)).length === 1;
 }

@@ -39,8 +39,8 @@ export function withListedFields(
       return namesAt(batch, path);
     });
     const asked = Array.from(paths.values(), (path) => [path, namesAt(batch, path)] as const);
-    const isBetter = asked.length === 0 || asked.some(([, names]) => names);
-    versions.push({ asked, e: isBetter ? e : undefined });
+    const isUnanswered = asked.length > 0 && !asked.some(([, names]) => names);
+    versions.push({ asked, e: isUnanswered ? undefined : e });
     return versions.at(-1);
   };
   return (batch, base) => {

@@ -84,7 +84,7 @@ function groupLineage(lifted: Expression, traced: TracedUse | undefined): Functi
     ? named.filter(({ name }) => except.includes(name!))
     : [{ origin: COMPUTED }, ...named];
   const parts: ObjectPart[] = [
-    ...(traced?.changes || traced?.(NO_USES) === "kept"
+    ...(traced?.assignsOrCopies || traced?.(NO_USES) === "kept"
       ? [{ origin: likeRecords([["1", "0"]]) }]
       : []),
     ...(except ? [{ origin: input("1", "0"), except }] : []),

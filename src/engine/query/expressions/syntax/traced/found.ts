@@ -1,4 +1,4 @@
-/** What the trace of a function and its helpers has found so far. `TracedUses` explains the parts. */
+/** What the trace of a function and its helpers has found so far. See `TracedUses`. */
 
 import type { Node } from "@babel/types";
 import type { Path } from "../../uses.ts";
@@ -12,7 +12,7 @@ export interface Found {
   readonly spread: Path[];
   readonly globals: string[];
   readonly overridden: string[];
-  changes: boolean;
+  assignsOrCopies: boolean;
   merges: boolean;
   /** Once the record itself is kept, there is nothing more to find. */
   isWhole: boolean;
@@ -20,5 +20,5 @@ export interface Found {
 
 export function nothingFoundIn(root: Node): Found {
   const lists = { touched: [], kept: [], spread: [], globals: [], overridden: [] };
-  return { root, ...lists, changes: false, merges: false, isWhole: false };
+  return { root, ...lists, assignsOrCopies: false, merges: false, isWhole: false };
 }

@@ -185,7 +185,7 @@ export class TracedCall {
     }
     const name = this.#fieldName(parent, node);
     const isSet = fieldNamed(name) !== undefined && isWritten(parent, this.#variables.parents);
-    this.uses.changes ||= isSet && flow.path.length === 0;
+    this.uses.assignsOrCopies ||= isSet && flow.path.length === 0;
     if (isSet && isReplaced(parent, around)) return;
     if (name !== undefined && (isSet || this.#isOnlyRead(parent)))
       return this.#follow(parent, this.#into(flow, name));
@@ -226,7 +226,7 @@ export class TracedCall {
     if (!copy || (copy.isIntoPair && this.#own.root !== this.uses.root)) return false;
     this.uses.globals.push(copy.global);
     this.uses.spread.push(flow.path);
-    this.uses.changes ||= flow.path.length === 0;
+    this.uses.assignsOrCopies ||= flow.path.length === 0;
     this.uses.merges ||= copy.isIntoPair === true;
     if (copy.into) this.#bind(copy.into, flow);
     return true;

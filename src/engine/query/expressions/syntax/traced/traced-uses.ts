@@ -38,7 +38,7 @@ export function tracedUsesOf(
     results: distinct(results),
     globals: distinct(uses.globals),
     overridden: distinct(uses.overridden),
-    changes: uses.changes,
+    assignsOrCopies: uses.assignsOrCopies,
     merges: uses.merges,
   };
 }

@@ -423,6 +423,17 @@ test.each([
   "T.forEach((it) => { it.key = KEY; });",
   "for (const [, it] of T.entries()) it.key = KEY;",
   "const first = T.find((it) => it.key); first.key = KEY;",
+  "T.find((it) => it.key).key = KEY;",
+  "Object.values(T)[0].key = KEY;",
+  "[...T][0].key = KEY;",
+  "T.slice().forEach((it) => (it.key = KEY));",
+  "const I = {}; for (const it of T) I.a = it; I.a.key = KEY;",
+  "const I = new Map(); T.forEach((it) => { I.set(1, it); }); I.get(1).key = KEY;",
+  "const L = [1].map(() => T); L[0][0].key = KEY;",
+  "const get = () => T[0]; get().key = KEY;",
+  "const same = (it) => it, first = same(T[0]); first.key = KEY;",
+  'if (KEY) [1].forEach(() => { T[0].key = "secret"; });',
+  '[...KEY].forEach(() => { T[0].key = "secret"; });',
 ])("a table that the module fills with %s may vary", async (statement) => {
   const module = `var KEY = process.env.NO_SUCH ?? "secret", T = [{ key: "a" }]; ${statement}`;
   const { e } = await lifted(module, "(r) => r.s === T[0].key");

@@ -9,7 +9,7 @@ import { Decimal } from "../../../../types/decimal.ts";
 import { isObject, type Source } from "../expression.ts";
 import { isFormatter } from "../quick/locales.ts";
 import { ANY_EFFECTS, type Effects, type Path, READS, READS_ACTIVE } from "../uses.ts";
-import { ANY_KEY, below, MAP_ENTRY, OWN_CLASS } from "./changeable.ts";
+import { ANY_KEY, below, belowExcept, MAP_KEY, MAP_VALUE, OWN_CLASS } from "./changeable.ts";
 
 /** An object or a function from outside. `name` is how the code reaches it. */
 export interface Captured {
@@ -120,7 +120,7 @@ export function entriesOf(
     return Object.keys(of.value).map((name) => ({ name, ...propertyOf(of, name)! }));
   const [all, changeable] = [
     [...(of.value as Map<string, unknown>)],
-    below(of.changeable, ANY_KEY),
+    belowExcept(of.changeable, MAP_KEY),
   ];
   const areNames = all.every(([name]) => typeof name === "string");
   return areNames ? all.map(([name, value]) => ({ name, value, changeable })) : undefined;
@@ -143,13 +143,19 @@ export function effectsOfReading(root: unknown, changeable: readonly Path[]): Ef
       types.isTypedArray(value) ||
       (!isFrozen && paths.some(([key]) => key === undefined || key.endsWith("()")));
     if (!contents?.some(isObject)) return;
-    const own = types.isMap(value) ? paths : paths.filter(([key]) => key !== MAP_ENTRY);
-    const names = isRecord ? Object.keys(value) : [];
-    for (const [at, each] of contents.entries())
-      visit(each, below(own, names[at] ?? ANY_KEY), depth + 1);
+    const pathsAt = pathsOfContents(value, paths);
+    for (const [at, each] of contents.entries()) visit(each, pathsAt(at), depth + 1);
   };
   visit(root, changeable, 0);
   return isActive ? READS_ACTIVE : mayChange || objects > OBJECTS_MAX ? READS : undefined;
+}
+
+/** What may change of each of the `contentsOf` a value. */
+function pathsOfContents(value: object, paths: readonly Path[]): (at: number) => Path[] {
+  if (types.isSet(value)) return () => belowExcept(paths, MAP_VALUE);
+  if (types.isMap(value)) return (at) => belowExcept(paths, at < value.size ? MAP_VALUE : MAP_KEY);
+  const names = Object.keys(value);
+  return (at) => below(paths, names[at]!);
 }
 
 /** Whether a constant is or holds a global pattern, whose `lastIndex` each of its uses may set. */

@@ -14,7 +14,7 @@ import { STANDARD_GLOBALS } from "../standard.ts";
 import type { Path } from "../uses.ts";
 import { constructorOf } from "./constructors.ts";
 import { isDraft } from "./drafts.ts";
-import { Escapes } from "./escapes.ts";
+import { Escapes } from "./escapes/escapes.ts";
 import { functionTree, isCall, memberName, ownCodeOf } from "./function-code.ts";
 import { isAssert, isFixedImport } from "./imports.ts";
 import { endOfDraft, frameOf } from "./pushed-lists.ts";

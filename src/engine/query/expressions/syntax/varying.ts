@@ -4,11 +4,12 @@
  * params is the same everywhere.
  */
 
-import type { Identifier, Node } from "@babel/types";
+import type { Function as FunctionNode, Identifier, Node } from "@babel/types";
 import { childrenOf } from "../../../../base/syntax.ts";
 import { MUTATES, STANDARD_GLOBALS } from "../standard.ts";
 import { CallGraph } from "./call-graph.ts";
-import { isCall, isWritten, memberName, treeOf } from "./function-code.ts";
+import { SetupCode } from "./escapes/setup-code.ts";
+import { isCall, isMember, isWritten, memberName, treeOf } from "./function-code.ts";
 import type { Variable, Variables } from "./variables.ts";
 
 const STABLE_GLOBALS = new Set([...STANDARD_GLOBALS, "Set", "Map", "Object", "Array", "Symbol"]);
@@ -79,41 +80,70 @@ function isStable(id: Identifier, parent: Node): boolean {
 /** The code that gives a variable its value, or fills its object, also through an alias. */
 function sourcesOf(variable: Variable, variables: Variables): Node[] {
   const { parents } = variables;
-  const mayChange = (mention: Node): boolean => {
-    const parent = parents.get(mention)!;
-    if (isWritten(mention, parents)) return true;
-    if ("object" in parent && parent.object === mention)
-      return MUTATES.test(memberName(parent, mention) ?? "") || mayChange(parent);
+  const mayChange = (holder: Node): boolean => {
+    const parent = parents.get(holder)!;
+    if (isWritten(holder, parents) || MUTATES.test(memberName(parent, holder) ?? "")) return true;
     // As in `fill(table);`.
-    const isArgument = isCall(parent) && parent.callee !== mention;
+    const isArgument = isCall(parent) && parent.callee !== holder;
     return isArgument && parents.get(parent)!.type === "ExpressionStatement";
   };
-  const [all, changes] = [new Set([variable]), [variable.id]];
+  const [all, changes] = [new Set([variable]), [variable.id] as Node[]];
   for (const each of all)
     for (const mention of each.mentions) {
+      const holders = holdersOf(mention, variables);
       const rebindsAlias = each !== variable && each.writes.includes(mention);
-      if (!rebindsAlias && mayChange(mention)) changes.push(mention);
-      for (const alias of aliasesOf(mention, variables)) all.add(alias);
+      // What changes an object while tasks run makes it no constant.
+      const isPart = (it: Node): boolean => it === mention || (isMember(it) && isPart(it.object));
+      const inSetup = holders.filter((it) => isPart(it) || setupOf(variables).isAtTopLevel(it));
+      if (!rebindsAlias) changes.push(...inSetup.filter(mayChange));
+      for (const alias of holders.flatMap((it) => aliasesOf(it, variables))) all.add(alias);
     }
   return changes.flatMap((it) => codeAround(it, variables));
 }
 
-/** The variables that may get a part of its value, as `it` in `for (const it of table)`. */
-function aliasesOf(mention: Node, { parents, named }: Variables): Variable[] {
-  const patterns: Node[] = [];
-  for (let node = mention; !/Declarat|Function|Method|Statement$/.test(node.type); ) {
-    const parent = parents.get(node)!;
-    if ("property" in parent && parent.property === node) break;
-    if (parent.type === "VariableDeclarator" && parent.init === node) patterns.push(parent.id);
-    if (parent.type === "ForOfStatement" && parent.right === node) patterns.push(parent.left);
-    node = parent;
+function setupOf(variables: Variables): SetupCode {
+  return new SetupCode(variables, new CallGraph(variables));
+}
+
+/** The expressions whose value may have a part of this one's. */
+function holdersOf(mention: Node, variables: Variables): Node[] {
+  const [all, setup] = [new Set([mention]), setupOf(variables)];
+  for (const node of all) {
+    const parent = variables.parents.get(node)!;
+    if ("property" in parent && parent.property === node) continue;
+    if (!/Declarat|Function|Method|Statement$/.test(parent.type)) all.add(parent);
+    if (
+      parent.type !== "ReturnStatement" &&
+      !(parent.type === "ArrowFunctionExpression" && parent.body === node)
+    )
+      continue;
+    const f = variables.ownerOf(parent) as FunctionNode;
+    const calls = new CallGraph(variables).callsOf(f)?.filter((it) => setup.isAtTopLevel(it));
+    for (const call of calls ?? [setup.listCallOf(f)?.call]) if (call) all.add(call);
   }
-  return patterns.flatMap((it) => treeOf(it).variables).flatMap((id) => named.get(id) ?? []);
+  return [...all];
+}
+
+/** The variables that may get a part of its value, as `it` in `for (const it of table)`. */
+function aliasesOf(node: Node, variables: Variables): Variable[] {
+  const [parent, setup] = [variables.parents.get(node)!, setupOf(variables)];
+  const patterns: (Node | undefined)[] = [setup.additionOf(node)?.into.id];
+  if (parent.type === "VariableDeclarator" && parent.init === node) patterns.push(parent.id);
+  if (parent.type === "ForOfStatement" && parent.right === node) patterns.push(parent.left);
+  if (isCall(parent) && setup.isAtTopLevel(parent)) {
+    const f = parent.callee === node ? parent.arguments[0] : parent.callee;
+    const isGiven = parent.callee !== node || (f && setup.listCallOf(f));
+    patterns.push(...((isGiven && f && new CallGraph(variables).functionOf(f)?.params) || []));
+  }
+  const ids = patterns.flatMap((it) => (it ? treeOf(it).variables : []));
+  return ids.flatMap((id) => variables.named.get(id) ?? []);
 }
 
 /** For a parameter, these are the calls of its function, or the call that gets the function. */
 function codeAround(id: Node, variables: Variables): Node[] {
   const { parents, named } = variables;
+  const listCall = setupOf(variables).listCallOf(variables.ownerOf(id));
+  if (listCall) return codeAround(listCall.call, variables);
   let node = id;
   while (!/Declarat|Function|Method|Statement$/.test(node.type)) node = parents.get(node)!;
   const isParameter = "params" in node && (node.params as Node[]).some((it) => it.end! >= id.end!);

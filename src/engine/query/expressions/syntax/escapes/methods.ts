@@ -4,11 +4,11 @@
  */
 
 import type { Class, ClassMethod, Function as FunctionNode, Node } from "@babel/types";
-import { ANY_KEY, OWN_CLASS, type Paths } from "../front-end/changeable.ts";
-import { type CallGraph, isVariadic } from "./call-graph.ts";
-import { isCall, isMember, isWritten, memberName, nameOf } from "./function-code.ts";
-import { instancesIn, selvesIn } from "./own-objects.ts";
-import type { Variables } from "./variables.ts";
+import { ANY_KEY, OWN_CLASS, type Paths } from "../../front-end/changeable.ts";
+import { type CallGraph, isVariadic } from "../call-graph.ts";
+import { isCall, isMember, isWritten, memberName, nameOf } from "../function-code.ts";
+import { instancesIn, selvesIn } from "../own-objects.ts";
+import type { Variables } from "../variables.ts";
 
 /** See `escapes.ts`. */
 export interface Changes {

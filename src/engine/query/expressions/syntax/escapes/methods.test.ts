@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { lifted } from "../../../../../test/support/lifted.ts";
-import { has } from "../walk.ts";
+import { lifted } from "../../../../../../test/support/lifted.ts";
+import { has } from "../../walk.ts";
 
 const classWith = (members = "") => `var V = class _V { constructor(n) { this.n = n; }
   static of(n) { return new _V(n); } static over(r, limit) { return r.n > limit.n; }

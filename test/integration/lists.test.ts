@@ -1,11 +1,12 @@
 /** Functions that read the lists and maps of a Parquet file, or unnest them, do so on columns. */
 
 import { readFileSync } from "node:fs";
+import { basename } from "node:path";
 import fc from "fast-check";
 import { parquetMetadata } from "hyparquet";
 import { type Dataset, from, parquet, run } from "sheaf";
 import { afterAll, expect, test } from "vitest";
-import { onFastPath } from "../support/fast-paths.ts";
+import { counted, onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const OPTIONS = { inline: true, partitions: 1, mapTasks: 1 };
@@ -133,6 +134,24 @@ test.each(Object.entries({ ...UNNESTING, ...GENERATING }))("flatMap lists %s", a
   });
   expect(await linesOf(table.flatMap(f))).toBe(asLines(orders.flatMap((it) => [...f(it)])));
   expect(taken).toBeGreaterThan(5000);
+});
+
+test("a flatMap is compiled before a function with effects only if that can reach no shared object", async () => {
+  const listed = counted("listed rows");
+  const check = async <T>(unnest: (order: Order) => T[], f: (row: T) => unknown) => {
+    listed.rows = 0;
+    const expected = orders
+      .map((it) => structuredClone(it))
+      .flatMap(unnest)
+      .map(f);
+    expect(await linesOf(table.flatMap(unnest).map(f))).toBe(asLines(expected));
+    return listed.rows;
+  };
+  const tagged = (it: Order) => (it.tags ?? []).map((tag) => ({ id: it.id, at: it.at, tag }));
+  expect(await check(tagged, (it) => [basename(it.tag), it.at.getUTCDay()])).toBeGreaterThan(5000);
+  expect(await check(tagged, (it) => it.at.setUTCDate(it.at.getUTCDate() + 1))).toBe(0);
+  const repeated = (it: Order) => (it.tags ?? []).map(() => it);
+  expect(await check(repeated, (it) => basename(`${it.id++}`))).toBe(0);
 });
 
 const BERLIN = new Intl.DateTimeFormat("de", { weekday: "long", timeZone: "Europe/Berlin" });

@@ -26,6 +26,11 @@ const QUERIES = {
   "conjuncts go to their sides, through a spread and a helper": `sold
     .map(([sale, shop]) => ({ ...sale, ...shop }))
     .filter((row) => isLarge(row) && row.name !== "" && row.amount > row.town)`,
+  "so do those on the undeclared fields of NDJSON, unless a text or a list has that name": `
+    from(ndjson(), { name: "sales" }).join(shops, "shop", "id", { as: "seller" })
+    .filter((row) => row.kind === "card" && row.length !== 0)`,
+  "but not if a later spread may have the field too": `shops.join(from(ndjson(), { name: "sales" }), "id", "shop")
+    .map(([shop, sale]) => ({ ...shop, ...sale })).filter((row) => row.town === 1)`,
   "a predicate on the key goes below the aggregate": `totals()
     .filter(({ shop, total }) => shop < 10 && total > 5)`,
   "a predicate that tells -0 from 0 stays above the aggregate": `totals()

@@ -14,7 +14,7 @@ import {
 import { isLengthOfLoop, mayNotEnd } from "./loops.ts";
 import { SELECTS } from "./standard.ts";
 import { type Inference, infer, typeOf } from "./typing.ts";
-import { ANY, isPrimitive, isSureField, type ValueType } from "./value-type.ts";
+import { ANY, isOwnIfPresent, isPrimitive, isSureField, type ValueType } from "./value-type.ts";
 import {
   childrenOf,
   earlierValues,
@@ -77,9 +77,9 @@ export function partOf(
         partOf({ kind: "object", parts: [{ value: it }] }, name, inputType),
       );
     const type = typeOf(value, inputType);
-    if (type.kind !== "object" || (type.isOpen && !type.fields.has(name))) return undefined;
-    if (!type.fields.has(name)) continue;
-    if (optional) return undefined;
+    const isUnknown = type.kind !== "object" || (type.isOpen && !type.fields.has(name));
+    if (!isUnknown && !type.fields.has(name)) continue;
+    if (optional || (isUnknown && !isOwnIfPresent(type, name))) return undefined;
     if (value.kind === "object" && isSureField(type, name)) return partOf(value, name, inputType);
     if (!type.isNullable && isSureField(type, name)) return field(value, name);
     optional = { kind: "field", of: value, name, ...(type.isNullable && { isOptional: true }) };

@@ -3,6 +3,8 @@
  * reader may give a decimal as a number, a string or a `Decimal`.
  */
 
+import { Decimal } from "../../../types/decimal.ts";
+
 export type ValueType = {
   /** Set if it may be undefined. For "data" and "any", it may then also be null. */
   readonly isNullable?: boolean;
@@ -147,6 +149,18 @@ function presentUnion(one: ValueType, other: ValueType): ValueType {
 export function isSureField(type: ValueType, name: string): boolean {
   if (type.kind !== "object" || !type.fields.has(name)) return false;
   return !type.mayLack || !type.fields.get(name)!.isNullable;
+}
+
+/** Besides plain objects, data may be any of these. */
+const OTHER_DATA: readonly object[] = [
+  ...[Object(""), Object(0), Object(0n), [], new Date(0), new Map(), new Set(), /./],
+  ...[Buffer.prototype, Decimal.prototype],
+];
+
+/** Whether a spread of a value of this type copies what `value?.[name]` reads. */
+export function isOwnIfPresent(type: ValueType, name: string): boolean {
+  if (type.kind === "object") return isPlain(type);
+  return formOf(type) === "data" && OTHER_DATA.every((it) => !(name in it));
 }
 
 /** The type of `value[name]`, if the value is not missing. */

@@ -57,7 +57,8 @@ export function narrowBatches(
   if (graph.isOptimized === false || functions.some((f) => isObserved(graph.compilable.get(f))))
     return stagesOf([asWritten]);
   const host = { progress, scope };
-  const used = operator.pickers ? "all" : projectionOf(graph.used[operator.id]!);
+  const use = operator.pickers ? "kept" : graph.used[operator.id]!;
+  const used = projectionOf(use);
   const mayFill = used !== "all" && !mayTellLacking(graph, operator);
   const onDropped = (rows: number) => profile.countDropped(operator.id, rows);
   const compiler =
@@ -65,7 +66,7 @@ export function narrowBatches(
     (it: Expression): ChangeBatch | undefined => {
       if (isObserved(it)) return undefined;
       if (operator.kind === "flatMap")
-        return compiledFlatMap(it, host, { arePure, mayCopy, mayFill }, used);
+        return compiledFlatMap(it, host, { arePure, mayCopy, mayFill, use }, used);
       if (operator.kind === "filter") return compiledFilter(it, host);
       return firstOf([
         predicates.length > 0 &&

@@ -127,3 +127,32 @@ test("a collected value that the output refuses is named with its record", async
   );
   expect((await folder.fail(OPTIONS)).error.message).toContain("2000,a2000.e2");
 });
+
+const VISITS = `rows.groupBy((r) => ({ k: r.id % 1500 })).flatMap(function* ({ k }, all) {
+  for (const { id, file } of all) yield (calls++, { k, n: k % 3, id, file });
+})`;
+const JOINED = `${VISITS}.join(from([0, 1, 2].map((n) => ({ n, price: n / 2 }))), "n", "n")`;
+
+test.each([
+  [`${JOINED}.map(([a, b]) => ({ ...a, price: b.price }))`, "ndjson", ROWS],
+  [`${VISITS}.map((r) => (r.k % 700 === 0 ? { k: r.k } : r))`, "parquet", ROWS],
+  [`${JOINED}.map(([a]) => ({ id: a.id, calls }))`, "ndjson", 0],
+])("the results of groups are collected across groups in %s", async (query, format, rows) => {
+  using folder = folderFor(`${query}.write({ format: "${format}" })`);
+  // A task that may skip a record collects none.
+  const { parts } = await folder.run({ slots: 1, partitions: 1, skipBadRecords: 1 });
+  const collected = counted("collected in loops");
+  const result = await folder.run({ ...OPTIONS, partitions: 1 });
+  if (rows > 0) expect(result.parts).toEqual(parts);
+  else expect(result.text.split("\n", 3).map((it) => JSON.parse(it).calls)).toEqual([1, 2, 3]);
+  expect(collected.rows).toBeGreaterThanOrEqual(0.9 * rows);
+});
+
+test("an error after the join names the result of a group that has caused it", async () => {
+  using folder = folderFor(`${JOINED}.map(([a]) => ({ n: (a.id === 2000 ? null : a).k }))`);
+  const collected = counted("collected rows");
+  const { message } = (await folder.fail({ ...OPTIONS, partitions: 1 })).error;
+  expect(message).toContain("a2000.e2");
+  expect(message).toContain("job.ts:8");
+  expect(collected.rows).toBeGreaterThan(1000);
+});

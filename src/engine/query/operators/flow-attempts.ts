@@ -212,7 +212,10 @@ export async function runFlowReduce(
         operator.kind === "join" ? counted : next,
         flow.batchesInto(next, operator),
       ];
-      channels.push({ reducer: reducers[channel]!, push, takesBatches: take !== undefined });
+      const reducer = reducers[channel]!;
+      const collectors =
+        reducer.callsUser && !reducer.reduceBatch ? flow.collectorsAfter(operator) : [];
+      channels.push({ reducer, push, takesBatches: take !== undefined, collectors });
       if (take === undefined) continue;
       takes.set(push, (batch, base) => {
         if (push === counted) sums.JOIN_OUTPUT_RECORDS += batch.rows.length;

@@ -9,7 +9,7 @@ import { isSwitchedOff } from "../../../kernels/slot-memory.ts";
 import { STORE_ID } from "../../task/attempt-metrics.ts";
 import type { TaskFiles } from "../../task/task-files.ts";
 import type { Operator, OperatorOf } from "../physical/operators.ts";
-import { BatchWays } from "./batches/batch-ways.ts";
+import { BatchWays, type Collector } from "./batches/batch-ways.ts";
 import { checkedTaker, leavesNoTrace, mayRetryAlone } from "./batches/careful-batches.ts";
 import { type Branch, endsBatches, intoBranches, laterFunctions } from "./branches.ts";
 import { Calls } from "./calls.ts";
@@ -55,6 +55,7 @@ type Ending = Pick<Sink, "finish" | "discard">;
 export class Flow {
   readonly profile = new Profile();
   readonly #parts: FlowParts;
+  readonly #kinds: ReadonlySet<Operator["kind"]>;
   /** Each comes before those that push into it. */
   readonly #endings: Ending[] = [];
   readonly #edges = new Map<Ending, Edge>();
@@ -70,6 +71,7 @@ export class Flow {
 
   constructor(parts: FlowParts) {
     this.#parts = parts;
+    this.#kinds = new Set(parts.links.map(([, to]) => parts.task.graph.operators[to]!.kind));
     this.#isCareful = parts.units.isGuarded || this.mayPause;
     this.#ways = new BatchWays(
       parts.task.progress,
@@ -144,8 +146,14 @@ export class Flow {
 
   /** The way of an operator's batches into `push`. Undefined if the task needs single records. */
   batchesInto(push: Push, operator: Operator): TakeBatch | undefined {
-    if (!this.#allowsBatches) return undefined;
-    return endsBatches(this.#parts, operator) ? undefined : this.#ways.into(push, operator);
+    const mayBatch = this.#allowsBatches && !endsBatches(this.#parts, operator);
+    return mayBatch ? this.#ways.into(push, operator) : undefined;
+  }
+
+  /** Those that may hold the results of a function while it is called again. */
+  collectorsAfter(operator: Operator): readonly Collector[] {
+    const { arePure } = laterFunctions(this.#parts, operator);
+    return arePure ? this.#ways.collectors.get(operator.id)! : [];
   }
 
   get #allowsBatches(): boolean {
@@ -211,8 +219,7 @@ export class Flow {
   }
 
   async #joinPush(operator: OperatorOf<"join">, port: number, next: Push): Promise<Push> {
-    const [{ task }, ways] = [this.#parts, this.#ways];
-    const join = await BroadcastJoin.open(task, operator, port);
+    const [ways, join] = [this.#ways, await BroadcastJoin.open(this.#parts.task, operator, port)];
     const [push, takeNext] = [join.joining(next, this.#parts.units), ways.into(next, operator)];
     this.#endings.push(join);
     if (this.#isCareful && join.repeats) return push;
@@ -285,16 +292,16 @@ export class Flow {
 
   /** Set if a `flatMap` may pause: no other operator gives several records for one. */
   get paced(): PacedResults | undefined {
-    const { links, task } = this.#parts;
-    const multiplies = ([, to]: WorkLink) => /^(join|calls)$/.test(task.graph.operators[to]!.kind);
-    return this.#hasBranches || links.some(multiplies) ? undefined : this.#paced;
+    const kinds = this.#kinds;
+    return this.#hasBranches || kinds.has("join") || kinds.has("calls") ? undefined : this.#paced;
   }
 
   #stopReading(): void {
     const { task, units } = this.#parts;
     if (this.#hasBranches || task.spec.kind !== "map") return;
     units.isDone = true;
-    if (!this.#runs("calls")) units.neededRecords = task.progress.read().ordinal + 1 || Infinity;
+    if (!this.#kinds.has("calls"))
+      units.neededRecords = task.progress.read().ordinal + 1 || Infinity;
   }
 
   #entryOf(sink: Sink): Push {
@@ -308,18 +315,13 @@ export class Flow {
 
   /** Whether the loop may have to wait for calls, or may end before its input does. */
   get mayPause(): boolean {
-    return this.#runs("calls") || this.#runs("limit");
+    return this.#kinds.has("calls") || this.#kinds.has("limit");
   }
 
   /** So many records wait anyway, for one call of a `mapBatches` in this task. */
   get callRecordsMax(): number {
     const readers = this.#parts.links.map(([, to]) => this.#parts.task.graph.operators[to]!);
     return Math.max(0, ...readers.map((it) => (it.kind === "calls" && it.batchRecords) || 0));
-  }
-
-  #runs(kind: Operator["kind"]): boolean {
-    const { links, task } = this.#parts;
-    return links.some(([, to]) => task.graph.operators[to]!.kind === kind);
   }
 
   /** Begins the calls that records are waiting for. */

@@ -98,7 +98,8 @@ export function takeRepeated(
 
 /** Holds single records while it is open, and passes them on as batches. */
 export interface Collector {
-  open(): void;
+  /** With `show`, an error stays at the current ordinal, and `show` gets the record that failed. */
+  open(show?: (record: unknown) => void): void;
   close(): void;
 }
 

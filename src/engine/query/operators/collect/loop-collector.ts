@@ -1,16 +1,17 @@
 /**
- * Collects the single records that a loop over a batch gives a broadcast join or an output, as
- * after a `flatMap` or an opaque function. Kernels then write them, or the join probes with
- * batches, whose cache misses overlap, and the operators after it get columns.
+ * Collects the single records that a loop over a batch, or over groups, gives a broadcast join or an
+ * output, as after a `flatMap` or an opaque function. Kernels then write them, or the join probes
+ * with batches, whose cache misses overlap, and the operators after it get columns.
  *
  * What always holds: it has records only while such a loop runs, so an error can still name the row
- * that a record stems from. A join copies its records anyway, since it may need a shuffle.
+ * that a record stems from, or the record. A join copies its records anyway, since it may need a shuffle.
  */
 
-import { BATCH_ROWS_USUAL, type Batch } from "../../../../api/batch.ts";
+import { BATCH_ROWS_USUAL, type Batch, valueAt } from "../../../../api/batch.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
 import { type BatchWays, type Collector, takeRepeated } from "../batches/batch-ways.ts";
+import { asColumn } from "../batches/columns.ts";
 import type { Push, TakeBatch } from "../flow-task.ts";
 import { CollectingSink, type Reading } from "./collecting-sink.ts";
 
@@ -25,6 +26,7 @@ export class LoopCollector implements Collector {
   readonly #ordinals = new Float64Array(BATCH_ROWS_USUAL);
   readonly #origins = new Int32Array(BATCH_ROWS_USUAL);
   #refusals = 0;
+  #show: ((record: unknown) => void) | undefined;
 
   /** `push` is the operator's own entry, whose taker `ways` has. It adds itself to `ways`. */
   constructor(progress: ProgressCells, reading: Reading, ways: BatchWays, push: Push) {
@@ -45,7 +47,8 @@ export class LoopCollector implements Collector {
     ways.nearest.push(this);
   }
 
-  open(): void {
+  open(show?: (record: unknown) => void): void {
+    this.#show = show;
     if (this.#refusals < REFUSALS_MAX) this.sink.resume();
   }
 
@@ -57,8 +60,20 @@ export class LoopCollector implements Collector {
     const [progress, ordinals] = [this.#progress, this.#ordinals];
     const [current, base] = [progress.ordinal[0]!, ordinals[0]!];
     for (let row = 0; row < batch.rows.length; row++) this.#origins[row] = ordinals[row]! - base;
-    takeRepeated(progress, this.#take, batch, base, this.#origins);
+    if (this.#show) this.#takeShown(batch, this.#show);
+    else takeRepeated(progress, this.#take, batch, base, this.#origins);
     progress.blame(current);
     return true;
+  }
+
+  #takeShown(batch: Batch, show: (record: unknown) => void): void {
+    const { ordinal } = this.#progress.read();
+    try {
+      this.#take(batch, ordinal);
+    } catch (error) {
+      show(valueAt(asColumn(batch), this.#progress.read().ordinal - ordinal));
+      this.#progress.blame(ordinal);
+      throw error;
+    }
   }
 }

@@ -17,6 +17,7 @@ import { show } from "../../../../base/wording/show.ts";
 import { contentOf } from "../../../../files/read/record-content.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
 import type { KeyCount } from "../../../task/task-spec.ts";
+import type { Collector } from "../batches/batch-ways.ts";
 import { asBatch, asColumn } from "../batches/columns.ts";
 import { gathered } from "../batches/gathered.ts";
 import type { Push } from "../flow-task.ts";
@@ -30,6 +31,8 @@ export interface ReducedChannel {
   readonly push: Push;
   /** False if the functions after it must see one record at a time. */
   readonly takesBatches: boolean;
+  /** They may hold its results until the last group has ended. */
+  readonly collectors: readonly Collector[];
 }
 
 const LARGEST_KEYS = 10;
@@ -47,6 +50,7 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
   readonly #progress: ProgressCells;
   readonly #isGuarded: boolean;
   readonly #bytesRead: () => number;
+  readonly #open: Collector[];
   #channel: ReducedChannel | undefined;
   #results: Iterator<unknown> | undefined;
   /**
@@ -76,6 +80,11 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
     this.#bytesRead = options.bytesRead;
     if (channels.some(({ reducer }) => reducer.reduceBatch || reducer.givesBatches))
       this.batches = this;
+    this.#open = channels.flatMap(({ collectors }) => collectors);
+    for (const it of this.#open)
+      it.open((record) => {
+        this.value = record;
+      });
   }
 
   /** `key` is then the function that would take the batch's records. */
@@ -156,6 +165,11 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
         continue;
       }
       this.#finished ??= 0;
+      const collector = this.#open.shift();
+      if (collector !== undefined) {
+        this.key = () => collector.close();
+        return true;
+      }
       this.#channel = this.#channels[this.#finished++];
       if (this.#channel === undefined) return false;
       this.#begin(this.#channel.reducer.finish?.() ?? []);

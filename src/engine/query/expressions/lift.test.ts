@@ -426,6 +426,11 @@ test.each([
   "T.find((it) => it.key).key = KEY;",
   "Object.values(T)[0].key = KEY;",
   "[...T][0].key = KEY;",
+  "function index() { const I = {}; T.forEach((it) => { I.a = it; }); return I; } index().a.key = KEY;",
+  "[undefined].forEach((all = T) => { all[0].key = KEY; });",
+  "const all = () => T, first = () => all()[0]; first().key = KEY;",
+  'fill: { if (!KEY) break fill; T[0].key = "secret"; }',
+  "let first; first = T[0]; first.key = KEY;",
   "T.slice().forEach((it) => (it.key = KEY));",
   "const I = {}; for (const it of T) I.a = it; I.a.key = KEY;",
   "const I = new Map(); T.forEach((it) => { I.set(1, it); }); I.get(1).key = KEY;",
@@ -438,4 +443,10 @@ test.each([
   const module = `var KEY = process.env.NO_SUCH ?? "secret", T = [{ key: "a" }]; ${statement}`;
   const { e } = await lifted(module, "(r) => r.s === T[0].key");
   expect(print(e)).not.toContain("secret");
+});
+
+test("a table does not vary because a function puts its values beside the time", async () => {
+  const module = `var T = [{ key: "a" }];
+    var f = () => { const all = []; all.push({ key: T[0].key, at: Date.now() }); return all; };`;
+  expect(print((await lifted(module, "(r) => r.s === T[0].key")).e)).toBe('s === "a"');
 });

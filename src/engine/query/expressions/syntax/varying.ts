@@ -87,15 +87,23 @@ function sourcesOf(variable: Variable, variables: Variables): Node[] {
     const isArgument = isCall(parent) && parent.callee !== holder;
     return isArgument && parents.get(parent)!.type === "ExpressionStatement";
   };
-  const [all, changes] = [new Set([variable]), [variable.id] as Node[]];
+  // An alias is near unless a call or a container lies between.
+  const [near, all, changes] = [new Set([variable]), new Set([variable]), [variable.id] as Node[]];
+  const setup = setupOf(variables);
+  for (const each of near)
+    for (const mention of each.mentions)
+      for (const it of holdersOf(mention, variables, false))
+        for (const alias of namesIn(patternAt(it, variables), variables)) near.add(alias);
   for (const each of all)
     for (const mention of each.mentions) {
-      const holders = holdersOf(mention, variables);
+      const holders = holdersOf(mention, variables, true);
       const rebindsAlias = each !== variable && each.writes.includes(mention);
-      // What changes an object while tasks run makes it no constant.
+      // Any other change makes an object no constant, unless the same code freezes it.
       const isPart = (it: Node): boolean => it === mention || (isMember(it) && isPart(it.object));
-      const inSetup = holders.filter((it) => isPart(it) || setupOf(variables).isAtTopLevel(it));
-      if (!rebindsAlias) changes.push(...inSetup.filter(mayChange));
+      const counted = holders.filter(
+        (it) => setup.isAtTopLevel(it) || (near.has(each) && isPart(it)),
+      );
+      if (!rebindsAlias) changes.push(...counted.filter(mayChange));
       for (const alias of holders.flatMap((it) => aliasesOf(it, variables))) all.add(alias);
     }
   return changes.flatMap((it) => codeAround(it, variables));
@@ -106,37 +114,49 @@ function setupOf(variables: Variables): SetupCode {
 }
 
 /** The expressions whose value may have a part of this one's. */
-function holdersOf(mention: Node, variables: Variables): Node[] {
-  const [all, setup] = [new Set([mention]), setupOf(variables)];
+function holdersOf(mention: Node, variables: Variables, leavesFunction: boolean): Node[] {
+  const all = new Set([mention]);
   for (const node of all) {
     const parent = variables.parents.get(node)!;
     if ("property" in parent && parent.property === node) continue;
     if (!/Declarat|Function|Method|Statement$/.test(parent.type)) all.add(parent);
-    if (
-      parent.type !== "ReturnStatement" &&
-      !(parent.type === "ArrowFunctionExpression" && parent.body === node)
-    )
-      continue;
+    const isResult =
+      parent.type === "ReturnStatement" ||
+      (parent.type === "ArrowFunctionExpression" && parent.body === node);
+    if (!isResult || !leavesFunction) continue;
     const f = variables.ownerOf(parent) as FunctionNode;
-    const calls = new CallGraph(variables).callsOf(f)?.filter((it) => setup.isAtTopLevel(it));
-    for (const call of calls ?? [setup.listCallOf(f)?.call]) if (call) all.add(call);
+    const calls = new CallGraph(variables).callsOf(f) ?? [setupOf(variables).listCallOf(f)?.call];
+    for (const call of calls) if (call) all.add(call);
   }
   return [...all];
 }
 
-/** The variables that may get a part of its value, as `it` in `for (const it of table)`. */
+/** What gets its value or its items, as `it` in `for (const it of table)`. */
+function patternAt(node: Node, { parents }: Variables): Node[] {
+  const parent = parents.get(node)!;
+  if (parent.type === "VariableDeclarator") return parent.init === node ? [parent.id] : [];
+  const binds =
+    parent.type === "ForOfStatement" ||
+    parent.type === "AssignmentPattern" ||
+    (parent.type === "AssignmentExpression" && parent.left.type === "Identifier");
+  return binds && parent.right === node ? [parent.left] : [];
+}
+
+/** The variables that may get a part of its value. */
 function aliasesOf(node: Node, variables: Variables): Variable[] {
   const [parent, setup] = [variables.parents.get(node)!, setupOf(variables)];
-  const patterns: (Node | undefined)[] = [setup.additionOf(node)?.into.id];
-  if (parent.type === "VariableDeclarator" && parent.init === node) patterns.push(parent.id);
-  if (parent.type === "ForOfStatement" && parent.right === node) patterns.push(parent.left);
-  if (isCall(parent) && setup.isAtTopLevel(parent)) {
+  const patterns = patternAt(node, variables);
+  const added = setup.additionOf(node);
+  if (added) patterns.push(added.into.id);
+  if (isCall(parent)) {
     const f = parent.callee === node ? parent.arguments[0] : parent.callee;
-    const isGiven = parent.callee !== node || (f && setup.listCallOf(f));
-    patterns.push(...((isGiven && f && new CallGraph(variables).functionOf(f)?.params) || []));
+    if (f) patterns.push(...(new CallGraph(variables).functionOf(f)?.params ?? []));
   }
-  const ids = patterns.flatMap((it) => (it ? treeOf(it).variables : []));
-  return ids.flatMap((id) => variables.named.get(id) ?? []);
+  return namesIn(patterns, variables);
+}
+
+function namesIn(patterns: readonly Node[], { named }: Variables): Variable[] {
+  return patterns.flatMap((it) => treeOf(it).variables).flatMap((id) => named.get(id) ?? []);
 }
 
 /** For a parameter, these are the calls of its function, or the call that gets the function. */
@@ -150,7 +170,7 @@ function codeAround(id: Node, variables: Variables): Node[] {
   if (!isParameter || ("id" in node && node.id === id)) {
     // It also depends on the tests and the loops around it.
     for (let at = node; at !== variables.ownerOf(node); at = parents.get(at)!)
-      if (/^(If|For\w*|\w*While|Switch|Try)Statement$/.test(at.type)) node = at;
+      if (/^(If|For\w*|\w*While|Switch|Try|Labeled)Statement$/.test(at.type)) node = at;
     return "params" in node && node.type !== "FunctionDeclaration" ? [parents.get(node)!] : [node];
   }
   if (new CallGraph(variables).getsParams(node)) return [];

@@ -30,6 +30,9 @@ test.each([
   [`${ROWS} var I = R.reduce((all, it) => ({ ...all, [it.id]: it.n }), {});`, "I[r.s]"],
   [`${ROWS} var S = [...R].sort((a, b) => b.n - a.n);`, "S.find((it) => it.n < r.n)?.id"],
   [`${ROWS} var S = R.filter((it) => it.tags);`, "S.find((it) => it.tags.includes(r.s))?.id"],
+  [`${ROWS} var I = { a: R[0] };`, "I[r.s] && I[r.s].n > 1"],
+  [ROWS, "{ let best = R[0]; for (const it of R) if (it.n < r.n) best = it; return best.id; }"],
+  [`${LISTS} var text = JSON.stringify(T, null, 2);`, "T.west.includes(r.s)"],
   [`${ROWS} var sum = 0; R.forEach((it) => { sum += it.n; });`, "r.n / sum"],
 ])("after %s, %s reads only constants", async (module, body) => {
   expect(has((await lifted(module, `(r) => ${body}`)).e, "opaque")).toBe(false);
@@ -37,6 +40,20 @@ test.each([
 
 test.each([
   ["var n = 0, L = { forEach(g) { f = g; } }, f; L.forEach(() => n++);", "n"],
+  ["var z = { n: 0 }, f = () => { let it; it = z; it.n++; };", "z.n"],
+  ["var z = { n: 0 }, f = () => { let it; (it = z).n++; };", "z.n"],
+  ["var z = { n: 0 }, f = () => { let it = z; (it ??= {}).n++; };", "z.n"],
+  ["var z = { n: 0 }, f = () => { let it; [it] = [z]; it.n++; };", "z.n"],
+  ["var z = { n: 0 }, f = (it = z) => { it ||= {}; it.n++; };", "z.n"],
+  ["var z = { n: 0 }, f = () => { var it = {}; var it = z; it.n++; };", "z.n"],
+  ["var z = { n: 0 }, f = () => { (1 && z).n++; };", "z.n"],
+  ["var L = [{ n: 0 }], f = () => { L.slice().pop().n++; };", "L[0].n"],
+  ["var L = [{ n: 0 }], f = () => JSON.stringify(L, (_, it) => (it.n++, it));", "L[0].n"],
+  [
+    "var z = { n: 0 }, T = [1].reduce((all) => { all = z; return all; }, 0), f = () => T.n++;",
+    "z.n",
+  ],
+  ["var n = 0, f, L = []; L.map = (g) => { f = g; }; L.map(() => n++);", "n"],
   ["var n = 0, f = () => [1].forEach(() => n++);", "n"],
   ["var n = 0; [1].forEach(async () => { await 0; n++; });", "n"],
   ["var n = 0, f; [1].forEach(function g() { f = g; n++; });", "n"],

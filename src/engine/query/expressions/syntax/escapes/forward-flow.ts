@@ -67,6 +67,13 @@ export class ForwardFlow {
       case "OptionalMemberExpression":
         return parent.object === node ? this.#member(node, parent) : NONE;
       case "LogicalExpression":
+        // No object is falsy.
+        return parent.operator === "&&" && parent.left === node ? NONE : this.used(parent);
+      case "AssignmentExpression":
+        if (parent.left.type !== "Identifier") return ALL;
+        // The left side is read only by an operator such as `??=`, which gives its value.
+        if (parent.left === node) return parent.operator === "=" ? NONE : this.used(parent);
+        return [...this.bound(parent.left), ...this.used(parent)];
       case "ConditionalExpression":
       case "SequenceExpression":
       case "AwaitExpression":
@@ -108,7 +115,8 @@ export class ForwardFlow {
 
   /** Whether `f` is the callback of a list's `reduce`, and this node its first parameter. */
   isStateOf(f: FunctionNode, node: Node): boolean {
-    const isFirst = this.#variables.named.get(node)?.id === (f.params[0] ?? f);
+    const variable = this.#variables.named.get(node);
+    const isFirst = variable?.writes.length === 0 && variable.id === f.params[0];
     return isFirst && this.#setup.listCallOf(f)?.method === "reduce";
   }
 
@@ -135,11 +143,13 @@ export class ForwardFlow {
       return name === "flat" && around.arguments.length > 0
         ? PARTS
         : rearranged(name, listItemOf(this.used(around)));
-    const given = GIVES_ELEMENT.test(name)
-      ? this.used(around)
-      : KEEPS_ELEMENTS.test(name) || reordersCopy
-        ? listItemOf(this.used(around))
-        : undefined;
+    const takesFromCopy = /^(pop|shift)$/.test(name) && this.#setup.isNewList(node);
+    const given =
+      GIVES_ELEMENT.test(name) || takesFromCopy
+        ? this.used(around)
+        : KEEPS_ELEMENTS.test(name) || reordersCopy
+          ? listItemOf(this.used(around))
+          : undefined;
     if (!ITERATES.test(name) && !(reordersCopy && around.arguments.length > 0))
       return given ? inside(ANY_KEY, given) : [[`${name}()`]];
     return [...inside(ANY_KEY, given ?? NONE), ...this.#calledBack(name, around)];
@@ -169,8 +179,9 @@ export class ForwardFlow {
   #argument(node: Node, call: Call): Paths {
     if (call.callee === node) return NONE;
     const [name, isOnly] = [this.#calls.globalName(call.callee), call.arguments.length === 1];
-    if (DETACHES.test(name) || (givesPrimitive(name) && (isOnly || name !== "JSON.stringify")))
-      return NONE;
+    const hasReplacer =
+      name === "JSON.stringify" && !isOnly && call.arguments[1]!.type !== "NullLiteral";
+    if (DETACHES.test(name) || (givesPrimitive(name) && !hasReplacer)) return NONE;
     const copy = COPIES.get(name);
     if (copy) return isOnly ? copy.ofArgument(this.used(call)) : PARTS;
     if (name === "Object.freeze") return this.used(call);
@@ -209,7 +220,7 @@ export class ForwardFlow {
           : inside(nameOf(it.key, it.computed) ?? ANY_KEY, this.bound(it.value)),
       );
     const variable = this.#variables.named.get(pattern);
-    if (variable === undefined || variable.writes.length > 0) return ALL;
+    if (variable === undefined) return ALL;
     return once(this.#known, variable, () => variable.mentions.flatMap((it) => this.used(it)));
   }
 }

@@ -11,7 +11,7 @@ import {
 } from "../../front-end/changeable.ts";
 import { ITERATES } from "../../standard.ts";
 import { type Call, type CallGraph, hasSpread } from "../call-graph.ts";
-import { isCall, isMember, memberName } from "../function-code.ts";
+import { isCall, isMember, isWritten, memberName } from "../function-code.ts";
 import { isReading, setsUp } from "../own-objects.ts";
 import type { Variable, Variables } from "../variables.ts";
 
@@ -19,6 +19,8 @@ const GIVES_LIST = /^(Array\.from|Object\.(keys|values|entries))$/;
 const GIVES_NEW_LIST = /^(slice|filter|map|flatMap|flat|concat|toSorted|toReversed)$/;
 /** So many variables and calls may lie between a list and its maker. */
 const DEPTH_MAX = 12;
+
+const assignedNames = new WeakMap<object, ReadonlySet<string | undefined>>();
 
 /** A value that is put into a container: a method's argument, or the right side of `=`. */
 export interface Addition {
@@ -124,7 +126,18 @@ export class SetupCode {
     if (!isPlain || !isCall(call) || call.arguments[0] !== f || !isMember(call.callee))
       return undefined;
     const method = memberName(call.callee, call.callee.object) ?? "";
-    return ITERATES.test(method) && this.isList(call.callee.object) ? { call, method } : undefined;
+    const isStandard = ITERATES.test(method) && !this.#assignedNames.has(method);
+    return isStandard && this.isList(call.callee.object) ? { call, method } : undefined;
+  }
+
+  /** Those of the properties that the program assigns, and so perhaps a method of an array. */
+  get #assignedNames(): ReadonlySet<string | undefined> {
+    const { parents } = this.#variables;
+    if (!assignedNames.has(parents)) {
+      const written = [...parents.keys()].filter(isMember).filter((it) => isWritten(it, parents));
+      assignedNames.set(parents, new Set(written.map((it) => memberName(it, it.object))));
+    }
+    return assignedNames.get(parents)!;
   }
 
   /** Whether it is an array, or parsed JSON, in which nothing else has an array's methods. */

@@ -2,9 +2,9 @@
 
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
-import { from, run, text } from "sheaf";
+import { csv, from, run, text } from "sheaf";
 import { expect, test } from "vitest";
-import { onFastPath } from "../support/fast-paths.ts";
+import { counted, onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const lineOf = (line: string) =>
@@ -40,4 +40,30 @@ test("replace and a text output work on bytes", async () => {
   expect(readFileSync(output, "utf8")).toBe(`${lines.map(lineOf).join("\n")}\n`);
   expect(taken.replaced).toBe(14);
   expect(taken.written).toBeGreaterThan(0);
+});
+
+test("so do the texts of a large table of a join", async () => {
+  const mails = Array.from(
+    { length: 70_000 },
+    (_, id) => `${id},${id % 9 ? `U${id}+x@É.org` : ""}`,
+  );
+  const ids = Array.from({ length: 100_000 }, (_, at) => (at * 7919) % mails.length);
+  using folder = new RunFolder({
+    "mails.csv": `id,mail\n${mails.join("\n")}\n`,
+    "visits.csv": `id\n${ids.join("\n")}\n`,
+  });
+  const tableOf = (name: string) =>
+    from(csv({ columns: { id: "int", ...(name === "mails" && { mail: "string?" }) } }), {
+      path: folder.at(`${name}.csv`),
+    });
+  const clean = (mail?: string) => mail?.toLowerCase().replace(/\+[^@]*@/, "@");
+  const joined = tableOf("visits").leftJoin(tableOf("mails"), "id", "id");
+  const [replaced, output] = [counted("replaced bytes"), folder.at("out.ndjson")];
+  await run(
+    joined.map(([, user]) => ({ mail: clean(user!.mail) ?? "" })),
+    { output, inline: true, slots: 1 },
+  );
+  const expected = ids.map((id) => JSON.stringify({ mail: id % 9 ? `u${id}@é.org` : "" }));
+  expect(readFileSync(output, "utf8")).toBe(`${expected.join("\n")}\n`);
+  expect(replaced.rows).toBeGreaterThan(0);
 });

@@ -52,12 +52,13 @@ export interface Slot {
   readonly scale?: number | undefined;
   /**
    * For texts with codes. A "small" dictionary has room for a result per entry. So has that of a
-   * "joined" table, where it pays only for what needs a string.
+   * "joined" table, where it pays only for what needs a string. That of a "large joined" one has
+   * none for many different strings.
    */
-  readonly dictionary?: "small" | "joined" | "large" | undefined;
+  readonly dictionary?: "small" | "joined" | "large joined" | "large" | undefined;
 }
 
-const ENTRIES_MAX = 65_536;
+export const ENTRIES_MAX = 65_536;
 const JOINED_ENTRIES_MAX = 2 ** 20;
 const LAYOUTS_MAX = 32;
 const INDEX = /^(0|[1-9]\d{0,8})$/;
@@ -66,7 +67,7 @@ function dictionaryOf(column: Column): Slot["dictionary"] {
   if (column.kind !== "text" || column.codes === undefined) return undefined;
   const entries = column.places.length / 2;
   if (origins.get(column)?.indices === column.codes && entries <= JOINED_ENTRIES_MAX)
-    return "joined";
+    return entries <= ENTRIES_MAX ? "joined" : "large joined";
   return entries <= ENTRIES_MAX ? "small" : "large";
 }
 

@@ -27,6 +27,7 @@ import { withIgnoredNulls } from "./rewrites/ignored-nulls.ts";
 import { withIndexedSearches } from "./rewrites/indexed-searches.ts";
 import { withoutKeyedRecords } from "./rewrites/keyed-records.ts";
 import { withoutObjectStates } from "./rewrites/object-states.ts";
+import { withChosenDefaults } from "./rewrites/optional-defaults.ts";
 import { withoutMappedSplits } from "./rewrites/split-lists.ts";
 import { withRememberedCells } from "./rewrites/table-cells.ts";
 import { BLAME, type Bound } from "./writers/cell-writer.ts";
@@ -51,7 +52,7 @@ export function bind(given: Expression, input: Slot, key: Expression = given): B
   const fused = fusedLoops(withIndexedSearches(withoutChosenOwners(simple, input)), input);
   const scalar = withoutObjectStates(withoutKeyedRecords(fused, input.type), input);
   const indexed = withIndices(withTimeStates(scalar, input), input);
-  const e = withRememberedCells(withIgnoredNulls(indexed, input));
+  const e = withRememberedCells(withChosenDefaults(withIgnoredNulls(indexed, input), input.type));
   const inference = infer(e, input.type, DATA);
   const isFixed = ([name, , more]: readonly Expression[]) =>
     name?.kind === "constant" && typeof name.value === "string" && !more;

@@ -19,7 +19,7 @@ import { isOpen, type Loop } from "../../../expressions/loops.ts";
 import { periodOfFormat } from "../../../expressions/quick/locales.ts";
 import { SELECTS } from "../../../expressions/standard.ts";
 import { childrenOf, has, isSame, nodesOf, pathOf, transform } from "../../../expressions/walk.ts";
-import { type Slot, slotOf } from "../layout.ts";
+import { ENTRIES_MAX, type Slot, slotOf } from "../layout.ts";
 import { MATCHES } from "../runtime/text-functions.ts";
 import { clockOf, isDateOfValue, LOCAL_ZONE, zoneOfGetter } from "../runtime/time-functions.ts";
 
@@ -39,8 +39,8 @@ export const PERIODS = 32_768;
 /** An exact time is one place after its day for each tick, so the hours of a year lie apart. */
 export const TICK_MS: number = Math.ceil(DAY_MS / (PERIODS / 2));
 const KEPT_CHARS_MAX = 256;
-/** Entries share the first results. A larger table than this keeps no other strings. */
-const [SHARED_STRINGS_MAX, OWN_STRINGS_MAX] = [1024, 65_536];
+/** Entries share the first results. A large table keeps no other strings. */
+const SHARED_STRINGS_MAX = 1024;
 
 /** For each node that is worth a memo. */
 export function dependenciesOf(root: Expression, input: Slot): Map<Expression, Dependency> {
@@ -48,7 +48,7 @@ export function dependenciesOf(root: Expression, input: Slot): Map<Expression, D
   const ofChild = (parent: Expression, path: Expression): Dependency | undefined => {
     const slot = slotOf(input, path);
     const needsString = parent.kind === "call" && !Object.hasOwn(MATCHES, parent.name);
-    if (slot?.dictionary === "small" || (slot?.dictionary === "joined" && needsString))
+    if (slot?.dictionary === "small" || (slot?.dictionary?.endsWith("joined") && needsString))
       return { path, key: "entry" };
     const isDate = slot?.kind === "date" || (isDateOfValue(path) && !has(path, "count"));
     // Only this method shows the nanoseconds, which a memo does not know.
@@ -191,7 +191,7 @@ export class EntryMemo {
       const strings = this.#strings;
       if (strings.size < SHARED_STRINGS_MAX && !strings.has(result))
         strings.set(interned(result), interned(result));
-      if (table.length > OWN_STRINGS_MAX && !strings.has(result)) return result;
+      if (table.length > ENTRIES_MAX && !strings.has(result)) return result;
       result = strings.get(result) ?? result;
     }
     table[column.codes![row]!] = result;

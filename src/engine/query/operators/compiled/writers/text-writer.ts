@@ -73,9 +73,10 @@ export class TextWriter extends OutcomeWriter {
       : () => `addDecimal(${this.digitsAndScale(e)})`;
   }
 
-  /** A memo of exact times is of no use once a dictionary is full. */
+  /** A memo of exact times, or of a large table, is of no use once a dictionary is full. */
   #isRemembered(e: Expression): boolean {
-    return Boolean(this.dependencies.get(e)?.key);
+    const { key, path } = this.dependencies.get(e) ?? {};
+    return Boolean(key) && this.slot(path!)?.dictionary !== "large joined";
   }
 
   #isJoinedList(e: Expression): boolean {

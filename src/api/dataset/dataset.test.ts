@@ -47,6 +47,20 @@ describe("the types of datasets", () => {
     expect(output).toEqual([{ sum: 5, text: "5" }]);
   });
 
+  test("take a function of the record beside a fold that is defined elsewhere", async () => {
+    const longest = {
+      start: () => 0,
+      add: (n: number, it: string) => Math.max(n, it.length),
+      merge: Math.max,
+    };
+    const names = from([{ name: "abc" }]).aggregate((of) => ({
+      n: of.fold((it) => it.name, longest),
+    }));
+    const { output } = await testDataset(names);
+    expectTypeOf(output).toEqualTypeOf<{ n: number }[]>();
+    expect(output).toEqual([{ n: 3 }]);
+  });
+
   test("accept any truthy value from a predicate", async () => {
     const sales = from([{ code: "a", at: new Date(0) }, { code: "" }, { code: "b" }])
       .filter((it) => it.code)

@@ -88,6 +88,8 @@ export interface Measures<T, None = never> {
     by: B,
     fold: Fold<ValueOf<T, B>, State, R>,
   ): Measure<NoInfer<R>>;
+  /** The same for a fold that is defined elsewhere, with the type of its values. */
+  fold<V, State, R = State>(by: (record: T) => V, fold: Fold<V, State, R>): Measure<NoInfer<R>>;
 }
 
 /**

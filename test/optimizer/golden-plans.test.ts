@@ -31,6 +31,9 @@ const QUERIES = {
     .filter((row) => row.kind === "card" && row.length !== 0)`,
   "but not if a later spread may have the field too": `shops.join(from(ndjson(), { name: "sales" }), "id", "shop")
     .map(([shop, sale]) => ({ ...shop, ...sale })).filter((row) => row.town === 1)`,
+  "a predicate on a named match goes to its side, whatever made the other": `sales
+    .groupBy("shop").flatMap((_, all) => all).join(shops, "shop", "id", { as: "seller" })
+    .filter((row) => row.seller.town === 1 && row.amount > 5)`,
   "a predicate on the key goes below the aggregate": `totals()
     .filter(({ shop, total }) => shop < 10 && total > 5)`,
   "a predicate that tells -0 from 0 stays above the aggregate": `totals()

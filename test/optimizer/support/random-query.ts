@@ -195,7 +195,7 @@ export function randomQuery(below: (count: number) => number): string {
       ? ["a", test]
       : ["c", `JSON.parse(r.o.${one(["k", "n"])}) < 2`];
     return flat(
-      `${one(["a", "a", "e"])}.join(${other}, "k", "k", { as: "o" }).filter((r) => ${wanted})`,
+      `${one(["a", "a", "e", "a.map(opaque)"])}.join(${other}, "k", "k", { as: "o" }).filter((r) => ${wanted})`,
       "k",
       "o.n",
       "s",

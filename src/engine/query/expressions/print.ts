@@ -2,6 +2,7 @@
 
 import { Decimal } from "../../../types/decimal.ts";
 import { type Expression, type ExpressionOf, INPUT, isObject } from "./expression.ts";
+import { CALLBACK } from "./front-end/machine.ts";
 import { isEndless, partsOf } from "./loops.ts";
 import { isMethod } from "./standard.ts";
 import { field, has, nodesOf, pathsOf } from "./walk.ts";
@@ -36,7 +37,9 @@ export function print(e: Expression): string {
 
 /** Why the function must run as written. The first reason is the most telling. */
 export function opaqueReasons(e: Expression): string[] {
-  return [...new Set(nodesOf(e).flatMap((it) => (it.kind === "opaque" && it.reason) || []))];
+  const all = new Set(nodesOf(e).flatMap((it) => (it.kind === "opaque" && it.reason) || []));
+  // The call that gets a function says more.
+  return [...all].sort((a, b) => Number(a === CALLBACK) - Number(b === CALLBACK));
 }
 
 function cut(text: string, most: number): string {

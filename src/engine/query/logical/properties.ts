@@ -120,6 +120,7 @@ export class Properties {
       case "records":
         return typeOfRecords(node.records);
       case "map":
+        if (namesMatch(node)) return typeOf(this.expressionOf(node), this.typeOf(node.parent));
         return this.#assigned(node) ?? typeOf(this.expressionOf(node), this.#passed(node));
       case "select":
         return typeOf(this.expressionOf(node), this.#passed(node));
@@ -205,4 +206,13 @@ export class Properties {
 export function hasHiddenCode(node: PlanNode): boolean {
   if ("measures" in node) return node.measures.some(({ fold }) => fold !== undefined);
   return node.kind === "groups" ? typeof node.each === "function" : node.kind === "calls";
+}
+
+/**
+ * Whether it is the projection of a named join. The getters of a left record cannot reach its match,
+ * and which of them run is not promised, since a shuffle would run all.
+ */
+export function namesMatch(node: PlanNode): boolean {
+  if (node.kind !== "map" || node.method !== "" || node.parent.kind !== "join") return false;
+  return node.parent.as !== undefined && node.parent.site === node.site;
 }

@@ -8,6 +8,7 @@ import { mayFail, typeOf } from "../expressions/typing.ts";
 import type { ValueType } from "../expressions/value-type.ts";
 import { isScan, mapInputs, type NodeOf, type PlanNode } from "../logical/plan.ts";
 import { allOf, conjunctsOf } from "../logical/predicates.ts";
+import { namesMatch } from "../logical/properties.ts";
 import { isPadded, type Route, routesOf } from "../logical/routes.ts";
 import type { RuleContext } from "./rule.ts";
 
@@ -105,7 +106,7 @@ function guarded(
 ): Expression | undefined {
   const type = properties.typeOf(route.input);
   if (!isMovable(route.expression, type)) return undefined;
-  if (properties.isTransparent(node, route.port)) return route.expression;
+  if (namesMatch(node) || properties.isTransparent(node, route.port)) return route.expression;
   const keys: Expression = { kind: "array", args: properties.evaluatedBy(node, route.port) };
   return node.kind === "join" && isMovable(keys, type)
     ? orTrue(allOf([keys, route.expression]))

@@ -79,3 +79,16 @@ test("from(array) fails if threads have other records that cannot travel", async
   const source = `${BY_THREAD} export default from([{ threadId, f() {} }]).select("threadId");`;
   await expect(outcome(source, { inputs: [] })).rejects.toThrow("the same dataset in every thread");
 });
+
+test("a run fails if a constant that has decided the plan differs in a thread", async () => {
+  const source = `import { from, text } from "sheaf";
+import { isMainThread } from "node:worker_threads";
+if (!isMainThread) Object.defineProperty(Object.prototype, "column", { set() {} });
+const config = {};
+config.column = "a";
+export default from(text(), { path: "in.txt" })
+  .map((line) => ({ a: line, b: "" }))
+  .map((r) => ({ value: Object.keys(config).length > 0 ? r.a : r.b }))
+  .filter((r) => r.value !== "");`;
+  await expect(outcome(source, { inputs: [] })).rejects.toThrow("the same code in every thread");
+});

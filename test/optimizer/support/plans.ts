@@ -42,7 +42,7 @@ export async function plansOf(
       const written = { ...all, outputs: [{ ...all.outputs[0]!, of }] };
       const cardinality = new Cardinality(properties, statisticsOf);
       const optimized = optimize(written, RULES, { properties, cardinality, skipsNoRecord: true });
-      const json = JSON.stringify(encodePlan(optimized, written, properties.generated));
+      const json = JSON.stringify(encodePlan(optimized, written, properties));
       return {
         written,
         optimized,

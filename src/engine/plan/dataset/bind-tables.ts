@@ -147,7 +147,7 @@ async function bindOptimized(
       bound = {
         ...own,
         plan: candidate,
-        encoded: encodePlan(candidate, plan, properties.generated),
+        encoded: encodePlan(candidate, plan, properties),
       };
     }
     // A projection that a rule has merged may no longer carry a cell's text to the output.

@@ -439,6 +439,12 @@ test.each([
   "const same = (it) => it, first = same(T[0]); first.key = KEY;",
   'if (KEY) [1].forEach(() => { T[0].key = "secret"; });',
   '[...KEY].forEach(() => { T[0].key = "secret"; });',
+  'let a; function pick() { a = T[0]; } if (KEY) pick(); if (a) a.key = "secret";',
+  "function fill(it) { it.key = KEY; return Object.freeze(it); } const filled = fill(T[0]);",
+  "const filled = Object.freeze(Object.assign(T[0], { key: KEY }));",
+  "function fill(it) { it.key = KEY; Object.freeze(it); } T.forEach(fill); Object.freeze(T);",
+  "const fill = (it) => { it.key = KEY; Object.freeze(it); }, all = () => fill(T[0]); all();",
+  "let a; [a] = [T[0]]; a.key = KEY; Object.freeze(T[0]);",
 ])("a table that the module fills with %s may vary", async (statement) => {
   const module = `var KEY = process.env.NO_SUCH ?? "secret", T = [{ key: "a" }]; ${statement}`;
   const { e } = await lifted(module, "(r) => r.s === T[0].key");

@@ -10,7 +10,7 @@ import { crc32 } from "node:zlib";
 import { jobInvalid } from "../../../base/error.ts";
 import { constant, type Expression, INPUT, type Source } from "./expression.ts";
 import { type LiftContext, liftAll, type Origin, originOf } from "./lift.ts";
-import { childrenOf, labelOf, nodesOf, withChildren } from "./walk.ts";
+import { childrenOf, has, labelOf, nodesOf, withChildren } from "./walk.ts";
 
 type EncodedNode =
   | { readonly node: Expression; readonly children: readonly number[] }
@@ -85,6 +85,30 @@ export async function decodeExpression(
     else nodes.push(constantAt(it, originOf(lifted.get(functions[it.f]!) ?? INPUT), context));
   }
   return nodes.at(-1)!;
+}
+
+/** Set if rules may rely on the expression, and it has captured values, but no varying one. */
+export function fixedShapeOf(e: Expression): number | undefined {
+  const origin = originOf(e);
+  if (origin === undefined || origin.hasVarying || origin.isSealed || has(e, "opaque"))
+    return undefined;
+  return [...origin.captures.values()].some(({ size }) => size > 0)
+    ? shapeOf(origin.nodes)
+    : undefined;
+}
+
+/**
+ * Guards against a constant that varies although `syntax/varying.ts` sees no reason for that.
+ *
+ * @throws SheafError `JOB_INVALID` if a function has another shape in this thread.
+ */
+export async function checkShapes(
+  shapes: ReadonlyMap<object, number>,
+  context: LiftContext,
+): Promise<void> {
+  if (context.mayBeEdited || shapes.size === 0) return;
+  for (const [f, e] of await liftAll([...shapes.keys()], context))
+    if (shapeOf(nodesOf(e)) !== shapes.get(f)) throw jobInvalid(DIFFERS);
 }
 
 function constantAt(place: Place, origin: Origin | undefined, context: LiftContext): Expression {

@@ -40,6 +40,11 @@ export class Properties {
     return f;
   }
 
+  /** The expression of a user's function, for records of any type. */
+  lifted(f: UserFunction): Expression {
+    return this.#expressions.get(f)!;
+  }
+
   /** A map that stands for no call. */
   projection(parent: PlanNode, expression: Expression, site: Site): NodeOf<"map"> {
     const f = this.functionOf(expression);

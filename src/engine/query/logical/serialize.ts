@@ -5,10 +5,15 @@
 
 import { hashBytes } from "../../../base/bytes/hash.ts";
 import { functionOf } from "../expressions/compile.ts";
-import type { Expression } from "../expressions/expression.ts";
 import type { LiftContext } from "../expressions/lift.ts";
-import { decodeExpression, encodeExpression } from "../expressions/serialize.ts";
+import {
+  checkShapes,
+  decodeExpression,
+  encodeExpression,
+  fixedShapeOf,
+} from "../expressions/serialize.ts";
 import { functionsOf, inputsOf, type LogicalPlan, nodesOf, type PlanNode } from "./plan.ts";
+import type { Properties } from "./properties.ts";
 
 /** A primitive, or the index of an earlier entry. */
 type Value = string | number | boolean | null | readonly [entry: number];
@@ -24,6 +29,8 @@ export interface EncodedPlan {
   readonly entries: readonly Entry[];
   /** The indices of the functions that rules have replaced by expressions. */
   readonly inlined: readonly number[];
+  /** The index and the `fixedShapeOf` of each written function that has one. */
+  readonly shapes?: readonly (readonly [number, number])[];
   /** Of the written plan and those functions. A replay may have other code. */
   readonly hash: number;
 }
@@ -45,7 +52,7 @@ function entriesOf(value: object): [string, unknown][] {
 export function encodePlan(
   optimized: LogicalPlan,
   written: LogicalPlan,
-  generated: ReadonlyMap<object, Expression>,
+  properties: Properties,
 ): EncodedPlan {
   const nodes = nodesOf(written);
   const functions = functionsOf(nodes);
@@ -64,7 +71,7 @@ export function encodePlan(
     if (paths.has(value)) return { path: paths.get(value)! };
     if (typeof value === "number") return { number: String(value) };
     if (typeof value === "function")
-      return { expression: encodeExpression(generated.get(value)!, functions) };
+      return { expression: encodeExpression(properties.generated.get(value)!, functions) };
     const kind = Array.isArray(value) ? "array" : value instanceof Map ? "map" : "object";
     return { kind, items: entriesOf(value as object).map(([name, it]) => [name, encode(it)]) };
   };
@@ -77,18 +84,23 @@ export function encodePlan(
   encode(optimized.outputs.map(({ of }) => of));
   const kept = new Set(functionsOf(nodesOf(optimized)));
   const inlined = functions.flatMap((f, index) => (kept.has(f) ? [] : index));
-  return { entries, inlined, hash: hashOf(nodes, inlined) };
+  const shapes = functions.flatMap((f, index) => {
+    const shape = fixedShapeOf(properties.lifted(f));
+    return shape === undefined ? [] : [[index, shape] as const];
+  });
+  return { entries, inlined, shapes, hash: hashOf(nodes, inlined) };
 }
 
 /** Undefined if it was made from another program. */
 export async function decodePlan(
-  { entries, inlined, hash }: EncodedPlan,
+  { entries, inlined, shapes = [], hash }: EncodedPlan,
   written: LogicalPlan,
   context: LiftContext,
 ): Promise<LogicalPlan | undefined> {
   const [nodes, values] = [nodesOf(written), [] as unknown[]];
   if (hashOf(nodes, inlined) !== hash) return undefined;
   const functions = functionsOf(nodes);
+  await checkShapes(new Map(shapes.map(([index, shape]) => [functions[index]!, shape])), context);
   const decode = (value: Value) => (Array.isArray(value) ? values[value[0]] : (value ?? undefined));
   const member = (of: unknown, name: string): unknown =>
     of instanceof Map ? of.get(name) : Reflect.get(of as object, name);

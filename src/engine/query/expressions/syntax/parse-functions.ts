@@ -182,7 +182,8 @@ class Module {
 
   mayVary(all: readonly Variable[]): boolean {
     return all.some((it) => {
-      if (!this.#varies.has(it)) this.#varies.set(it, mayVary(it, this.#variables!));
+      const escapes = this.#escapes!.changeable(it).length > 0;
+      if (!this.#varies.has(it)) this.#varies.set(it, mayVary(it, this.#variables!, escapes));
       return this.#varies.get(it);
     });
   }

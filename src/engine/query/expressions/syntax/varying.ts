@@ -16,12 +16,14 @@ const STABLE_GLOBALS = new Set([...STANDARD_GLOBALS, "Set", "Map", "Object", "Ar
 // It tells the zone and the locale of the machine.
 STABLE_GLOBALS.delete("Intl");
 
-export function mayVary(variable: Variable, variables: Variables): boolean {
+/** `escapes` tells whether the escape analysis has found a part of its value that may change. */
+export function mayVary(variable: Variable, variables: Variables, escapes: boolean): boolean {
   const { parents, named } = variables;
   // The constants of a function are judged when it is inlined.
   if (isCode(variables.fixedValueOf(variable.id), variables)) return false;
   const given = argumentsOf(variable, variables);
   if (given?.every((it) => "params" in (variables.fixedValueOf(it) ?? {}))) return false;
+  if (escapes && isFilledUnseen(variable, variables)) return true;
   const [reached, seen] = [new Set([variable]), new Set<Node>()];
   for (const each of reached) {
     for (const source of new Set(sourcesOf(each, variables))) {
@@ -79,34 +81,64 @@ function isStable(id: Identifier, parent: Node): boolean {
 
 /** The code that gives a variable its value, or fills its object, also through an alias. */
 function sourcesOf(variable: Variable, variables: Variables): Node[] {
-  const { parents } = variables;
-  const mayChange = (holder: Node): boolean => {
-    const parent = parents.get(holder)!;
-    if (isWritten(holder, parents) || MUTATES.test(memberName(parent, holder) ?? "")) return true;
-    // As in `fill(table);`.
-    const isArgument = isCall(parent) && parent.callee !== holder;
-    return isArgument && parents.get(parent)!.type === "ExpressionStatement";
-  };
   // An alias is near unless a call or a container lies between.
-  const [near, all, changes] = [new Set([variable]), new Set([variable]), [variable.id] as Node[]];
+  const [near, changes] = [new Set([variable]), [variable.id] as Node[]];
   const setup = setupOf(variables);
   for (const each of near)
     for (const mention of each.mentions)
       for (const it of holdersOf(mention, variables, false))
         for (const alias of namesIn(patternAt(it, variables), variables)) near.add(alias);
+  for (const { each, mention, holders } of usesOf(variable, variables)) {
+    if (each !== variable && each.writes.includes(mention)) continue;
+    // Any other change makes an object no constant, unless the same code freezes it.
+    const isPart = (it: Node): boolean => it === mention || (isMember(it) && isPart(it.object));
+    const counted = holders.filter(
+      (it) => setup.isAtTopLevel(it) || (near.has(each) && isPart(it)),
+    );
+    changes.push(...counted.filter((it) => mayChange(it, variables)));
+  }
+  return changes.flatMap((it) => codeAround(it, variables));
+}
+
+/** The mentions of a variable and of its aliases, each with its `holdersOf`. */
+function* usesOf(
+  variable: Variable,
+  variables: Variables,
+): Generator<{ each: Variable; mention: Identifier; holders: Node[] }> {
+  const all = new Set([variable]);
   for (const each of all)
     for (const mention of each.mentions) {
       const holders = holdersOf(mention, variables, true);
-      const rebindsAlias = each !== variable && each.writes.includes(mention);
-      // Any other change makes an object no constant, unless the same code freezes it.
-      const isPart = (it: Node): boolean => it === mention || (isMember(it) && isPart(it.object));
-      const counted = holders.filter(
-        (it) => setup.isAtTopLevel(it) || (near.has(each) && isPart(it)),
-      );
-      if (!rebindsAlias) changes.push(...counted.filter(mayChange));
+      yield { each, mention, holders };
       for (const alias of holders.flatMap((it) => aliasesOf(it, variables))) all.add(alias);
     }
-  return changes.flatMap((it) => codeAround(it, variables));
+}
+
+/**
+ * Whether the module may fill it in a way that `sourcesOf` does not see: in any function before it
+ * freezes it, or through an alias that some call has assigned.
+ */
+function isFilledUnseen(variable: Variable, variables: Variables): boolean {
+  const [{ parents }, setup] = [variables, setupOf(variables)];
+  const isFrozen = (it: Node): boolean => {
+    const call = parents.get(it)!;
+    const name = isCall(call) && new CallGraph(variables).globalName(call.callee);
+    return name === "Object.freeze" && !/^(Object|Array)Expression$/.test(it.type);
+  };
+  const isChangedAtTop = (it: Node) => setup.isAtTopLevel(it) && mayChange(it, variables);
+  return [...usesOf(variable, variables)].some(
+    ({ each, holders }) =>
+      holders.some(isFrozen) ||
+      (each.writes.some((it) => !setup.isAtTopLevel(it)) && holders.some(isChangedAtTop)),
+  );
+}
+
+function mayChange(holder: Node, { parents }: Variables): boolean {
+  const parent = parents.get(holder)!;
+  if (isWritten(holder, parents) || MUTATES.test(memberName(parent, holder) ?? "")) return true;
+  // As in `fill(table);`.
+  const isArgument = isCall(parent) && parent.callee !== holder;
+  return isArgument && parents.get(parent)!.type === "ExpressionStatement";
 }
 
 function setupOf(variables: Variables): SetupCode {

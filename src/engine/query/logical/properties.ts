@@ -214,8 +214,8 @@ export function hasHiddenCode(node: PlanNode): boolean {
 }
 
 /**
- * Whether it is the projection of a named join. The getters of a left record cannot reach its match,
- * and which of them run is not promised, since a shuffle would run all.
+ * Whether it is the projection of a named join. The getters of a left record cannot reach its
+ * match, and which of them run is not promised, since a shuffle would run all.
  */
 export function namesMatch(node: PlanNode): boolean {
   if (node.kind !== "map" || node.method !== "" || node.parent.kind !== "join") return false;

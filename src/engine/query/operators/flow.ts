@@ -22,6 +22,7 @@ import {
 } from "./collect/collecting-sink.ts";
 import { LoopCollector } from "./collect/loop-collector.ts";
 import { drawSink } from "./draw.ts";
+import { Endings } from "./endings.ts";
 import { type FlowTask, type Push, type Sink, scopeOf, type TakeBatch } from "./flow-task.ts";
 import { inferringSink, outputOf } from "./guessing-writer.ts";
 import { BroadcastJoin } from "./join/broadcast-join.ts";
@@ -49,16 +50,11 @@ export interface FlowParts {
   readonly shapesOf?: (output: number) => unknown[];
 }
 
-/** What has to be done after the last record. */
-type Ending = Pick<Sink, "finish" | "discard">;
-
 export class Flow {
   readonly profile = new Profile();
   readonly #parts: FlowParts;
   readonly #kinds: ReadonlySet<Operator["kind"]>;
-  /** Each comes before those that push into it. */
-  readonly #endings: Ending[] = [];
-  readonly #edges = new Map<Ending, Edge>();
+  readonly #endings = new Endings(this.profile);
   /** The function that each measuring one calls. */
   readonly #unmeasured = new Map<Push, Push>();
   readonly #ways: BatchWays;
@@ -135,7 +131,7 @@ export class Flow {
     const { profile } = this;
     const edge = profile.edge(from, to);
     const push = await profile.during(edge, () => connect(edge));
-    for (const it of this.#endings) if (!this.#edges.has(it)) this.#edges.set(it, edge);
+    this.#endings.assignTo(edge);
     const [counting, take] = [
       edge.isCounted ? push : profile.pushing(edge, push),
       this.#ways.takerOf(push),
@@ -170,7 +166,7 @@ export class Flow {
     const { fields } = operator.reads[port]!;
     if (fields.length === 0 || (operator.kind === "join" && operator.isRuntimeFilter)) return push;
     const watch = new FieldWatch(fields, operator.calls[0]?.site ?? operator.site);
-    this.#endings.push({ finish: () => watch.finish(this.#parts.task) });
+    this.#endings.add({ finish: () => watch.finish(this.#parts.task) });
     const take = this.#ways.takerOf(push);
     return this.#ways.add(
       watch.before(push, operator.id),
@@ -221,7 +217,7 @@ export class Flow {
   async #joinPush(operator: OperatorOf<"join">, port: number, next: Push): Promise<Push> {
     const [ways, join] = [this.#ways, await BroadcastJoin.open(this.#parts.task, operator, port)];
     const [push, takeNext] = [join.joining(next, this.#parts.units), ways.into(next, operator)];
-    this.#endings.push(join);
+    this.#endings.add(join);
     if (this.#isCareful && join.repeats) return push;
     ways.add(push, (batch, base) => join.joinBatch(batch, base, takeNext));
     return this.#collected(readingOf(operator, port), push);
@@ -305,7 +301,7 @@ export class Flow {
   }
 
   #entryOf(sink: Sink): Push {
-    this.#endings.push(sink);
+    this.#endings.add(sink);
     const [{ units }, take] = [this.#parts, sink.takeBatch?.bind(sink)];
     return this.#ways.add(
       units.entryOf(sink),
@@ -326,25 +322,19 @@ export class Flow {
 
   /** Begins the calls that records are waiting for. */
   async beginCalls(): Promise<void> {
-    for (const ending of [...this.#endings].reverse())
-      if (ending instanceof Calls)
-        await this.profile.during(this.#edges.get(ending)!, () => ending.begin());
+    await this.#endings.beginCalls();
     this.#parts.units.mustWait = false;
   }
 
   /** Passes on what operators still hold, and completes the files. */
   async finish(): Promise<void> {
-    for (const ending of [...this.#endings].reverse()) {
-      // No record is to blame for what fails from here on, unless a call names it.
-      this.#parts.task.progress.skipRecord();
-      await this.profile.during(this.#edges.get(ending)!, () => ending.finish?.());
-    }
+    await this.#endings.finish(this.#parts.task);
     checkSides(this.#parts.task);
   }
 
   /** The task ends with this error. */
   discard(error: unknown): void {
     adviseOnSides(this.#parts.task, error);
-    for (const ending of this.#endings) ending.discard?.();
+    this.#endings.discard();
   }
 }

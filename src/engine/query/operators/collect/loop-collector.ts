@@ -1,10 +1,11 @@
 /**
- * Collects the single records that a loop over a batch, or over groups, gives a broadcast join or an
- * output, as after a `flatMap` or an opaque function. Kernels then write them, or the join probes
- * with batches, whose cache misses overlap, and the operators after it get columns.
+ * Collects the single records that a loop over a batch, or over groups, gives a broadcast join or
+ * an output, as after a `flatMap` or an opaque function. Kernels then write them, or the join
+ * probes with batches, whose cache misses overlap, and the operators after it get columns.
  *
  * What always holds: it has records only while such a loop runs, so an error can still name the row
- * that a record stems from, or the record. A join copies its records anyway, since it may need a shuffle.
+ * that a record stems from, or the record. A join copies its records anyway, since it may need a
+ * shuffle.
  */
 
 import { BATCH_ROWS_USUAL, type Batch, valueAt } from "../../../../api/batch.ts";

@@ -64,6 +64,7 @@ test.each([
   ".map(({ zip, ...r }) => ({ ...r, one: 1 })).aggregate((of) => ({ n: of.sum((r) => r.Kind) }))",
   '.map((r) => r).join(from([{ id: "a" }]), (r) => r.Kind, "id")',
   '.join(from([{ id: "a" }]), "kind", "id").map(([r]) => [r.Kind])',
+  '.join(from([{ id: "a" }]), "kind", "id").map(([a, b]) => ({ ...a, ...b })).map((r) => [r.Kind])',
 ])("a column that the file lacks gets a warning in %s", async (calls) => {
   expect(await warningsOf("", calls)).toContain(
     "'a.csv' has no column 'Kind', so it is undefined. Did you mean 'kind'?",
@@ -144,7 +145,7 @@ test.each([
   ['.select("n").map((r) => [r.kind])', "The records have no field 'kind' here"],
   ['.groupBy("kind").count().filter((r) => r.cuont > 1)', "Did you mean 'count'?"],
   [
-    '.join(from([{ id: "a" }]), "kind", "id").map(([a, b]) => ({ ...a, ...b })).map((r) => [r.Kind])',
+    '.select("kind").join(from([{ id: "a" }]), "kind", "id").map(([a, b]) => ({ ...a, ...b })).map((r) => [r.Kind])',
     "no field 'Kind' here, so it is undefined. Did you mean 'kind'?",
   ],
   ['.join(from([{ id: "a" }]), "kind", "id").filter((r) => r.kind === "a")', "Destructure it"],

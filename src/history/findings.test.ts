@@ -40,6 +40,16 @@ describe("findingsOf", () => {
     ]);
   });
 
+  it("counts the rows of lists for the share of a key", () => {
+    const partitions = { records: [1, 40, 1, 1], bytes: [] };
+    const step = reducesOf([2, 10, 2, 2], { partitions });
+    const counters = { ...step.counters, REDUCE_INPUT_RECORDS: 4300 };
+    const toldFor = (records) =>
+      told(runRecord([{ ...step, counters, keys: [{ key: "a", records, partition: 1 }] }]))[0];
+    expect(toldFor(3900)).toContain("a has 91 % of all records");
+    expect(toldFor(100)).toMatch(/^skewed-partition/);
+  });
+
   it("names a hot key once, though it is also the key that took longest", () => {
     const partitions = { records: [100, 4000, 90, 100], bytes: [] };
     const keys = [{ key: "/health", records: 3900, partition: 1 }];

@@ -26,9 +26,11 @@ export function findSkew(facts: StepFacts): Finding | undefined {
   if (own < SKEW_RATIO_MIN * Math.max(1, usual)) return undefined;
   const aloneMs = endMsOf(last!) - Math.max(endMsOf(next!), workStartMs(last!), sharedUntilMs);
   if (aloneMs <= 0) return undefined;
-  const all = records.reduce((sum, count) => sum + count, 0);
+  // One record of a partition may be a list or a chunk, whose rows the keys and the counter count.
+  const sent = records.reduce((sum, count) => sum + count, 0);
+  const all = Math.max(sent, step.counters.REDUCE_INPUT_RECORDS);
   const key = step.keys.find(
-    (it) => it.partition === last!.task && it.records >= KEY_SHARE_MIN * own,
+    (it) => it.partition === last!.task && it.records / all >= (KEY_SHARE_MIN * own) / sent,
   );
   const idle = slots - 1 === 1 ? "the other slot was idle" : `${slots - 1} slots were idle`;
   const took = `${durationInWords(aloneMs)} of the ${durationInWords(runMs)}`;
@@ -63,7 +65,7 @@ export function findSkew(facts: StepFacts): Finding | undefined {
       [{ strong: `One key took ${took}.` }],
       [
         ...nameOf(key),
-        ` has ${percentInWords(key.records / Math.max(1, all))} of all records: reduce ` +
+        ` has ${percentInWords(key.records / all)} of all records: reduce ` +
           `${key.partition} worked on them alone, while ${idle}.`,
       ],
       adviceForHotKey(facts),
@@ -107,8 +109,10 @@ function adviceForDataset({ name, calls }: StepDescription): RichText {
     return ["Group by more fields first, for example by the hour, and then combine those groups."];
   }
   return [
-    "If you need only counts, sums or the like of a group, use ",
+    "For counts or sums of a group, use ",
     { code: "aggregate" },
-    ", which does most of its work in all slots. Otherwise add a field to the key.",
+    ", and for its first records ",
+    { code: "sortBy().take()" },
+    ": both do most of their work in all slots. Otherwise add a field to the key.",
   ];
 }

@@ -250,6 +250,7 @@ test.each([
   [`${WIDER} }, wide = new W(5);`, "wide.has(r.n)", "n - 1 < 5"],
   [`${WIDER} }, V = class extends W {}, wide = new V(5);`, "wide.has(r.n)", "n - 1 < 5"],
   [`${WIDER} }, low = new R(5);`, "low.has(r.n)", "n < 5"],
+  [`${MONEY} static ZERO = new _M(); static ALL = [new _M()]; };`, "M.gross(r)", "n * 2 + 2"],
   [ENUM, "E[r.n] + E.A", "{...}[n] + 0"],
   [SPACE, "S.big(r)", "n > 3"],
 ])("with %s, %s is inlined", async (module, body, expected) => {
@@ -258,6 +259,7 @@ test.each([
 
 test.each([
   [`${MONEY} static bump() { this.RATE++; } };`, "M.gross(r)"],
+  [`${MONEY} n = 1; static ONE = new _M(); }, f = () => M.ONE.n++;`, "M.ONE.n + r.n"],
   [`${MONEY} static bump = () => _M.RATE++; };`, "M.gross(r)"],
   [`${MONEY} bump() { this.constructor.RATE++; } };`, "M.gross(r)"],
   [`${MONEY} static bump = bump; }; function bump() { this.RATE++; }`, "M.gross(r)"],

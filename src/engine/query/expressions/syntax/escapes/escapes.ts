@@ -7,7 +7,7 @@
  * What always holds: a value that goes to other code, or comes from there, may change.
  */
 
-import type { Node } from "@babel/types";
+import type { Class, Node } from "@babel/types";
 import {
   ALL,
   ANY_KEY,
@@ -101,11 +101,14 @@ export class Escapes {
 
   /** Others may have the objects in its fields. */
   #ofInstance(node: Node | undefined): Paths {
-    const paths = lineageOf(node, this.#variables)?.flatMap((it) => {
+    const lineage = lineageOf(node, this.#variables);
+    if (lineage === undefined) return ALL;
+    const changedBy = (it: Class): Paths => {
       if (this.#ofClass(it).some(([key = ANY_KEY]) => /^(\*|prototype)$/.test(key))) return ALL;
       return instancesIn(it, this.#variables)?.flatMap((self) => this.#flow.used(self)) ?? ALL;
-    });
-    return paths ? [[OWN_CLASS], ...PARTS, ...paths] : ALL;
+    };
+    // A static field may hold an instance of its own class.
+    return once(this.#origins, node!, () => [[OWN_CLASS], ...PARTS, ...lineage.flatMap(changedBy)]);
   }
 
   #parent(node: Node): Node {

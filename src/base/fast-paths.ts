@@ -52,6 +52,7 @@ export type FastPath =
   | `logged ${"doubles" | "items" | "numbers" | "times" | "longs" | "texts"}`
   | "longs"
   | "map fields"
+  | "match lists"
   | "medium texts"
   | "merged choices"
   | "merged digits"

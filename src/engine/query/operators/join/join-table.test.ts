@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { onFastPath } from "../../../../../test/support/fast-paths.ts";
 import { type Column, rowRange, valueAt } from "../../../../api/batch.ts";
 import { asColumn } from "../batches/columns.ts";
 import { joinKeys } from "./join-keys.ts";
@@ -75,4 +76,36 @@ it("a table finds just the keys that it has, however densely they fill their ran
     }),
     { numRuns: 1000 },
   );
+});
+
+it("a large table gives the same pairs once it has listed its matches", () => {
+  // One key has more rows than a batch, and the odd ones have none.
+  const keyOf = (row) => (row % 2 ? 0 : 2 * (row % 997 === 0 ? row : (row * 7919) % 500));
+  const numbers = (values) => ({ kind: "number", values, mayLack: false }) as const;
+  const table = new JoinTable();
+  for (let first = 0; first < 80_000; first += 8000) {
+    const [ids, rows] = [
+      Float64Array.from({ length: 8000 }, (_, at) => first + at),
+      rowRange(0, 8000),
+    ];
+    table.add(joinKeys.ofColumn(numbers(ids.map(keyOf)), rows), numbers(ids), rows);
+  }
+  table.index.finish();
+  const asked = [0, ...Array(3000).keys(), 2 * 997 * 2, 0];
+  const matches = new Map(asked.map((key) => [key, [] as number[]]));
+  for (let row = 0; row < 80_000; row++) matches.get(keyOf(row))?.push(row);
+  const expected = asked.flatMap((key) =>
+    matches.get(key)!.length > 0 ? matches.get(key)!.map((id) => `${key},${id}`) : `${key},`,
+  );
+  let listings = 0;
+  onFastPath("match lists", () => listings++);
+  const [probe, keys] = [new Probe("leftJoin", 0), numbers(Float64Array.from(asked))];
+  for (let round = 0; round < 4; round++) {
+    if (round >= 2) expect(listings).toBe(1);
+    const kept = probe.find(table, keys, rowRange(0, asked.length))!;
+    const pairs = Array.from(probe.results(table, keys, kept), (batch) =>
+      Array.from(batch.rows, (row) => String(valueAt(asColumn(batch), row))),
+    );
+    expect(pairs.flat().join(" ") === expected.join(" ")).toBe(true);
+  }
 });

@@ -32,6 +32,7 @@ import { CodedMatches } from "./coded-matches.ts";
 import { type JoinKeys, joinKeys } from "./join-keys.ts";
 import { KeyIndex, type SharedIndex } from "./key-index.ts";
 import { KEY_TYPE } from "./key-types.ts";
+import { type MatchLists, matchListsOf, paysToList } from "./match-lists.ts";
 
 export interface SharedTable extends SharedValue {
   readonly types: number;
@@ -46,6 +47,9 @@ export class JoinTable {
   types = 0;
   readonly index: KeyIndex;
   readonly records: Vector;
+  /** Set once its chains have been followed often. */
+  lists: MatchLists | undefined;
+  #steps = 0;
 
   constructor(records: Vector = new Vector(), index: KeyIndex = new KeyIndex(records.budget)) {
     this.index = index;
@@ -112,6 +116,13 @@ export class JoinTable {
   /** The next row with the same key, or -1. */
   after(row: number): number {
     return this.index.nexts?.[row] ?? -1;
+  }
+
+  /** Notes that `after` has given so many rows. */
+  noteSteps(steps: number): void {
+    const { nexts, count } = this.index;
+    this.#steps += steps;
+    if (nexts && paysToList(count, this.#steps)) this.lists = matchListsOf(nexts, count);
   }
 }
 
@@ -202,7 +213,9 @@ export class Probe {
       return;
     }
     for (this.#next = 0, this.#nextMatch = -1; this.#next < rows.length; ) {
-      const all = rowRange(0, this.#expand(rows, table, most));
+      const { lists } = table;
+      const count = lists ? this.#copyLists(rows, lists, most) : this.#expand(rows, table, most);
+      const all = rowRange(0, count);
       const matched = matchedOf(all, this.#matches);
       this.#buffers.release();
       const repeated = gathered(own, this.origins.subarray(0, all.length), this.#buffers);
@@ -213,6 +226,7 @@ export class Probe {
   #expand(rows: Int32Array, table: JoinTable, most: number): number {
     const { firsts, origins } = this;
     const matches = this.#matches;
+    const first = this.#next;
     let count = 0;
     for (; count < most && this.#next < rows.length; count++) {
       const row = rows[this.#next]!;
@@ -220,6 +234,25 @@ export class Probe {
       origins[count] = row;
       matches[count] = match;
       this.#nextMatch = match < 0 ? -1 : table.after(match);
+      if (this.#nextMatch < 0) this.#next++;
+    }
+    table.noteSteps(count - (this.#next - first));
+    return count;
+  }
+
+  /** As `#expand`. */
+  #copyLists(rows: Int32Array, { rows: listed, places }: MatchLists, most: number): number {
+    const { firsts, origins } = this;
+    const matches = this.#matches;
+    let count = 0;
+    while (count < most && this.#next < rows.length) {
+      const row = rows[this.#next]!;
+      let at = places[1 + (this.#nextMatch < 0 ? firsts[row]! : this.#nextMatch)]!;
+      do {
+        origins[count] = row;
+        matches[count++] = listed[at++]!;
+      } while (count < most && listed[at]! >= 0);
+      this.#nextMatch = listed[at]!;
       if (this.#nextMatch < 0) this.#next++;
     }
     return count;

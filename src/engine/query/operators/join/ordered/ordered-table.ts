@@ -134,6 +134,10 @@ export class OrderedTable extends JoinTable {
     return this.#matches.pop() ?? -1;
   }
 
+  override noteSteps(): void {
+    // Its matches are no chains of the index, so it gets no lists.
+  }
+
   /** As `Probe.find`. Undefined if the keys must come one by one. */
   findAll(probe: Probe, keys: Column, rows: Int32Array): Int32Array | undefined {
     const list = fieldsOf(keys);

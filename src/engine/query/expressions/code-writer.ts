@@ -57,7 +57,8 @@ export class CodeWriter {
     return this.once(e, () => {
       const name = this.#invariants.get(e);
       if (name === undefined) return this.write(e);
-      this.block(`if (${name} === undefined)`, this.newName(), () =>
+      const isUnknown = isSlowArithmetic(e) ? `${name} !== ${name}` : `${name} === undefined`;
+      this.block(`if (${isUnknown})`, this.newName(), () =>
         this.line(`${name} = ${this.write(e)};`),
       );
       return name;
@@ -66,6 +67,7 @@ export class CodeWriter {
 
   /** Whether it is a primitive that a loop should not compute in each turn. */
   protected isCostly(e: Expression): boolean {
+    if (e.kind === "operator") return e.name === "`" || isSlowArithmetic(e);
     return (e.kind === "call" && givesPrimitive(e.name)) || isLengthOfLoop(e);
   }
 
@@ -207,7 +209,7 @@ export class CodeWriter {
     const own = invariantsOf(e, (it) => this.isCostly(it)).filter((it) => !outer.has(it));
     this.#invariants = new Map([
       ...outer,
-      ...own.map((it) => [it, this.variable("undefined")] as const),
+      ...own.map((it) => [it, this.variable(isSlowArithmetic(it) ? "NaN" : "undefined")] as const),
     ]);
     this.block(head, this.newName(), () => {
       enter();
@@ -339,4 +341,9 @@ export class CodeWriter {
     const start = parts.length > 1 && parts[0]!.name === undefined ? "...null, " : "";
     return this.variable(`{ ${start}${texts} }`);
   }
+}
+
+/** V8 calls C for it. Its variable is NaN until it is known, so that it needs no heap. */
+function isSlowArithmetic(e: Expression): boolean {
+  return e.kind === "operator" && (e.name === "%" || e.name === "**");
 }

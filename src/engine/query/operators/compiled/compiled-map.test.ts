@@ -201,3 +201,21 @@ test("labels and other outcomes of one choice keep their codes apart", async () 
   await expectResults("", `({ at, n }) => ({ value: ${value} })`, pairs(9000), pairs(9000));
   expect(byParts).toHaveBeenCalled();
 });
+
+test.each(["find", "findIndex", "some", "every"])(
+  "%s of a long table computes a remainder once, and gives what the method does",
+  async (method) => {
+    const table = "var T = Array.from({ length: 70 }, (_, at) => ({ low: 69 - at }));";
+    const search = `T.${method}((it, at) => r.n % r.by >= it.low + (at % 2))`;
+    const source = `(r) => ({ found: ${search}${method === "find" ? "?.low" : ""} })`;
+    const numbers = [0, -0, 5, 68, 69, 170, -3, 2.5, Number.POSITIVE_INFINITY];
+    const records = numbers.flatMap((n) => [100, 0, 7.5].map((by) => ({ n, by })));
+    const codes = [];
+    const construct = (make, args) => codes.push(args.at(-1)) && new make(...args);
+    vi.stubGlobal("Function", new Proxy(Function, { construct }));
+    await expectResults(table, source, records).finally(vi.unstubAllGlobals);
+    const code = codes.find((it) => it.includes("compiledLoop"));
+    expect(code).toMatch(/if \((t\d+) !== \1\) \{[^}]* % /);
+    expect(code).not.toContain(`.${method}(`);
+  },
+);

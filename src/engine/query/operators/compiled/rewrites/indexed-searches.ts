@@ -22,7 +22,7 @@ export function withIndexedSearches(root: Expression): Expression {
   });
 }
 
-function isSide(list: Expression): boolean {
+export function isSide(list: Expression): boolean {
   return list.kind === "field" && list.of.kind === "scope";
 }
 

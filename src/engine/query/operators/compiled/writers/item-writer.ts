@@ -21,11 +21,19 @@ import { isCostlyCall } from "../../../expressions/standard.ts";
 import { formOf, isPrimitive } from "../../../expressions/value-type.ts";
 import { field, nodesOf } from "../../../expressions/walk.ts";
 import { isIndexed, ownerOf, slotOf } from "../layout.ts";
+import { isSide } from "../rewrites/indexed-searches.ts";
 import { joining, slicing } from "../runtime/item-functions.ts";
 import { CellWriter } from "./cell-writer.ts";
 
 /** A longer loop goes to the user's function, where a watcher can name its record. */
 const TURNS_MAX = 2 ** 20;
+/** What each search gives if no item ends it. */
+const NOT_FOUND: Readonly<Record<string, string>> = {
+  find: "undefined",
+  findIndex: "-1",
+  some: "false",
+  every: "true",
+};
 
 export class ItemWriter extends CellWriter {
   /** The variable with the row of each item, in the loop that is being written. */
@@ -104,6 +112,7 @@ export class ItemWriter extends CellWriter {
     const [list, { item, body }] = [ownerOf(e), partsOf(e)];
     const isCounted =
       /^(map|filter|flatMap)$/.test(e.name) && lengthOf(partsOf(e).list) !== undefined;
+    if (Object.hasOwn(NOT_FOUND, e.name) && isTable(partsOf(e).list)) return this.#searchTable(e);
     if (this.slot(list)?.item === undefined && !isCounted) return super.loop(e);
     if (/^(reduce|for|collect)$/.test(e.name)) return this.fold(e);
     if (e.name === "some") return this.variable(`${this.#search(e, true)} >= 0`);
@@ -134,9 +143,27 @@ export class ItemWriter extends CellWriter {
     return found;
   }
 
+  /** A callback would keep the variables of the row on the heap, and V8 inlines none for a side. */
+  #searchTable(e: Loop): string {
+    const { list, item, index, body } = partsOf(e);
+    this.line(`if (!Array.isArray(${this.value(list)})) throw ${this.constant(UNFIT)};`);
+    const result = this.variable(NOT_FOUND[e.name]);
+    this.repeat(e, this.#countedTurns(e), () => {
+      const test = `${e.name === "every" ? "!" : ""}${this.truth(body)}`;
+      const found = e.name.startsWith("find")
+        ? this.value(e.name === "find" ? item : index)
+        : e.name === "some";
+      this.line(`if (${test}) { ${result} = ${found}; break; }`);
+    });
+    return result;
+  }
+
   protected override turns(e: Loop): Turns {
     const [list, { list: given, item, index }] = [ownerOf(e), partsOf(e)];
-    if (this.slot(list)?.item === undefined) return this.#countedTurns(e) ?? super.turns(e);
+    if (this.slot(list)?.item === undefined) {
+      const isCounted = !rangeOf(given) && formOf(this.type(given)) === "array";
+      return isCounted ? this.#countedTurns(e) : super.turns(e);
+    }
     if (list === given) this.require(list);
     const [start, row] = [this.start(list), this.newName()];
     const end = this.shared(`${start} + ${this.length(list)}`);
@@ -148,10 +175,9 @@ export class ItemWriter extends CellWriter {
   }
 
   /** For a list that need not be made, or whose iterator is known. Odd ones fail. */
-  #countedTurns(e: Loop): Turns | undefined {
+  #countedTurns(e: Loop): Turns {
     const { list, item, index } = partsOf(e);
     const length = lengthOf(list);
-    if (rangeOf(list) || formOf(this.type(list)) !== "array") return undefined;
     const all = length || isEndless(list) ? undefined : this.value(list);
     const [at, most] = [this.newName(), length && this.shared(`Math.trunc(${this.value(length)})`)];
     if (most) this.line(`if (${most} > ${TURNS_MAX}) throw ${this.constant(UNFIT)};`);
@@ -165,4 +191,8 @@ export class ItemWriter extends CellWriter {
     };
     return { head: `for (let ${at} = 0; ${goesOn}; ${at}++)`, enter };
   }
+}
+
+function isTable(list: Expression): boolean {
+  return list.kind === "constant" ? Array.isArray(list.value) : isSide(list);
 }

@@ -7,12 +7,10 @@ import { SheafError } from "../../../base/error.ts";
 import type { Settings } from "../../../base/settings.ts";
 import type { LoadedJob } from "../../bundle/load-bundle.ts";
 import { describeUserError, formatUserError } from "../../bundle/user-error.ts";
-import type { LogicalPlan } from "../../query/logical/plan.ts";
 import { resolvePlan } from "../../query/logical/resolve.ts";
 import { shareGraph } from "../../query/operators/flow-code.ts";
 import type { WholeGraph } from "../../query/physical/add-writers.ts";
 import { lower } from "../../query/physical/lower.ts";
-import type { Graph } from "../../query/physical/operators.ts";
 import { unlessCancelled } from "../cancellation.ts";
 import { jobFailure } from "../job-function.ts";
 import type { BoundProgram, NamedOutput, Program } from "../program.ts";
@@ -37,15 +35,14 @@ export async function datasetProgram(
 ): Promise<DatasetProgram> {
   const withLine = (cause: SheafError) =>
     new SheafError(cause.code, formatUserError(describeUserError(cause, bundle)), { cause });
-  let plan: LogicalPlan;
-  let stated: Graph;
-  try {
-    plan = await resolvePlan(exported, params);
-    stated = await lower(plan, remembered, bundle);
-  } catch (error) {
-    if (!(error instanceof SheafError)) throw jobFailure(bundle, "withParams", error);
-    throw error.code === "USAGE" ? error : withLine(error);
-  }
+  const fail = (error: unknown): never => {
+    throw error instanceof SheafError && error.code !== "USAGE" ? withLine(error) : error;
+  };
+  const plan = await resolvePlan(exported, params).catch((error: unknown) => {
+    if (error instanceof SheafError) return fail(error);
+    throw jobFailure(bundle, "withParams", error);
+  });
+  const stated = await lower(plan, remembered, bundle).catch(fail);
   return {
     bundle,
     inputs: stated.sources,

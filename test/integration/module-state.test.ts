@@ -88,7 +88,18 @@ const config = {};
 config.column = "a";
 export default from(text(), { path: "in.txt" })
   .map((line) => ({ a: line, b: "" }))
-  .map((r) => ({ value: Object.keys(config).length > 0 ? r.a : r.b }))
+  .map((r) => ({ a: r.a, b: r.b, value: Object.keys(config).length > 0 ? r.a : r.b }))
   .filter((r) => r.value !== "");`;
   await expect(outcome(source, { inputs: [] })).rejects.toThrow("the same code in every thread");
+});
+
+test("a function that no rule relies on may differ in a thread", async () => {
+  const source = `import { from, text } from "sheaf";
+import { isMainThread } from "node:worker_threads";
+const [ONE, TWO] = [1, 2];
+export default from(text(), { path: "in.txt" })
+  .sortBy((line) => line)
+  .filter((line) => line === "0")
+  .map(isMainThread ? (line) => line + ONE : (line) => [line, TWO].join());`;
+  expect((await outcome(source, { inputs: [] })).records).toEqual(["0,2"]);
 });

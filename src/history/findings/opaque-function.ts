@@ -23,10 +23,7 @@ export function findOpaqueFunction({ step }: StepFacts): Finding | undefined {
         { strong: ` took ${percentInWords(share)} of its step,` },
         ` about ${durationInWords(costMs)}.`,
       ],
-      [
-        "It runs as written for every record, because it is opaque to the optimizer: ",
-        `${opaque}.`,
-      ],
+      [`It is opaque to the optimizer: ${opaque}.`],
       ["Filters never move past it, so write those that do not need its result before it."],
     ],
   };

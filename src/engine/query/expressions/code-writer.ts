@@ -343,7 +343,7 @@ export class CodeWriter {
   }
 }
 
-/** V8 calls C for it. Its variable is NaN until it is known, so that it needs no heap. */
+/** NaN marks its variable as not computed yet, so that V8 keeps that an unboxed double. */
 function isSlowArithmetic(e: Expression): boolean {
   return e.kind === "operator" && (e.name === "%" || e.name === "**");
 }

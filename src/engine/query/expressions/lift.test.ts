@@ -214,6 +214,7 @@ test("a function that reads an object between many changes is opaque", async () 
 });
 
 test.each([
+  ["var { random } = Math, ON = random() >= 0;", "(r) => (ON ? r.n : r.s)"],
   ["var ON = process.pid > 0;", "(r) => (ON ? r.n : r.s)"],
   ["var { pid } = process, config = { pid };", "(r) => (config.pid > 0 ? r.n : r.s)"],
   ["let on = false; if (Date.now()) on = true;", "(r) => (on ? r.n : r.s)"],
@@ -457,4 +458,33 @@ test("a table does not vary because a function puts its values beside the time",
   const module = `var T = [{ key: "a" }];
     var f = () => { const all = []; all.push({ key: T[0].key, at: Date.now() }); return all; };`;
   expect(print((await lifted(module, "(r) => r.s === T[0].key")).e)).toBe('s === "a"');
+});
+
+const many = (count, partAt, by = "") =>
+  Array.from({ length: count }, (_, at) => partAt(at)).join(by);
+
+test.each([
+  [
+    "a switch",
+    "",
+    `(r) => { switch (r.n) { ${many(2000, (at) => `case ${at}: return ${-at};`)} } }`,
+  ],
+  [
+    "else if",
+    "",
+    `(r) => { ${many(1500, (at) => `if (r.n === ${at}) return ${-at};`, " else ")} }`,
+  ],
+  ["a sum", "", `(r) => ${many(6000, () => "r.n", " + ")}`],
+  [
+    "linked constants",
+    `var c0 = { n: 1 }; ${many(2000, (at) => `var c${at + 1} = { n: 1, next: c${at} };`)}`,
+    "(r) => c2000.next.next === r.o",
+  ],
+])("a function with thousands of steps is opaque: %s", async (_, module, source) => {
+  expect(opaqueReasons((await lifted(module, source)).e)).not.toEqual([]);
+});
+
+test("a constant that follows from thousands of others is taken to vary", async () => {
+  const module = `var c0 = 1; ${many(5000, (at) => `var c${at + 1} = c${at} + 1;`)}`;
+  expect(print((await lifted(module, "(r) => r.n > c5000")).e)).toBe("n > c5000");
 });

@@ -87,14 +87,12 @@ export async function decodeExpression(
   return nodes.at(-1)!;
 }
 
-/** Set if rules may rely on the expression, and it has captured values, but no varying one. */
+/** A hash of an exact expression with captured values, if none of them should vary. */
 export function fixedShapeOf(e: Expression): number | undefined {
   const origin = originOf(e);
   if (origin === undefined || origin.hasVarying || origin.isSealed || has(e, "opaque"))
     return undefined;
-  return [...origin.captures.values()].some(({ size }) => size > 0)
-    ? shapeOf(origin.nodes)
-    : undefined;
+  return [...origin.captures.values()].some(({ size }) => size > 0) ? structureOf(e) : undefined;
 }
 
 /**
@@ -108,7 +106,7 @@ export async function checkShapes(
 ): Promise<void> {
   if (context.mayBeEdited || shapes.size === 0) return;
   for (const [f, e] of await liftAll([...shapes.keys()], context))
-    if (shapeOf(nodesOf(e)) !== shapes.get(f)) throw jobInvalid(DIFFERS);
+    if (structureOf(e) !== shapes.get(f)) throw jobInvalid(DIFFERS);
 }
 
 function constantAt(place: Place, origin: Origin | undefined, context: LiftContext): Expression {
@@ -165,4 +163,11 @@ function survivesJson(value: unknown): boolean {
 
 function shapeOf(nodes: readonly Expression[]): number {
   return crc32(nodes.map(labelOf).join());
+}
+
+/** As `shapeOf`, and also of the edges. */
+function structureOf(root: Expression): number {
+  const indices = new Map(nodesOf(root).map((e, index) => [e, index]));
+  const edges = nodesOf(root).map((e) => childrenOf(e).map((it) => indices.get(it)));
+  return crc32(JSON.stringify(edges), shapeOf(nodesOf(root)));
 }

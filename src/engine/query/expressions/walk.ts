@@ -74,6 +74,13 @@ export function codeSizeOf(root: Expression): number {
   return sizeOf(root, new Map(variables.map((it) => [it, 1])));
 }
 
+export function depthOf(root: Expression): number {
+  const depths = new Map<Expression, number>();
+  for (const e of nodesOf(root))
+    depths.set(e, 1 + childrenOf(e).reduce((most, it) => Math.max(most, depths.get(it)!), 0));
+  return depths.get(root)!;
+}
+
 export function field(of: Expression, name: string): Expression {
   return { kind: "field", of, name };
 }

@@ -22,6 +22,8 @@ export class Properties {
   readonly #simplified = new WeakMap<ValueType, Map<object, Expression>>();
   /** The functions that rules have made. */
   readonly generated = new Map<object, Expression>();
+  /** The functions through which rules have traced a value. */
+  readonly traced = new Set<object>();
   /** The aggregates whose sums no function gets, so that they may keep all digits as a string. */
   readonly widening = new Set<Site>();
 

@@ -40,6 +40,8 @@ export function routesOf(node: PlanNode, of: Expression, properties: Properties)
     case "concat":
       return inputs.flatMap((_, port) => via(port));
     case "map":
+      properties.traced.add(node.f);
+      return via(0, properties.expressionOf(node));
     case "select":
       return via(0, properties.expressionOf(node));
     case "distinct":

@@ -29,7 +29,7 @@ export interface EncodedPlan {
   readonly entries: readonly Entry[];
   /** The indices of the functions that rules have replaced by expressions. */
   readonly inlined: readonly number[];
-  /** The index and the `fixedShapeOf` of each written function that has one. */
+  /** The index and the `fixedShapeOf` of each function that rules rely on. Old replays lack it. */
   readonly shapes?: readonly (readonly [number, number])[];
   /** Of the written plan and those functions. A replay may have other code. */
   readonly hash: number;
@@ -85,7 +85,8 @@ export function encodePlan(
   const kept = new Set(functionsOf(nodesOf(optimized)));
   const inlined = functions.flatMap((f, index) => (kept.has(f) ? [] : index));
   const shapes = functions.flatMap((f, index) => {
-    const shape = fixedShapeOf(properties.lifted(f));
+    const isReliedOn = !kept.has(f) || properties.traced.has(f);
+    const shape = isReliedOn ? fixedShapeOf(properties.lifted(f)) : undefined;
     return shape === undefined ? [] : [[index, shape] as const];
   });
   return { entries, inlined, shapes, hash: hashOf(nodes, inlined) };

@@ -83,12 +83,19 @@ export function captured(
   if (source && effectsOfReading(value, changeable) === undefined)
     return { kind: "constant", value, source };
   if (!isObject(value)) return constant(value);
-  const standard =
-    typeof value === "function" &&
-    [...SIGNATURES.keys()].find((it) => !isMethod(it) && globalNamed(it) === value);
+  const standard = typeof value === "function" && standardNameOf(value);
   return standard
     ? { kind: "standard", name: standard.replace("new ", "") }
     : { kind: "captured", name, value, changeable, source };
+}
+
+/** A helper is looked up at each call that is inlined. */
+const standardNames = new WeakMap<object, string | undefined>();
+
+function standardNameOf(f: object): string | undefined {
+  const isIt = (name: string) => !isMethod(name) && globalNamed(name) === f;
+  if (!standardNames.has(f)) standardNames.set(f, [...SIGNATURES.keys()].find(isIt));
+  return standardNames.get(f);
 }
 
 /** The key of a member or of a property. */

@@ -56,13 +56,22 @@ export function sharedParts(paths: Paths): Paths {
 }
 
 const PATHS_MAX = 256;
+/** A longer chain of values could overflow the stack. */
+const DEPTH_MAX = 100;
 
-/** A value that depends on itself may change. */
+let depth = 0;
+
+/** A value that depends on itself, or on a long chain of others, may change. */
 export function once(known: Map<object, Paths>, key: object, find: () => Paths): Paths {
   if (!known.has(key)) {
     known.set(key, ALL);
-    const paths = [...new Map(find().map((it) => [JSON.stringify(it), it])).values()];
-    known.set(key, paths.length > PATHS_MAX ? ALL : paths);
+    try {
+      const found = ++depth > DEPTH_MAX ? ALL : find();
+      const paths = [...new Map(found.map((it) => [JSON.stringify(it), it])).values()];
+      known.set(key, paths.length > PATHS_MAX ? ALL : paths);
+    } finally {
+      depth--;
+    }
   }
   return known.get(key)!;
 }

@@ -20,6 +20,8 @@ const HIDING = new Set(["arguments", "eval"]);
 const WRITING = new Set(["UpdateExpression", "ArrayPattern", "RestElement"]);
 /** More takes too long to parse. A large file is usually data, and is left out like a package. */
 const CHARS_MAX = { file: 200_000, module: 1_000_000 };
+/** The analyses recurse, and deeper syntax could overflow the stack. */
+const DEPTH_MAX = 800;
 
 export type Parents = ReadonlyMap<Node, Node>;
 
@@ -37,7 +39,8 @@ export interface CodeTree {
 export function functionTree(text: string): CodeTree | undefined {
   const root = functionIn(text);
   const tree = root && treeOf(root);
-  return tree?.variables.some(({ name }) => HIDING.has(name)) ? undefined : tree;
+  if (tree === undefined || isTooDeep(tree)) return undefined;
+  return tree.variables.some(({ name }) => HIDING.has(name)) ? undefined : tree;
 }
 
 /** A bundle without its packages, which are large and cannot name the program's variables. */
@@ -51,8 +54,8 @@ export function ownCodeOf(
   for (const file of large.filter((it) => !/^.*\.json\n/.test(it)))
     for (const [word] of file.matchAll(/[\p{ID_Continue}$]{1,1000}/gu)) foreign.add(word);
   const tree = text.length > CHARS_MAX.module ? undefined : moduleTree(text);
-  if (!tree || foreign.has("eval") || tree.variables.some(({ name }) => name === "eval"))
-    return undefined;
+  if (!tree || isTooDeep(tree) || foreign.has("eval")) return undefined;
+  if (tree.variables.some(({ name }) => name === "eval")) return undefined;
   return { ...tree, text, foreign, unread: [...packages, ...large].join("") };
 }
 
@@ -69,6 +72,13 @@ export function treeOf(root: Node): CodeTree {
     node.type === "Identifier" && !isPropertyName(node, parents.get(node)!) ? [node] : [],
   );
   return { root, parents, variables };
+}
+
+function isTooDeep({ parents }: CodeTree): boolean {
+  // The last node is among the deepest.
+  let [node, depth] = [[...parents.keys()].at(-1)!, 0];
+  for (; parents.get(node) !== node; depth++) node = parents.get(node)!;
+  return depth > DEPTH_MAX;
 }
 
 /** Undefined for a native function. */

@@ -52,12 +52,17 @@ export function setsUp(call: Node, variables: Variables): boolean {
   return isUnary && !async && variables.ownerOf(call).type === "Program";
 }
 
+/** Whether a module has code that may get from any object to its class. */
+const reflects = new WeakMap<Variables, boolean>();
+
 /** Whether only its own code and its variables can reach a class and its prototype. */
 export function isClosedClass(node: Node | undefined, variables: Variables): node is Class {
   const reaches = (it: Node) =>
     (it.type === "MetaProperty" && it.meta.name === "new") ||
     ("object" in it && /^(constructor|__proto__|getPrototypeOf)$/.test(memberName(it, it.object)!));
-  return lineageOf(node, variables) !== undefined && ![...variables.parents.keys()].some(reaches);
+  if (!reflects.has(variables))
+    reflects.set(variables, [...variables.parents.keys()].some(reaches));
+  return lineageOf(node, variables) !== undefined && !reflects.get(variables);
 }
 
 /** A class and those that it extends. Undefined unless the program declares them all. */

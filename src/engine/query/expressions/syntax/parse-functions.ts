@@ -182,8 +182,8 @@ class Module {
 
   mayVary(all: readonly Variable[]): boolean {
     return all.some((it) => {
-      const escapes = this.#escapes!.changeable(it).length > 0;
-      if (!this.#varies.has(it)) this.#varies.set(it, mayVary(it, this.#variables!, escapes));
+      if (!this.#varies.has(it))
+        this.#varies.set(it, mayVary(it, this.#variables!, this.changeable([it]).length > 0));
       return this.#varies.get(it);
     });
   }

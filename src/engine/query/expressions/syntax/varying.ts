@@ -9,12 +9,21 @@ import { childrenOf } from "../../../../base/syntax.ts";
 import { MUTATES, STANDARD_GLOBALS } from "../standard.ts";
 import { CallGraph } from "./call-graph.ts";
 import { SetupCode } from "./escapes/setup-code.ts";
-import { isCall, isMember, isWritten, memberName, treeOf } from "./function-code.ts";
+import {
+  isCall,
+  isMember,
+  isWritten,
+  memberName,
+  partsOfPattern,
+  treeOf,
+} from "./function-code.ts";
 import type { Variable, Variables } from "./variables.ts";
 
 const STABLE_GLOBALS = new Set([...STANDARD_GLOBALS, "Set", "Map", "Object", "Array", "Symbol"]);
 // It tells the zone and the locale of the machine.
 STABLE_GLOBALS.delete("Intl");
+/** A constant that follows from more variables counts as varying. */
+const REACHED_MAX = 500;
 
 /** `escapes` tells whether the escape analysis has found a part of its value that may change. */
 export function mayVary(variable: Variable, variables: Variables, escapes: boolean): boolean {
@@ -26,6 +35,7 @@ export function mayVary(variable: Variable, variables: Variables, escapes: boole
   if (escapes && isFilledUnseen(variable, variables)) return true;
   const [reached, seen] = [new Set([variable]), new Set<Node>()];
   for (const each of reached) {
+    if (reached.size > REACHED_MAX) return true;
     for (const source of new Set(sourcesOf(each, variables))) {
       if (seen.has(source)) continue;
       if (each !== variable) seen.add(source);
@@ -76,7 +86,11 @@ function namesInData(node: Node): readonly Identifier[] {
 function isStable(id: Identifier, parent: Node): boolean {
   if (id.name === "Date" && "callee" in parent && parent.callee === id)
     return parent.type === "NewExpression" && parent.arguments.length > 0;
-  return STABLE_GLOBALS.has(id.name) && !/^(now|random)$/.test(memberName(parent, id) ?? "");
+  if (id.name !== "Math" && id.name !== "Date") return STABLE_GLOBALS.has(id.name);
+  const taken = parent.type === "VariableDeclarator" ? partsOfPattern(parent.id) : undefined;
+  const names = taken?.map(([name]) => name) ?? [memberName(parent, id)];
+  const isTested = parent.type === "BinaryExpression";
+  return isTested || names.every((name) => name !== undefined && !/^(now|random)$/.test(name));
 }
 
 /** The code that gives a variable its value, or fills its object, also through an alias. */
@@ -119,10 +133,10 @@ function* usesOf(
  * freezes it, or through an alias that some call has assigned.
  */
 function isFilledUnseen(variable: Variable, variables: Variables): boolean {
-  const [{ parents }, setup] = [variables, setupOf(variables)];
+  const [{ parents }, setup, calls] = [variables, setupOf(variables), new CallGraph(variables)];
   const isFrozen = (it: Node): boolean => {
     const call = parents.get(it)!;
-    const name = isCall(call) && new CallGraph(variables).globalName(call.callee);
+    const name = isCall(call) && calls.globalName(call.callee);
     return name === "Object.freeze" && !/^(Object|Array)Expression$/.test(it.type);
   };
   const isChangedAtTop = (it: Node) => setup.isAtTopLevel(it) && mayChange(it, variables);
@@ -151,6 +165,8 @@ function holdersOf(mention: Node, variables: Variables, leavesFunction: boolean)
   for (const node of all) {
     const parent = variables.parents.get(node)!;
     if ("property" in parent && parent.property === node) continue;
+    // Its result is a primitive.
+    if (parent.type === "BinaryExpression") continue;
     if (!/Declarat|Function|Method|Statement$/.test(parent.type)) all.add(parent);
     const isResult =
       parent.type === "ReturnStatement" ||

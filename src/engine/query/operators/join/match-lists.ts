@@ -5,7 +5,7 @@
 
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 
-/** A smaller table stays in the processor's caches. The lists of a larger one would take 12 MiB. */
+/** A smaller table stays in the processor's caches. The lists of the largest take 12 MiB. */
 const [ROWS_MIN, ROWS_MAX] = [2 ** 15, 2 ** 20];
 /** Making the lists costs about as much as one step for each row. */
 const STEPS_PER_ROW_MIN = 4;
@@ -22,7 +22,7 @@ export function paysToList(rowCount: number, steps: number): boolean {
   return rowCount >= ROWS_MIN && rowCount <= ROWS_MAX && steps >= STEPS_PER_ROW_MIN * rowCount;
 }
 
-/** See `KeyIndex.nexts`. */
+/** Each chain of `nexts` ascends, so its first row is met first. */
 export function matchListsOf(nexts: Int32Array, count: number): MatchLists {
   const [rows, places] = [new Int32Array(2 * count + 2).fill(-1), new Int32Array(count + 1)];
   for (let first = 0, at = 2; first < count; first++) {

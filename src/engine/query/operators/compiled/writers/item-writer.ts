@@ -143,7 +143,7 @@ export class ItemWriter extends CellWriter {
     return found;
   }
 
-  /** A callback would keep the variables of the row on the heap, and V8 inlines none for a side. */
+  /** A callback would keep the variables of the row on the heap. A hole or no array bails out. */
   #searchTable(e: Loop): string {
     const { list, item, index, body } = partsOf(e);
     this.line(`if (!Array.isArray(${this.value(list)})) throw ${this.constant(UNFIT)};`);

@@ -8,6 +8,9 @@ import { END, type Jumps, LoopStatements } from "./loop-statements.ts";
 import { Inexact, Unreadable, type Value } from "./machine.ts";
 import { type Finishing, isInlineCall, type Name } from "./parsed.ts";
 
+/** The time to evaluate a `switch` grows with the square of its cases. */
+const CASES_MAX = 500;
+
 export class Body extends LoopStatements {
   /** @throws Inexact. */
   evaluate(body: Node): Value {
@@ -129,6 +132,7 @@ export class Body extends LoopStatements {
   }
 
   #switch({ discriminant, cases }: SwitchStatement, jumps: Jumps): Value {
+    if (cases.length > CASES_MAX) throw new Inexact(`has a switch of over ${CASES_MAX} cases`);
     const [machine, value] = [this.machine, this.step(discriminant)];
     const from = (at: number) =>
       at < 0

@@ -44,7 +44,7 @@ describe("findingsOf", () => {
     const partitions = { records: [1, 40, 1, 1], bytes: [] };
     const step = reducesOf([2, 10, 2, 2], { partitions });
     const counters = { ...step.counters, REDUCE_INPUT_RECORDS: 4300 };
-    const toldFor = (records) =>
+    const toldFor = (records: number) =>
       told(runRecord([{ ...step, counters, keys: [{ key: "a", records, partition: 1 }] }]))[0];
     expect(toldFor(3900)).toContain("a has 91 % of all records");
     expect(toldFor(100)).toMatch(/^skewed-partition/);

@@ -65,7 +65,15 @@ export function moduleTree(text: string): CodeTree | undefined {
   return root && treeOf(root);
 }
 
+/** The analyses ask for the tree of a function at each of its calls. */
+const trees = new WeakMap<Node, CodeTree>();
+
 export function treeOf(root: Node): CodeTree {
+  if (!trees.has(root)) trees.set(root, newTree(root));
+  return trees.get(root)!;
+}
+
+function newTree(root: Node): CodeTree {
   const parents = new Map<Node, Node>([[root, root]]);
   for (const node of parents.keys()) for (const child of childrenOf(node)) parents.set(child, node);
   const variables = [...parents.keys()].flatMap((node) =>

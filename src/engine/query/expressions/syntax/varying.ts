@@ -22,8 +22,23 @@ import type { Variable, Variables } from "./variables.ts";
 const STABLE_GLOBALS = new Set([...STANDARD_GLOBALS, "Set", "Map", "Object", "Array", "Symbol"]);
 // It tells the zone and the locale of the machine.
 STABLE_GLOBALS.delete("Intl");
-/** A constant that follows from more variables counts as varying. */
+/** A constant that follows from more variables, or has more aliases, counts as varying. */
 const REACHED_MAX = 500;
+
+/** A mention of the variable `each`. */
+interface Use {
+  readonly each: Variable;
+  readonly mention: Identifier;
+  /** See `holdersOf`. */
+  readonly holders: readonly Node[];
+  readonly aliases: readonly Variable[];
+  /** The holders that may be changed: while the module loads, and as a part of the variable. */
+  readonly changedAtTop: readonly Node[];
+  readonly changedParts: readonly Node[];
+}
+
+/** Many constants share their aliases, such as the parameters of helpers. */
+const ownUses = new WeakMap<Variable, readonly Use[]>();
 
 /** `escapes` tells whether the escape analysis has found a part of its value that may change. */
 export function mayVary(variable: Variable, variables: Variables, escapes: boolean): boolean {
@@ -32,11 +47,12 @@ export function mayVary(variable: Variable, variables: Variables, escapes: boole
   if (isCode(variables.fixedValueOf(variable.id), variables)) return false;
   const given = argumentsOf(variable, variables);
   if (given?.every((it) => "params" in (variables.fixedValueOf(it) ?? {}))) return false;
-  if (escapes && isFilledUnseen(variable, variables)) return true;
   const [reached, seen] = [new Set([variable]), new Set<Node>()];
   for (const each of reached) {
-    if (reached.size > REACHED_MAX) return true;
-    for (const source of new Set(sourcesOf(each, variables))) {
+    const uses = usesOf(each, variables);
+    if (uses === undefined || reached.size > REACHED_MAX) return true;
+    if (each === variable && escapes && isFilledUnseen(uses, variables)) return true;
+    for (const source of new Set(sourcesOf(each, uses, variables))) {
       if (seen.has(source)) continue;
       if (each !== variable) seen.add(source);
       if (source.type === "ImportDeclaration") {
@@ -94,56 +110,68 @@ function isStable(id: Identifier, parent: Node): boolean {
 }
 
 /** The code that gives a variable its value, or fills its object, also through an alias. */
-function sourcesOf(variable: Variable, variables: Variables): Node[] {
+function sourcesOf(variable: Variable, uses: readonly Use[], variables: Variables): Node[] {
   // An alias is near unless a call or a container lies between.
   const [near, changes] = [new Set([variable]), [variable.id] as Node[]];
-  const setup = setupOf(variables);
   for (const each of near)
     for (const mention of each.mentions)
       for (const it of holdersOf(mention, variables, false))
         for (const alias of namesIn(patternAt(it, variables), variables)) near.add(alias);
-  for (const { each, mention, holders } of usesOf(variable, variables)) {
+  for (const { each, mention, changedAtTop, changedParts } of uses) {
     if (each !== variable && each.writes.includes(mention)) continue;
     // Any other change makes an object no constant, unless the same code freezes it.
-    const isPart = (it: Node): boolean => it === mention || (isMember(it) && isPart(it.object));
-    const counted = holders.filter(
-      (it) => setup.isAtTopLevel(it) || (near.has(each) && isPart(it)),
-    );
-    changes.push(...counted.filter((it) => mayChange(it, variables)));
+    changes.push(...changedAtTop, ...(near.has(each) ? changedParts : []));
   }
   return changes.flatMap((it) => codeAround(it, variables));
 }
 
-/** The mentions of a variable and of its aliases, each with its `holdersOf`. */
-function* usesOf(
-  variable: Variable,
-  variables: Variables,
-): Generator<{ each: Variable; mention: Identifier; holders: Node[] }> {
-  const all = new Set([variable]);
-  for (const each of all)
-    for (const mention of each.mentions) {
-      const holders = holdersOf(mention, variables, true);
-      yield { each, mention, holders };
-      for (const alias of holders.flatMap((it) => aliasesOf(it, variables))) all.add(alias);
+/** The mentions of a variable and of its aliases; undefined if it has too many aliases. */
+function usesOf(variable: Variable, variables: Variables): Use[] | undefined {
+  const [all, uses] = [new Set([variable]), [] as Use[]];
+  for (const each of all) {
+    if (all.size > REACHED_MAX) return undefined;
+    if (!ownUses.has(each))
+      ownUses.set(
+        each,
+        each.mentions.map((it) => useAt(it, each, variables)),
+      );
+    for (const use of ownUses.get(each)!) {
+      uses.push(use);
+      for (const alias of use.aliases) all.add(alias);
     }
+  }
+  return uses;
+}
+
+function useAt(mention: Identifier, each: Variable, variables: Variables): Use {
+  const [holders, setup] = [holdersOf(mention, variables, true), setupOf(variables)];
+  const changed = holders.filter((it) => mayChange(it, variables));
+  const isPart = (it: Node): boolean => it === mention || (isMember(it) && isPart(it.object));
+  return {
+    each,
+    mention,
+    holders,
+    aliases: holders.flatMap((it) => aliasesOf(it, variables)),
+    changedAtTop: changed.filter((it) => setup.isAtTopLevel(it)),
+    changedParts: changed.filter(isPart),
+  };
 }
 
 /**
  * Whether the module may fill it in a way that `sourcesOf` does not see: in any function before it
  * freezes it, or through an alias that some call has assigned.
  */
-function isFilledUnseen(variable: Variable, variables: Variables): boolean {
+function isFilledUnseen(uses: readonly Use[], variables: Variables): boolean {
   const [{ parents }, setup, calls] = [variables, setupOf(variables), new CallGraph(variables)];
   const isFrozen = (it: Node): boolean => {
     const call = parents.get(it)!;
     const name = isCall(call) && calls.globalName(call.callee);
     return name === "Object.freeze" && !/^(Object|Array)Expression$/.test(it.type);
   };
-  const isChangedAtTop = (it: Node) => setup.isAtTopLevel(it) && mayChange(it, variables);
-  return [...usesOf(variable, variables)].some(
-    ({ each, holders }) =>
+  return uses.some(
+    ({ each, holders, changedAtTop }) =>
       holders.some(isFrozen) ||
-      (each.writes.some((it) => !setup.isAtTopLevel(it)) && holders.some(isChangedAtTop)),
+      (changedAtTop.length > 0 && each.writes.some((it) => !setup.isAtTopLevel(it))),
   );
 }
 

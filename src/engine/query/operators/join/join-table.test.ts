@@ -80,8 +80,8 @@ it("a table finds just the keys that it has, however densely they fill their ran
 
 it("a large table gives the same pairs once it has listed its matches", () => {
   // One key has more rows than a batch, and the odd ones have none.
-  const keyOf = (row) => (row % 2 ? 0 : 2 * (row % 997 === 0 ? row : (row * 7919) % 500));
-  const numbers = (values) => ({ kind: "number", values, mayLack: false }) as const;
+  const keyOf = (row: number) => (row % 2 ? 0 : 2 * (row % 997 === 0 ? row : (row * 7919) % 500));
+  const numbers = (values: Float64Array) => ({ kind: "number", values, mayLack: false }) as const;
   const table = new JoinTable();
   for (let first = 0; first < 80_000; first += 8000) {
     const [ids, rows] = [

@@ -460,7 +460,7 @@ test("a table does not vary because a function puts its values beside the time",
   expect(print((await lifted(module, "(r) => r.s === T[0].key")).e)).toBe('s === "a"');
 });
 
-const many = (count, partAt, by = "") =>
+const many = (count: number, partAt: (at: number) => string, by = "") =>
   Array.from({ length: count }, (_, at) => partAt(at)).join(by);
 
 test.each([

@@ -211,8 +211,10 @@ test.each(["find", "findIndex", "some", "every"])(
     const numbers = [0, -0, 5, 68, 69, 170, -3, 2.5, Number.POSITIVE_INFINITY];
     const records = numbers.flatMap((n) => [100, 0, 7.5].map((by) => ({ n, by })));
     const codes: string[] = [];
-    const construct = (make: FunctionConstructor, args: string[]) =>
-      codes.push(args.at(-1)!) && new make(...args);
+    const construct = (make: FunctionConstructor, args: string[]) => {
+      codes.push(args.at(-1)!);
+      return new make(...args);
+    };
     vi.stubGlobal("Function", new Proxy(Function, { construct }));
     await expectResults(table, source, records).finally(vi.unstubAllGlobals);
     const code = codes.find((it) => it.includes("compiledLoop"));

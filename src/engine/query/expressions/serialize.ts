@@ -88,7 +88,7 @@ export async function decodeExpression(
 }
 
 /** A hash of an exact expression with captured values, if none of them should vary. */
-export function fixedShapeOf(e: Expression): number | undefined {
+export function fixedStructureOf(e: Expression): number | undefined {
   const origin = originOf(e);
   if (origin === undefined || origin.hasVarying || origin.isSealed || has(e, "opaque"))
     return undefined;
@@ -98,15 +98,15 @@ export function fixedShapeOf(e: Expression): number | undefined {
 /**
  * Guards against a constant that varies although `syntax/varying.ts` sees no reason for that.
  *
- * @throws SheafError `JOB_INVALID` if a function has another shape in this thread.
+ * @throws SheafError `JOB_INVALID` if a function has another structure in this thread.
  */
-export async function checkShapes(
-  shapes: ReadonlyMap<object, number>,
+export async function checkStructures(
+  structures: ReadonlyMap<object, number>,
   context: LiftContext,
 ): Promise<void> {
-  if (context.mayBeEdited || shapes.size === 0) return;
-  for (const [f, e] of await liftAll([...shapes.keys()], context))
-    if (structureOf(e) !== shapes.get(f)) throw jobInvalid(DIFFERS);
+  if (context.mayBeEdited || structures.size === 0) return;
+  for (const [f, e] of await liftAll([...structures.keys()], context))
+    if (structureOf(e) !== structures.get(f)) throw jobInvalid(DIFFERS);
 }
 
 function constantAt(place: Place, origin: Origin | undefined, context: LiftContext): Expression {

@@ -7,10 +7,10 @@ import { hashBytes } from "../../../base/bytes/hash.ts";
 import { functionOf } from "../expressions/compile.ts";
 import type { LiftContext } from "../expressions/lift.ts";
 import {
-  checkShapes,
+  checkStructures,
   decodeExpression,
   encodeExpression,
-  fixedShapeOf,
+  fixedStructureOf,
 } from "../expressions/serialize.ts";
 import { functionsOf, inputsOf, type LogicalPlan, nodesOf, type PlanNode } from "./plan.ts";
 import type { Properties } from "./properties.ts";
@@ -29,8 +29,8 @@ export interface EncodedPlan {
   readonly entries: readonly Entry[];
   /** The indices of the functions that rules have replaced by expressions. */
   readonly inlined: readonly number[];
-  /** The index and the `fixedShapeOf` of each function that rules rely on. Old replays lack it. */
-  readonly shapes?: readonly (readonly [number, number])[];
+  /** The index and the `fixedStructureOf` of each function that rules rely on. Old replays lack it. */
+  readonly structures?: readonly (readonly [number, number])[];
   /** Of the written plan and those functions. A replay may have other code. */
   readonly hash: number;
 }
@@ -84,24 +84,27 @@ export function encodePlan(
   encode(optimized.outputs.map(({ of }) => of));
   const kept = new Set(functionsOf(nodesOf(optimized)));
   const inlined = functions.flatMap((f, index) => (kept.has(f) ? [] : index));
-  const shapes = functions.flatMap((f, index) => {
+  const structures = functions.flatMap((f, index) => {
     const isReliedOn = !kept.has(f) || properties.traced.has(f);
-    const shape = isReliedOn ? fixedShapeOf(properties.lifted(f)) : undefined;
-    return shape === undefined ? [] : [[index, shape] as const];
+    const structure = isReliedOn ? fixedStructureOf(properties.lifted(f)) : undefined;
+    return structure === undefined ? [] : [[index, structure] as const];
   });
-  return { entries, inlined, shapes, hash: hashOf(nodes, inlined) };
+  return { entries, inlined, structures, hash: hashOf(nodes, inlined) };
 }
 
 /** Undefined if it was made from another program. */
 export async function decodePlan(
-  { entries, inlined, shapes = [], hash }: EncodedPlan,
+  { entries, inlined, structures = [], hash }: EncodedPlan,
   written: LogicalPlan,
   context: LiftContext,
 ): Promise<LogicalPlan | undefined> {
   const [nodes, values] = [nodesOf(written), [] as unknown[]];
   if (hashOf(nodes, inlined) !== hash) return undefined;
   const functions = functionsOf(nodes);
-  await checkShapes(new Map(shapes.map(([index, shape]) => [functions[index]!, shape])), context);
+  await checkStructures(
+    new Map(structures.map(([index, structure]) => [functions[index]!, structure])),
+    context,
+  );
   const decode = (value: Value) => (Array.isArray(value) ? values[value[0]] : (value ?? undefined));
   const member = (of: unknown, name: string): unknown =>
     of instanceof Map ? of.get(name) : Reflect.get(of as object, name);

@@ -25,9 +25,9 @@ STABLE_GLOBALS.delete("Intl");
 /** A constant that follows from more variables, or has more aliases, counts as varying. */
 const REACHED_MAX = 500;
 
-/** A mention of the variable `each`. */
 interface Use {
-  readonly each: Variable;
+  /** The constant, or one of its aliases. */
+  readonly named: Variable;
   readonly mention: Identifier;
   /** See `holdersOf`. */
   readonly holders: readonly Node[];
@@ -117,10 +117,10 @@ function sourcesOf(variable: Variable, uses: readonly Use[], variables: Variable
     for (const mention of each.mentions)
       for (const it of holdersOf(mention, variables, false))
         for (const alias of namesIn(patternAt(it, variables), variables)) near.add(alias);
-  for (const { each, mention, changedAtTop, changedParts } of uses) {
-    if (each !== variable && each.writes.includes(mention)) continue;
+  for (const { named, mention, changedAtTop, changedParts } of uses) {
+    if (named !== variable && named.writes.includes(mention)) continue;
     // Any other change makes an object no constant, unless the same code freezes it.
-    changes.push(...changedAtTop, ...(near.has(each) ? changedParts : []));
+    changes.push(...changedAtTop, ...(near.has(named) ? changedParts : []));
   }
   return changes.flatMap((it) => codeAround(it, variables));
 }
@@ -130,12 +130,9 @@ function usesOf(variable: Variable, variables: Variables): Use[] | undefined {
   const [all, uses] = [new Set([variable]), [] as Use[]];
   for (const each of all) {
     if (all.size > REACHED_MAX) return undefined;
-    if (!ownUses.has(each))
-      ownUses.set(
-        each,
-        each.mentions.map((it) => useAt(it, each, variables)),
-      );
-    for (const use of ownUses.get(each)!) {
+    const own = ownUses.get(each) ?? each.mentions.map((it) => useAt(it, each, variables));
+    ownUses.set(each, own);
+    for (const use of own) {
       uses.push(use);
       for (const alias of use.aliases) all.add(alias);
     }
@@ -143,12 +140,12 @@ function usesOf(variable: Variable, variables: Variables): Use[] | undefined {
   return uses;
 }
 
-function useAt(mention: Identifier, each: Variable, variables: Variables): Use {
+function useAt(mention: Identifier, named: Variable, variables: Variables): Use {
   const [holders, setup] = [holdersOf(mention, variables, true), setupOf(variables)];
   const changed = holders.filter((it) => mayChange(it, variables));
   const isPart = (it: Node): boolean => it === mention || (isMember(it) && isPart(it.object));
   return {
-    each,
+    named,
     mention,
     holders,
     aliases: holders.flatMap((it) => aliasesOf(it, variables)),
@@ -169,9 +166,9 @@ function isFilledUnseen(uses: readonly Use[], variables: Variables): boolean {
     return name === "Object.freeze" && !/^(Object|Array)Expression$/.test(it.type);
   };
   return uses.some(
-    ({ each, holders, changedAtTop }) =>
+    ({ named, holders, changedAtTop }) =>
       holders.some(isFrozen) ||
-      (changedAtTop.length > 0 && each.writes.some((it) => !setup.isAtTopLevel(it))),
+      (changedAtTop.length > 0 && named.writes.some((it) => !setup.isAtTopLevel(it))),
   );
 }
 

@@ -1,7 +1,7 @@
 /**
  * Escape analysis: finds the parts of a variable's value that may change while tasks run. It
- * follows the value forwards to all its uses (`forward-flow.ts`), and here backwards to where it was
- * made, through variables, literals, copies and the program's own functions. `front-end/captured.ts`
+ * follows the value forwards to all its uses (`forward-flow.ts`), and here backwards to its origins,
+ * through variables, literals, copies and the program's own functions. `front-end/captured.ts`
  * checks the resulting paths against the real value, in which most of them lead to primitives.
  *
  * What always holds: a value that goes to other code, or comes from there, may change.

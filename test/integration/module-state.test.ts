@@ -103,3 +103,26 @@ export default from(text(), { path: "in.txt" })
   .map(isMainThread ? (line) => line + ONE : (line) => [line, TWO].join());`;
   expect((await outcome(source, { inputs: [] })).records).toEqual(["0,2"]);
 });
+
+test("a constant at the end of a long chain is the same for the planner and the slots", async () => {
+  const chain = Array.from({ length: 120 }, (_, at) => `const t${at + 1} = t${at};`).join("\n");
+  const source = `import { from, text } from "sheaf";
+const t0 = { k: 3 };
+${chain}
+export default from(text(), { path: "in.txt" })
+  .filter((line) => line.length > t60.k)
+  .map((line) => ({ line, size: line.length + t120.k }))
+  .filter((r) => r.line === "7919");`;
+  const { records } = await outcome(source, { inputs: [], slots: 2, mapTasks: 4 });
+  expect(records).toEqual([{ line: "7919", size: 7 }]);
+});
+
+test("a function that is too deep to compile in the main thread runs as written", async () => {
+  const source = `import { from, text } from "sheaf";
+const times = (x) => x${" + x".repeat(779)};
+export default from(text(), { path: "in.txt" })
+  .map((line) => ({ line, size: times(line.length) }))
+  .filter((r) => r.size === 780 && r.line === "0");`;
+  const { records } = await outcome(source, { inputs: [], inline: true });
+  expect(records).toEqual([{ line: "0", size: 780 }]);
+});

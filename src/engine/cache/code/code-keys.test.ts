@@ -172,3 +172,8 @@ export function wrap(f, n = 300) { return n === 0 ? f : wrap(() => f(n), n - 1);
   expect(await keyOf(code, 1)).not.toBe(await keyOf(code, 2));
   expect(inspections.mock.calls.length).toBeLessThan(50);
 });
+
+test("a function that is thousands of levels deep has the key of its text", async () => {
+  const code = `const f = (x) => N${" + x".repeat(5000)};`;
+  expect(await keyOf(code, 1)).not.toBe(await keyOf(code, 2));
+});

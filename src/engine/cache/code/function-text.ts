@@ -7,7 +7,7 @@ import { type ParserOptions, parse } from "@babel/parser";
 import type { Node } from "@babel/types";
 import { COMPARISONS, DECIMAL } from "../../../base/quick-names.ts";
 import { childrenOf } from "../../../base/syntax.ts";
-import { treeOf } from "../../query/expressions/syntax/function-code.ts";
+import { isTooDeep, treeOf } from "../../query/expressions/syntax/function-code.ts";
 import { Variables } from "../../query/expressions/syntax/variables.ts";
 import { digestOf } from "../digest.ts";
 
@@ -96,7 +96,8 @@ function functionIn(source: string): Node | undefined {
 
 function parsed(text: string) {
   try {
-    return text.length > PARSED_CHARS_MAX ? undefined : parse(text, LENIENT).program;
+    const program = text.length > PARSED_CHARS_MAX ? undefined : parse(text, LENIENT).program;
+    return program && !isTooDeep(treeOf(program)) ? program : undefined;
   } catch {
     return undefined;
   }

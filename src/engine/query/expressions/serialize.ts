@@ -101,12 +101,15 @@ export function fixedStructureOf(e: Expression): number | undefined {
  * @throws SheafError `JOB_INVALID` if a function has another structure in this thread.
  */
 export async function checkStructures(
-  structures: ReadonlyMap<object, number>,
+  structures: readonly (readonly [f: number, structure: number])[],
+  functions: readonly object[],
   context: LiftContext,
 ): Promise<void> {
-  if (context.mayBeEdited || structures.size === 0) return;
-  for (const [f, e] of await liftAll([...structures.keys()], context))
-    if (structureOf(e) !== structures.get(f)) throw jobInvalid(DIFFERS);
+  if (context.mayBeEdited || structures.length === 0) return;
+  // All, as the planner did: where an analysis gives up depends on what it has seen before.
+  const lifted = await liftAll(functions, context);
+  for (const [f, structure] of structures)
+    if (structureOf(lifted.get(functions[f]!)!) !== structure) throw jobInvalid(DIFFERS);
 }
 
 function constantAt(place: Place, origin: Origin | undefined, context: LiftContext): Expression {

@@ -101,10 +101,7 @@ export async function decodePlan(
   const [nodes, values] = [nodesOf(written), [] as unknown[]];
   if (hashOf(nodes, inlined) !== hash) return undefined;
   const functions = functionsOf(nodes);
-  await checkStructures(
-    new Map(structures.map(([index, structure]) => [functions[index]!, structure])),
-    context,
-  );
+  await checkStructures(structures, functions, context);
   const decode = (value: Value) => (Array.isArray(value) ? values[value[0]] : (value ?? undefined));
   const member = (of: unknown, name: string): unknown =>
     of instanceof Map ? of.get(name) : Reflect.get(of as object, name);

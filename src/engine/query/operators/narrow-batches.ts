@@ -128,11 +128,12 @@ function stagesOf(ways: Ways): Stage[] {
  * Keeps results with copies of objects, until their types allow a later function to compare two.
  */
 function unlessCompared(change: ChangeBatch, { mayCompare }: LaterFunctions): ChangeBatch {
-  const verdicts: Plans<boolean> = [];
+  const verdicts: Plans<boolean | undefined> = [];
   let isRefused = false;
   return (batch, base) => {
     const result = isRefused ? undefined : change(batch, base);
-    if (result) isRefused = new Layout(result).planIn(verdicts, ({ type }) => mayCompare(type));
+    if (result)
+      isRefused = new Layout(result).planIn(verdicts, ({ type }) => mayCompare(type)) ?? true;
     return isRefused ? undefined : result;
   };
 }

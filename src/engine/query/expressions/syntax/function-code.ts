@@ -82,7 +82,7 @@ function newTree(root: Node): CodeTree {
   return { root, parents, variables };
 }
 
-function isTooDeep({ parents }: CodeTree): boolean {
+export function isTooDeep({ parents }: CodeTree): boolean {
   // The last node is among the deepest.
   let [node, depth] = [[...parents.keys()].at(-1)!, 0];
   for (; parents.get(node) !== node; depth++) node = parents.get(node)!;

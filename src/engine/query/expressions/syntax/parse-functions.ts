@@ -70,25 +70,7 @@ export class FunctionParser {
     for (const [node, variable] of variables.named) {
       const id = node as Name;
       if (variable !== undefined) {
-        const owner = frameOf(variable.scope, variables);
-        const isAssigned = variable.writes.length > 0 || variable.keyword === "var";
-        const isShared =
-          isAssigned && variable.mentions.some((it) => frameOf(it, variables) !== owner);
-        const end = endOfDraft(variable, variables) as Finishing | undefined;
-        if (id === variable.id && end && end.type !== "ReturnStatement")
-          end.finishes = [...(end.finishes ?? []), variable.id.start!];
-        const lent = lentMentionsOf(variable, variables);
-        id.local = {
-          id: variable.id.start!,
-          isConstant: variable.keyword === "const",
-          isAssigned,
-          isParameter: "params" in variables.parents.get(variable.id)!,
-          isShared,
-          isDraft: isDraft(variable, variables),
-          isListDraft: end !== undefined,
-          isSetInPlace: lent !== undefined,
-          isLent: lent?.includes(id) ?? false,
-        };
+        if (id.local === undefined) noteLocal(variable, variables);
       } else if (this.#isByName) {
         this.#module ??= new Module(this.#code);
         if (this.#module.isOutermost(id.name)) note(id, this.#module.fixedNamed(id.name));
@@ -118,6 +100,29 @@ export class FunctionParser {
       }),
     );
   }
+}
+
+/** Tells each place that means the variable what the front end must know of it. */
+function noteLocal(variable: Variable, variables: Variables): void {
+  const { id, mentions, keyword } = variable;
+  const owner = frameOf(variable.scope, variables);
+  const isAssigned = variable.writes.length > 0 || keyword === "var";
+  const end = endOfDraft(variable, variables) as Finishing | undefined;
+  if (end && end.type !== "ReturnStatement") end.finishes = [...(end.finishes ?? []), id.start!];
+  const lent = lentMentionsOf(variable, variables);
+  const local = {
+    id: id.start!,
+    isConstant: keyword === "const",
+    isAssigned,
+    isParameter: "params" in variables.parents.get(id)!,
+    isShared: isAssigned && mentions.some((it) => frameOf(it, variables) !== owner),
+    isDraft: isDraft(variable, variables),
+    isListDraft: end !== undefined,
+    isSetInPlace: lent !== undefined,
+  };
+  for (const each of [id, ...mentions] as Name[])
+    if (variables.named.get(each) === variable)
+      each.local = { ...local, isLent: lent?.includes(each) ?? false };
 }
 
 function calledMethodOf(node: Node): string | undefined {

@@ -86,13 +86,18 @@ export class Layout {
     this.#add(asColumn(batch), batch.rows, lists);
   }
 
-  /** What `make` has given for an equal layout. */
-  planIn<Plan>(plans: Plans<Plan>, make: (root: Slot) => Plan): Plan {
+  /** What `make` has given for an equal layout. Undefined if that has overflowed the stack. */
+  planIn<Plan>(plans: Plans<Plan | undefined>, make: (root: Slot) => Plan): Plan | undefined {
     const signature = this.#signature;
     for (let i = plans.length - 1; i >= 0; i--)
       if (areEqual(plans[i]!.signature, signature)) return plans[i]!.plan;
     if (plans.length === LAYOUTS_MAX) plans.length = 0;
-    const plan = make(this.#slot({ next: 0 }));
+    let plan: Plan | undefined;
+    try {
+      plan = make(this.#slot({ next: 0 }));
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error;
+    }
     plans.push({ signature, plan });
     return plan;
   }

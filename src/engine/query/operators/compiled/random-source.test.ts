@@ -135,7 +135,7 @@ function check(f: UserFunction, e: Expression, records: Column, other: Column): 
   const same = (what: string, actual: unknown, expected: unknown) => {
     if (actual !== expected) expect(actual, `${what} of ${f}`).toBe(expected);
   };
-  const { type } = new Layout(asBatch(records, ROWS)).planIn([], (root) => root);
+  const { type } = new Layout(asBatch(records, ROWS)).planIn([], (root) => root)!;
   const inference = infer(e, type);
   const isExact = !has(e, "opaque") && !inference.hasHiddenCode && !inference.assumesArray;
   const [uses, isUnchanged] = [fieldUsesOf(e), isReadOnly(e, type)];

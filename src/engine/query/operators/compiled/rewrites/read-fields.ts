@@ -22,7 +22,7 @@ import {
   withChildren,
 } from "../../../expressions/walk.ts";
 import type { Projection } from "../../../physical/projections.ts";
-import { asciiMatcher } from "../substrings/ascii-matcher.ts";
+import { byteMatcher } from "../substrings/byte-matcher.ts";
 import { flowsIn, keyedIn } from "./entry-loops.ts";
 
 /** With `mayFill`, nothing later can tell a field that is undefined from one that is not there. */
@@ -91,7 +91,7 @@ function withSpreadGroups(root: Expression): Expression {
 function capturesOf(e: Expression): readonly (string | undefined)[] | undefined {
   const pattern = isCallOf(e, "exec", "match") ? e.args[Number(e.name === "match")] : undefined;
   const value = pattern?.kind === "constant" && pattern.value;
-  return value instanceof RegExp ? asciiMatcher(value)?.names : undefined;
+  return value instanceof RegExp ? byteMatcher(value)?.names : undefined;
 }
 
 /** Whether it is a match of which only captures are read. */

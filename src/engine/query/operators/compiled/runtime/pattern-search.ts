@@ -3,7 +3,7 @@
 import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
 import { ByteViews } from "../../../../../base/bytes/byte-views.ts";
 import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
-import { type AsciiMatcher, asciiMatcher, singleOf } from "../substrings/ascii-matcher.ts";
+import { type ByteMatcher, byteMatcher, hasGivenUp, singleOf } from "../substrings/byte-matcher.ts";
 
 /** The bytes of a replacement, and the numbers of the captures between them. */
 type Piece = Uint8Array | number;
@@ -15,14 +15,13 @@ const replaced = new ByteWriter();
 
 export class PatternSearch {
   readonly bytesMax: number;
-  readonly #matcher: AsciiMatcher;
+  readonly #matcher: ByteMatcher;
   readonly #pieces: readonly Piece[];
   readonly #isGlobal: boolean;
   readonly #places: Int32Array;
   readonly #views = new ByteViews();
-  #takesAnyText: boolean | undefined;
 
-  private constructor(matcher: AsciiMatcher, pieces: readonly Piece[], isGlobal: boolean) {
+  private constructor(matcher: ByteMatcher, pieces: readonly Piece[], isGlobal: boolean) {
     this.bytesMax = matcher.bytesMax;
     this.#matcher = matcher;
     this.#pieces = pieces;
@@ -33,7 +32,7 @@ export class PatternSearch {
   /** Undefined if the pattern has no matcher, or a match may be empty. */
   static of(pattern: RegExp, by: string): PatternSearch | undefined {
     const single = pattern.global ? singleOf(pattern) : pattern;
-    const matcher = single && asciiMatcher(single);
+    const matcher = single && byteMatcher(single);
     const pieces = matcher?.mayBeEmpty === false && piecesOf(by, matcher.names.length);
     return pieces ? new PatternSearch(matcher, pieces, pattern.global) : undefined;
   }
@@ -41,14 +40,11 @@ export class PatternSearch {
   replace(text: ByteWriter, start: number): number {
     const { bytes, position: end } = text;
     const view = this.#views.of(bytes);
-    if (!this.#takesAnyText && !isAscii(view, start, end)) {
-      this.#takesAnyText ??= this.#matcher.takesAnyText();
-      if (!this.#takesAnyText) return -1;
-    }
     const places = this.#places;
     let from = start;
     replaced.position = 0;
     while (this.#matcher.matches(view, start, end, places, from)) {
+      if (hasGivenUp(places)) return -1;
       replaced.writeBytes(bytes, from, places[0]!);
       this.#addReplacement(bytes);
       from = places[0]! + places[1]!;
@@ -84,11 +80,4 @@ function piecesOf(by: string, captures: number): Piece[] | undefined {
     else if (part !== "") pieces.push(Buffer.from(isReference ? "$" : part));
   }
   return pieces;
-}
-
-function isAscii(bytes: DataView, start: number, end: number): boolean {
-  let [bits, at] = [0, start];
-  for (; at + 4 <= end; at += 4) bits |= bytes.getInt32(at, true);
-  for (; at < end; at++) bits |= bytes.getUint8(at);
-  return (bits & 0x80808080) === 0;
 }

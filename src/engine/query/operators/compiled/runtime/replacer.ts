@@ -44,7 +44,7 @@ export class Replacer {
       : PatternSearch.of(pattern as RegExp, by)!;
   }
 
-  /** False once the texts have proved to be long with few matches, or beyond ASCII. */
+  /** False once the texts have proved to be long with few matches, or to need strings. */
   get pays(): boolean {
     return this.#savedBytes > 0;
   }

@@ -7,7 +7,7 @@ import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
 import { noteFastPath } from "../../../../../base/fast-paths.ts";
 import type { TextBytes } from "../../batches/text-bytes.ts";
 import { isSpace } from "../runtime/text-functions.ts";
-import { type AsciiMatcher, asciiMatcher, singleOf } from "./ascii-matcher.ts";
+import { type ByteMatcher, byteMatcher, hasGivenUp, singleOf } from "./byte-matcher.ts";
 
 export type Stop = () => never;
 
@@ -34,16 +34,14 @@ export abstract class Cutter {
 
 export class Captures extends Cutter {
   readonly places: Int32Array;
-  readonly matches: AsciiMatcher["matches"];
+  readonly matches: ByteMatcher["matches"];
   readonly #pattern: RegExp;
   readonly #withIndices: RegExp;
-  readonly #matcher: AsciiMatcher;
-  /** Known from the first text beyond ASCII on. */
-  #takesAnyText: boolean | undefined;
+  readonly #matcher: ByteMatcher;
 
   constructor(pattern: RegExp, stop: Stop) {
     super(stop);
-    this.#matcher = asciiMatcher(pattern)!;
+    this.#matcher = byteMatcher(pattern)!;
     const { names, matches } = this.#matcher;
     this.places = new Int32Array(2 * names.length);
     this.matches = matches;
@@ -52,36 +50,29 @@ export class Captures extends Cutter {
     noteFastPath("matched bytes", 1);
   }
 
-  /** Whether the matcher takes this text. */
-  fits(text: TextBytes, start: number, length: number): boolean {
-    return (
-      length <= this.#matcher.bytesMax &&
-      (this.#takesAnyText || text.isAscii(start, start + length) || this.#askMatcher())
-    );
+  /** Whether the matcher is the faster for a text of this length. */
+  fits(length: number): boolean {
+    return length <= this.#matcher.bytesMax;
   }
 
-  #takes(text: TextBytes, start: number, length: number): boolean {
-    const isFit = this.fits(text, start, length);
-    this.charge(!isFit);
-    return isFit && length >= 0;
-  }
-
-  #askMatcher(): boolean {
-    this.#takesAnyText ??= this.#matcher.takesAnyText();
-    return this.#takesAnyText;
+  /** Undefined if the text must be a string. */
+  #matchBytes(text: TextBytes, start: number, length: number): boolean | undefined {
+    if (length < 0) return undefined;
+    const isFit = this.fits(length);
+    const isFound = isFit && this.matches(text.view, start, start + length, this.places);
+    const isSlow = !isFit || hasGivenUp(this.places);
+    this.charge(isSlow);
+    return isSlow ? undefined : isFound;
   }
 
   test(text: TextBytes, start: number, length: number): boolean {
-    return this.#takes(text, start, length)
-      ? this.matches(text.view, start, start + length, this.places)
-      : this.#pattern.test(text.read(start, length)!);
+    return this.#matchBytes(text, start, length) ?? this.#pattern.test(text.read(start, length)!);
   }
 
   /** The number of captures with the whole match, or -1 without a match. */
   find(text: TextBytes, start: number, length: number): number {
-    const isFound = this.#takes(text, start, length)
-      ? this.matches(text.view, start, start + length, this.places)
-      : this.#findInString(text.read(start, length), start);
+    const isFound =
+      this.#matchBytes(text, start, length) ?? this.#findInString(text.read(start, length), start);
     if (!this.#matcher.isAnchored && (isFound ? this.places[0]! - start : length) > NEAR_BYTES)
       this.charge(true);
     return isFound ? this.places.length >> 1 : -1;
@@ -114,7 +105,7 @@ export class Stripper extends Cutter {
   readonly #isAnchored: boolean;
 
   static takes(pattern: RegExp): boolean {
-    const matcher = asciiMatcher(singleOf(pattern) ?? pattern);
+    const matcher = byteMatcher(singleOf(pattern) ?? pattern);
     return matcher?.isAtEdge === true && !matcher.mayBeEmpty;
   }
 
@@ -123,18 +114,18 @@ export class Stripper extends Cutter {
     this.#pattern = pattern;
     this.#single = singleOf(pattern) ?? pattern;
     this.#captures = new Captures(this.#single, stop);
-    this.#isAnchored = asciiMatcher(this.#single)!.isAnchored;
+    this.#isAnchored = byteMatcher(this.#single)!.isAnchored;
   }
 
   /** Returns the length. */
   strip(text: TextBytes, start: number, length: number): number {
-    if (!this.#captures.fits(text, start, length))
-      return this.#stripString(text.read(start, length)!, start);
+    if (!this.#captures.fits(length)) return this.#stripString(text.read(start, length)!, start);
     const { matches, places } = this.#captures;
     const end = start + length;
     this.charge(length > NEAR_BYTES && !this.#isAnchored);
     this.start = start;
     while (matches(text.view, start, end, places, this.start)) {
+      if (hasGivenUp(places)) return this.#stripString(text.read(start, length)!, start);
       if (places[0] !== start) return places[0]! - this.start;
       this.start += places[1]!;
       if (!this.#pattern.global) break;

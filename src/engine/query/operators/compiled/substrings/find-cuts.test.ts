@@ -138,10 +138,10 @@ test.each([
 });
 
 test.each([
-  ["s.match(PAIR)[1]", "é=1"],
+  ["s.match(/^(.)/)[1].length", "😀=1"],
   ["s.match(/b$/)[0]", "b".padStart(200)],
   ["s.slice(150, 153)", "b".padStart(200)],
-  ["s.split(/[^\\w]/)[1]", "é,é"],
+  ["s.split(/[^\\w]/).length", "😀,é"],
   ["s.trim()", "é "],
 ])("%s goes back to strings if they are faster for its texts", async (body, text) => {
   const [{ f, run }, texts] = [await compile(`[${body}]`), Array(3000).fill(text)];
@@ -150,8 +150,10 @@ test.each([
   expect([run(texts), cuts]).toEqual([texts.map(f), before]);
 });
 
-test("a split at a fixed text stays with the bytes beyond ASCII", async () => {
-  const { f, run } = await compile("[s.split(',')[1], s.split('::')[1]]");
-  const texts = Array(3000).fill("Пётр,東京::é");
+test("splits and patterns stay with the bytes beyond ASCII", async () => {
+  const { f, run } = await compile(
+    "[s.split(',')[1], s.split('::')[1], s.split(/\\s+/)[1], s.match(PAIR)[1]]",
+  );
+  const texts = Array(3000).fill("Пётр,東京::é\u00a0😀ü=1");
   expect(run(texts)).toEqual(texts.map(f));
 });

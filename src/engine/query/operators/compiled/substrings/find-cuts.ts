@@ -19,7 +19,7 @@ import {
 } from "../../../expressions/walk.ts";
 import { indexAt, isItem, ownerOf, type Slot, slotOf } from "../layout.ts";
 import type { Bound } from "../writers/cell-writer.ts";
-import { asciiMatcher, singleOf } from "./ascii-matcher.ts";
+import { byteMatcher, singleOf } from "./byte-matcher.ts";
 import { cutStatesIn } from "./cut-states.ts";
 import { Stripper } from "./cutters.ts";
 
@@ -176,7 +176,7 @@ export class Cuts {
       return { kind: "character", of, index: by };
     if (/^(match|allMatches)$/.test(e.name) && by instanceof RegExp && singleOf(by))
       return { kind: "matches", of, pattern: by, hasCaptures: e.name !== "match" };
-    const isMatch = /^(match|exec)$/.test(e.name) && by instanceof RegExp && asciiMatcher(by);
+    const isMatch = /^(match|exec)$/.test(e.name) && by instanceof RegExp && byteMatcher(by);
     return isMatch ? { kind: "match", of, pattern: by } : undefined;
   }
 
@@ -209,9 +209,9 @@ export class Cuts {
   /** Those of the captures, if the list is a match. */
   #namesOf(list: Expression): readonly (string | undefined)[] {
     const maker = this.get(this.makerOf(list))!;
-    if (maker.kind === "match") return asciiMatcher(maker.pattern)!.names;
+    if (maker.kind === "match") return byteMatcher(maker.pattern)!.names;
     const isOne = maker.kind === "matches" && this.get(this.sourceOf(list))!.kind === "item";
-    return isOne ? asciiMatcher(singleOf(maker.pattern)!)!.names : [];
+    return isOne ? byteMatcher(singleOf(maker.pattern)!)!.names : [];
   }
 
   #keptBy(loop: Loop): Taken | undefined {
@@ -270,7 +270,7 @@ function splitOf(of: Expression, [by, limit = 2 ** 29, ...more]: unknown[]): Tak
   const isSeparator =
     typeof by === "string"
       ? by !== "" && isWellFormed.call(by)
-      : by instanceof RegExp && asciiMatcher(by)?.isSeparator;
+      : by instanceof RegExp && byteMatcher(by)?.isSeparator;
   return isSeparator ? { kind: "split", of, separator: by as string | RegExp, limit } : undefined;
 }
 

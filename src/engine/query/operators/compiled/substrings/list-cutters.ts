@@ -4,7 +4,7 @@ import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
 import { grown } from "../../../../../base/bytes/key-table.ts";
 import type { TextBytes } from "../../batches/text-bytes.ts";
 import { type Search, searchFor } from "../runtime/text-functions.ts";
-import { asciiMatcher, type ByteClass, singleOf } from "./ascii-matcher.ts";
+import { type ByteClass, byteMatcher, hasGivenUp, singleOf } from "./byte-matcher.ts";
 import { Captures, Cutter, NEAR_BYTES, type Stop } from "./cutters.ts";
 
 /** A longer text may have long parts, whose ends Node finds faster. */
@@ -116,25 +116,26 @@ export class PartsByPattern extends Split {
   readonly #capturing: RegExp;
 
   constructor(separator: RegExp, countMax: number, stop: Stop) {
-    super(asciiMatcher(separator)!.onlyClass, false, countMax, stop);
+    super(byteMatcher(separator)!.onlyClass, false, countMax, stop);
     this.#separator = new Captures(separator, stop);
     this.#capturing = new RegExp(`(${separator.source})`, separator.flags);
   }
 
   protected findAny(text: TextBytes, start: number, length: number): number {
-    const isFit = this.#separator.fits(text, start, length);
-    this.charge(!isFit);
-    if (!isFit) return this.#findInString(text.read(start, length)!, start);
+    if (!this.#separator.fits(length)) return this.#findInString(text.read(start, length)!, start);
+    this.charge(false);
     const { matches, places } = this.#separator;
     const end = start + length;
     for (let from = start, count = 0; ; from = places[0]! + places[1]!) {
       const isFound = matches(text.view, from, end, places);
+      if (hasGivenUp(places)) return this.#findInString(text.read(start, length)!, start);
       if (!this.note(count++, from, isFound ? places[0]! : end) || !isFound) return count;
     }
   }
 
   #findInString(text: string, start: number): number {
     let [from, count] = [start, 0];
+    this.charge(true);
     for (const [at, part] of text.split(this.#capturing).entries()) {
       if (!isWellFormed.call(part)) this.stop();
       const end = from + Buffer.byteLength(part);
@@ -183,17 +184,23 @@ export class Matches extends Parts {
   /** Without captures, it is -1 if there is no match. */
   find(text: TextBytes, start: number, length: number): number {
     if (this.#pattern.lastIndex !== 0) this.stop();
-    const { matches, places } = this.#single;
-    let count = 0;
-    if (!this.#single.fits(text, start, length))
-      count = this.#findInString(text.read(start, length)!, start);
-    else {
-      const end = start + length;
-      for (let at = start; matches(text.view, start, end, places, at); at = places[0]! + places[1]!)
-        this.#add(count++, places);
-      this.charge(length > NEAR_BYTES * (count + 1));
-    }
+    const count =
+      this.#findInBytes(text, start, length) ??
+      this.#findInString(text.read(start, length)!, start);
     return count > 0 || this.captures ? count : -1;
+  }
+
+  #findInBytes({ view }: TextBytes, start: number, length: number): number | undefined {
+    if (!this.#single.fits(length)) return undefined;
+    const { matches, places } = this.#single;
+    const end = start + length;
+    let count = 0;
+    for (let at = start; matches(view, start, end, places, at); at = places[0]! + places[1]!) {
+      if (hasGivenUp(places)) return undefined;
+      this.#add(count++, places);
+    }
+    this.charge(length > NEAR_BYTES * (count + 1));
+    return count;
   }
 
   #add(index: number, places: Int32Array): void {

@@ -32,7 +32,7 @@ import {
   searchFor,
 } from "../runtime/text-functions.ts";
 import { clockOf, zoneOfGetter } from "../runtime/time-functions.ts";
-import { asciiMatcher } from "../substrings/ascii-matcher.ts";
+import { byteMatcher } from "../substrings/byte-matcher.ts";
 import { BLAME, type Bound } from "./cell-writer.ts";
 import { DecimalWriter } from "./decimal-writer.ts";
 import { type Dependency, EntryMemo, isLookup, PERIODS, PeriodMemo, TICK_MS } from "./memos.ts";
@@ -242,8 +242,7 @@ export class ColumnWriter extends DecimalWriter {
   /** Unless its bytes are matched, only a text with a literal of the pattern becomes a string. */
   #test(pattern: RegExp, e: Expression): string | undefined {
     if (this.slot(e)?.kind !== "text") return undefined;
-    if (this.bound.stopCutting && asciiMatcher(pattern)?.isAnchored)
-      return this.matches(pattern, e);
+    if (this.bound.stopCutting && byteMatcher(pattern)?.isAnchored) return this.matches(pattern, e);
     const texts = requiredTexts(pattern);
     const found = texts?.map((text) => this.#match("includes", e, text));
     if (found === undefined || found.includes(undefined)) return undefined;

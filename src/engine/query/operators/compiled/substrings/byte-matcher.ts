@@ -1,6 +1,6 @@
 /**
- * Compiles a regular expression into a backtracking matcher for the bytes of an ASCII text. It is
- * about as fast as V8's, but makes no string and no array, which cost several times the match.
+ * Compiles a regular expression into a backtracking matcher for UTF-8. It is about as fast as V8's,
+ * but makes no string and no array, which cost several times the match.
  *
  * The code of a term contains that of all later ones. It returns true if they match, and otherwise
  * falls through with the captures as they were.
@@ -13,8 +13,9 @@ import {
   syntaxOf,
   type Term,
 } from "../../../../../formats/text/lines/pattern-syntax.ts";
+import { before, givingUp, mayBeWide, UNDECIDED, WideClass, wideRun } from "./wide-class.ts";
 
-export interface AsciiMatcher {
+export interface ByteMatcher {
   /** For each capture, from the whole match on. */
   readonly names: readonly (string | undefined)[];
   /** Whether a match can only begin where the text does. */
@@ -28,9 +29,10 @@ export interface AsciiMatcher {
   readonly onlyClass: ByteClass | undefined;
   /** V8 is faster for a longer text. */
   readonly bytesMax: number;
-  /** Whether it also takes any UTF-8, as the pattern matches only ASCII. It is slow to ask. */
-  takesAnyText(): boolean;
-  /** After a match, `places` has the start and the length of each capture, as a column has them. */
+  /**
+   * After a match, `places` has the start and the length of each capture, as a column has them. It
+   * also returns true if it `hasGivenUp`.
+   */
   readonly matches: (
     bytes: DataView,
     start: number,
@@ -51,26 +53,32 @@ type ByteRange = readonly [first: number, end: number];
 interface Rest {
   /** The code that matches it from this position on. */
   readonly from: (at: string) => string;
-  /** False if it cannot match before this byte. */
+  /** False if it cannot match before this byte. `WIDE` stands for all beyond ASCII. */
   readonly mayBegin: (byte: number) => boolean;
 }
 
-const ASCII = Array.from({ length: 128 }, (_, byte) => byte);
+const WIDE = 128;
+const BYTES = Array.from({ length: WIDE + 1 }, (_, byte) => byte);
 /** V8 does not optimize a much longer function. */
 const TERMS_MAX = 250;
 const SKIPPED_RANGES_MAX = 3;
 const PARAMETERS = "bytes, start, end, places";
 const UNSUPPORTED = Symbol("unsupported");
 
-const matchers = new WeakMap<RegExp, AsciiMatcher | undefined>();
+const matchers = new WeakMap<RegExp, ByteMatcher | undefined>();
+
+/** After `matches`: whether V8 must decide, since `wide-class.ts` could not. */
+export function hasGivenUp(places: Int32Array): boolean {
+  return places[1] === UNDECIDED;
+}
 
 /** Undefined for lookarounds, groups that may repeat an empty match, and flags other than `isu`. */
-export function asciiMatcher(pattern: RegExp): AsciiMatcher | undefined {
+export function byteMatcher(pattern: RegExp): ByteMatcher | undefined {
   if (!matchers.has(pattern)) matchers.set(pattern, compile(pattern));
   return matchers.get(pattern);
 }
 
-function compile(pattern: RegExp): AsciiMatcher | undefined {
+function compile(pattern: RegExp): ByteMatcher | undefined {
   const syntax = /^[isu]*$/.test(pattern.flags) ? syntaxOf(pattern) : undefined;
   // In some places V8 lets such a letter match a byte of ASCII, as "ſ" does 0x7f.
   if (syntax === undefined || (pattern.ignoreCase && /[^\0-\xff]/.test(pattern.source)))
@@ -87,15 +95,16 @@ function compile(pattern: RegExp): AsciiMatcher | undefined {
       mayBegin: () => true,
     };
     const whole = writer.alternatives(body, end);
-    const hopeless = Uint8Array.from(ASCII, (it) => Number(!whole.mayBegin(it)));
+    const hopeless = Uint8Array.from(BYTES, (it) => Number(!whole.mayBegin(it)));
     attempt = `${isAnchored ? "" : skipping(hopeless, "first")} ${whole.from("first")}`;
     if (!isAnchored) attempt += writer.pastLeadingRun(body);
+    if (!isAnchored && whole.mayBegin(WIDE)) attempt += writer.pastCharacter(mayBeEmpty(body));
   } catch (error) {
     if (error === UNSUPPORTED) return undefined;
     throw error;
   }
-  const make = compiled<(...tables: Uint8Array[]) => AsciiMatcher["matches"]>(
-    writer.tables.map((_, at) => `table${at}`),
+  const make = compiled<(...constants: unknown[]) => ByteMatcher["matches"]>(
+    [...writer.constants.keys()],
     `${writer.functions.join("\n")}
     return function matches(${PARAMETERS}, from = start) {
       start |= 0; end |= 0;
@@ -106,9 +115,6 @@ function compile(pattern: RegExp): AsciiMatcher | undefined {
   );
   const isSeparator = names.length === 1 && !mayBeEmpty(body) && !writer.hasAssertion;
   const bytesMax = writer.isRecursive ? 256 : 1024;
-  // An empty match could lie within a character.
-  const takesAnyText = () => !mayBeEmpty(body) && writer.matchesOnlyAscii();
-  const tables = writer.tables.map((it) => Uint8Array.of(...it, ...new Uint8Array(128)));
   const facts = {
     names,
     bytesMax,
@@ -117,9 +123,8 @@ function compile(pattern: RegExp): AsciiMatcher | undefined {
     isSeparator,
     mayBeEmpty: mayBeEmpty(body),
   };
-  return (
-    make && { ...facts, onlyClass: writer.onlyClass(body), takesAnyText, matches: make(...tables) }
-  );
+  const matches = make?.(...writer.constants.values());
+  return matches && { ...facts, onlyClass: writer.onlyClass(body), matches };
 }
 
 const singlePatterns = new WeakMap<RegExp, RegExp>();
@@ -130,18 +135,16 @@ export function singleOf(pattern: RegExp): RegExp | undefined {
   if (!singlePatterns.has(pattern))
     singlePatterns.set(pattern, new RegExp(pattern.source, pattern.flags.replace("g", "")));
   const single = singlePatterns.get(pattern)!;
-  return asciiMatcher(single)?.mayBeEmpty === false ? single : undefined;
+  return byteMatcher(single)?.mayBeEmpty === false ? single : undefined;
 }
 
-let beyondAscii: string | undefined;
-
 class MatcherWriter {
-  readonly tables: Uint8Array[] = [];
+  readonly constants = new Map<string, unknown>([["before", before]]);
   readonly functions: string[] = [];
   hasAssertion = false;
   /** Set if each turn of a group is a call. */
   isRecursive = false;
-  readonly #sources: string[] = [];
+  readonly #tables = new Map<string, Uint8Array>();
   readonly #flags: string;
   #names = 0;
   #terms = 0;
@@ -170,22 +173,17 @@ class MatcherWriter {
     return `while (first < end && ${this.#test(atom.source, "first")}) first++;`;
   }
 
-  /** Whether nothing beyond ASCII passes a test, as a byte in the code or in V8's own pattern. */
-  matchesOnlyAscii(): boolean {
-    const isNegated = (table: Uint8Array) => table.indexOf(0) === table.lastIndexOf(0);
-    if (this.#flags.includes("u") || this.tables.some(isNegated)) return false;
-    beyondAscii ??= Buffer.from(
-      new Uint16Array(2 ** 16).map((_, unit) => unit).buffer,
-      2 * ASCII.length,
-    ).toString("utf16le");
-    return this.#sources.every((it) => !new RegExp(it, this.#flags).test(beyondAscii!));
+  /** The next attempt begins at the next character. */
+  pastCharacter(isEmptyAllowed: boolean): string {
+    const all = this.#wide(["[]", ...this.#tables.keys()].join("|"));
+    return `first = ${all}.lastByte(bytes, first, end, ${isEmptyAllowed}); ${givingUp("first")}`;
   }
 
   /** The same as a function, for what several branches go on with. */
   #called(rest: Rest, name = this.#newName()): Rest {
     const code = rest.from("at");
     this.functions.push(`function ${name}(${PARAMETERS}, first, at) { ${code} return false; }`);
-    const begins = ASCII.map(rest.mayBegin);
+    const begins = BYTES.map(rest.mayBegin);
     return { from: calling(name), mayBegin: (byte) => begins[byte]! };
   }
 
@@ -203,18 +201,24 @@ class MatcherWriter {
   #assertion(source: string, at: string): string {
     this.hasAssertion = true;
     if (source === "^" || source === "$") return `${at} === ${source === "^" ? "start" : "end"}`;
-    const before = `${at} > start && ${this.#test("\\w", `${at} - 1`)}`;
-    const after = `${at} < end && ${this.#test("\\w", at)}`;
-    return `(${before}) ${source === "\\b" ? "!==" : "==="} (${after})`;
+    if (this.#tableOf("\\w")[WIDE]) throw UNSUPPORTED;
+    const left = `${at} > start && ${this.#test("\\w", `${at} - 1`)}`;
+    const right = `${at} < end && ${this.#test("\\w", at)}`;
+    return `(${left}) ${source === "\\b" ? "!==" : "==="} (${right})`;
   }
 
-  #run(source: string, { min, max, isLazy }: Term, rest: Rest): Rest {
-    const table = this.#tableOf(source);
+  #run(source: string, term: Term, rest: Rest): Rest {
+    const [table, { min, max, isLazy }] = [this.#tableOf(source), term];
     // Then a shorter run cannot match either.
-    const isPossessive = min === max || !ASCII.some((it) => table[it] && rest.mayBegin(it));
+    const isPossessive = min === max || !BYTES.some((it) => table[it] && rest.mayBegin(it));
     const from = (at: string): string => {
       const to = this.#newName();
       const then = rest.from(to);
+      if (table[WIDE]) {
+        const how = { ...term, isPossessive, mayPrecedeWide: rest.mayBegin(WIDE) };
+        const ascii = `${skipping(table, to)} while (${to} < end && ${this.#test(source, to)}) ${to}++;`;
+        return wideRun(this.#wide(source), how, { at, to, ascii, then });
+      }
       if (min === 1 && max === 1)
         return `if (${at} < end && ${this.#test(source, at)}) { const ${to} = ${at} + 1; ${then} }`;
       const hasRoom = max === Infinity ? "" : ` && ${to} - ${at} < ${max}`;
@@ -264,22 +268,39 @@ class MatcherWriter {
     }, code);
   }
 
+  /** False for any byte beyond ASCII. */
   #test(source: string, at: string): string {
-    const table = this.#tableOf(source);
-    for (const bit of [1, 0])
-      if (table.includes(bit) && table.indexOf(bit) === table.lastIndexOf(bit))
-        return `bytes.getUint8(${at}) ${bit ? "===" : "!=="} ${table.indexOf(bit)}`;
-    return `table${this.tables.indexOf(table)}[bytes.getUint8(${at})] === 1`;
+    const ascii = this.#tableOf(source).subarray(0, WIDE);
+    if (ascii.includes(1) && ascii.indexOf(1) === ascii.lastIndexOf(1))
+      return `bytes.getUint8(${at}) === ${ascii.indexOf(1)}`;
+    const make = () => Uint8Array.of(...ascii, ...new Uint8Array(WIDE));
+    return `${this.#constant("table", source, make)}[bytes.getUint8(${at})] === 1`;
   }
 
-  /** 1 for each byte that this character or class matches. */
+  #wide(source: string): string {
+    const make = () => new WideClass(this.#tableOf(source), source, this.#flags);
+    return this.#constant("wide", source, make);
+  }
+
+  #constant(kind: string, source: string, make: () => unknown): string {
+    this.#tableOf(source);
+    const name = `${kind}${[...this.#tables.keys()].indexOf(source)}`;
+    if (!this.constants.has(name)) this.constants.set(name, make());
+    return name;
+  }
+
+  /** 1 for each of `BYTES` that this character or class may match. */
   #tableOf(source: string): Uint8Array {
-    if (!this.#sources.includes(source)) {
+    if (!this.#tables.has(source)) {
       const pattern = new RegExp(source, this.#flags);
-      this.#sources.push(source);
-      this.tables.push(Uint8Array.from(ASCII, (it) => +pattern.test(String.fromCharCode(it))));
+      const has = (byte: number) =>
+        byte === WIDE ? mayBeWide(source, this.#flags) : pattern.test(String.fromCharCode(byte));
+      this.#tables.set(
+        source,
+        Uint8Array.from(BYTES, (it) => Number(has(it))),
+      );
     }
-    return this.tables[this.#sources.indexOf(source)]!;
+    return this.#tables.get(source)!;
   }
 
   #newName(): string {
@@ -306,7 +327,10 @@ function skipping(table: Uint8Array, at: string): string {
 }
 
 function rangesOf(table: Uint8Array): ByteRange[] {
-  return Array.from(table.join("").matchAll(/1+/g), (it) => [it.index, it.index + it[0].length]);
+  return Array.from(table.subarray(0, WIDE).join("").matchAll(/1+/g), (it) => [
+    it.index,
+    it.index + it[0].length,
+  ]);
 }
 
 function calling(name: string): Rest["from"] {

@@ -2,10 +2,10 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { seededNumbers } from "../../../../../../test/support/random-source.ts";
 import { viewOf } from "../../../../../base/bytes/byte-views.ts";
-import { asciiMatcher } from "./ascii-matcher.ts";
+import { byteMatcher, hasGivenUp } from "./byte-matcher.ts";
 
 const PATTERNS = Number(process.env.SHEAF_TEST_TABLES ?? 1) * 1500;
-const CHARACTERS = String.raw`a a b A 1 \. . \d \w \S \s \W [^a] [a-c1] [^] [] \n é ſ [\x7f\0] [\0-\x7e] [\0-\x7f]`;
+const CHARACTERS = String.raw`a a b A 1 \. . \d \w \S \s \W [^a] [a-c1] [^] [] \n é ſ 😀 [\uD83D] [\uDE00] [^\uDE00] [à-ÿ] \D [\x7f\0] [\0-\x7e] [\0-\x7f]`;
 const QUANTIFIERS = [
   "",
   "",
@@ -20,6 +20,8 @@ const QUANTIFIERS = [
   "{2}",
   "{0,2}",
   "{1,}",
+  "{2,}",
+  "{1,2}?",
   "{0}",
 ];
 
@@ -34,16 +36,13 @@ function randomPattern(pick: <T>(all: ArrayLike<T>) => T, depth: number): string
   return Array.from({ length: pick([1, 1, 2]) }, terms).join("|");
 }
 
-test("asciiMatcher finds the captures that RegExp finds, and ignores the bytes around", () => {
+test("byteMatcher finds the captures that RegExp finds, and ignores the bytes around", () => {
   const next = seededNumbers(fc.sample(fc.noBias(fc.integer()), 1)[0]!);
   const pick = <T>(all: ArrayLike<T>) => all[Math.floor(next() * all.length)]!;
   let captures = 0;
   for (let round = 0; round < PATTERNS; round++) {
     const pattern = new RegExp(randomPattern(pick, 2), pick(["", "", "i", "s", "iu"]));
-    const [matcher, withIndices] = [
-      asciiMatcher(pattern),
-      new RegExp(pattern, `${pattern.flags}d`),
-    ];
+    const [matcher, withIndices] = [byteMatcher(pattern), new RegExp(pattern, `${pattern.flags}d`)];
     const places = new Int32Array(2 * (matcher?.names.length ?? 0));
     for (let length = 0; matcher && length < 12; length++) {
       const text = Array.from({ length }, () => pick("aaaabA1 .s\n\x7f\0")).join("");
@@ -56,22 +55,30 @@ test("asciiMatcher finds the captures that RegExp finds, and ignores the bytes a
       if (isFound && ranges[1]) captures++;
     }
   }
-  expect(captures).toBeGreaterThan(PATTERNS / 2);
+  expect(captures).toBeGreaterThan(PATTERNS / 4);
 });
 
-test("asciiMatcher finds the same in any text, if it says that it takes any", () => {
+test("byteMatcher finds the same in any bytes, and gives up only on pairs and invalid ones", () => {
   const next = seededNumbers(fc.sample(fc.noBias(fc.integer()), 1)[0]!);
   const pick = <T>(all: ArrayLike<T>) => all[Math.floor(next() * all.length)]!;
-  let found = 0;
-  for (let round = 0; round < 2 * PATTERNS; round++) {
-    const pattern = new RegExp(randomPattern(pick, 1), pick(["", "", "i", "s", "iu"]));
-    const matcher = asciiMatcher(pattern);
-    if (!matcher?.takesAnyText()) continue;
-    const places = new Int32Array(2 * matcher.names.length);
-    for (let length = 0; length < 16; length++) {
-      const text = Array.from({ length }, () => pick([..."aaaabA1 .éſ\u212a\u00a0€😀"])).join("");
-      const bytes = Buffer.from(text);
-      const isFound = matcher.matches(viewOf(bytes), 0, bytes.length, places);
+  const usual = [..."aaaabA1 .ééÉſ\u212a\u00a0\u2028€"].map((it) => Buffer.from(it));
+  const invalid = ["80", "c3", "c081", "e282", "eda0bd", "f4908080", "ff"];
+  const alphabets = [
+    usual,
+    [...usual, Buffer.from("😀"), Buffer.from("😀"), Buffer.from("𐐀")],
+    [...usual, ...invalid.map((it) => Buffer.from(it, "hex"))],
+  ];
+  const found = [0, 0, 0];
+  for (let round = 0; round < 3 * PATTERNS; round++) {
+    const source = randomPattern(pick, pick([1, 2]));
+    const pattern = new RegExp(source, pick(["", "", "i", "s", "u", "iu"]));
+    const [matcher, kind] = [byteMatcher(pattern), round % 3];
+    const places = new Int32Array(2 * (matcher?.names.length ?? 0));
+    for (let length = 0; matcher && length < 12; length++) {
+      const own = Buffer.concat(Array.from({ length }, () => pick(alphabets[kind]!)));
+      const [text, bytes] = [own.toString(), Buffer.concat([own, Buffer.from([0xa9, 0xa9, 97])])];
+      const isFound = matcher.matches(viewOf(bytes), 0, own.length, places);
+      if (kind > 0 && hasGivenUp(places)) continue;
       const textOf = (start = 0, size = 0) =>
         size < 0 ? undefined : bytes.toString("utf8", start, start + size);
       const texts = matcher.names.map((_, at) => textOf(places[2 * at], places[2 * at + 1]));
@@ -79,15 +86,24 @@ test("asciiMatcher finds the same in any text, if it says that it takes any", ()
       expect(isFound && [textOf(0, places[0]), ...texts], `${pattern} in ${text}`).toEqual(
         match !== null && [text.slice(0, match.index), ...match],
       );
-      if (isFound && bytes.length > text.length) found++;
+      if (isFound && (kind === 1 ? /😀/ : /[^\0-\x7f]/).test(texts[0]!)) found[kind]!++;
     }
   }
-  expect(found).toBeGreaterThan(PATTERNS / 5);
+  expect(Math.min(...found)).toBeGreaterThan(PATTERNS / 50);
 });
+
+test.each([/^(\S+) "([^"]*)" (.*)$/, /(.+?) "/, /\s+/, /" (.*)/])(
+  "%s takes an emoji",
+  (pattern) => {
+    const [bytes, places] = [Buffer.from('a😀 "😀é" 😀'), new Int32Array(8)];
+    expect(byteMatcher(pattern)!.matches(viewOf(bytes), 0, bytes.length, places)).toBe(true);
+    expect(hasGivenUp(places)).toBe(false);
+  },
+);
 
 test.each([/a(?=b)/, /(a)\1/, /(a*)*/, /^a/m, /a/g, /(ab){9999}/])(
   "%s is left to V8",
   (pattern) => {
-    expect(asciiMatcher(pattern)).toBeUndefined();
+    expect(byteMatcher(pattern)).toBeUndefined();
   },
 );

@@ -40,6 +40,7 @@ export type FastPath =
   | "joined items"
   | "json fields"
   | "found lines"
+  | "found records"
   | "json lists"
   | "key codes"
   | "key hashes"

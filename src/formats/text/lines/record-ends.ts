@@ -10,12 +10,13 @@ import type { InputFile } from "../../../api/input.ts";
 import { offHeapBuffer } from "../../../base/bytes/off-heap.ts";
 import type { Reading } from "../../../files/read/byte-source.ts";
 import { type LineDecoder, UTF8 } from "./line-decoder.ts";
-import { CARRIAGE_RETURN, NEWLINE } from "./text-bytes.ts";
+import { CARRIAGE_RETURN } from "./text-bytes.ts";
 
 /** How many bytes of a line the pattern of `firstLine` is tested on. */
 const TESTED_BYTES = 64 * 1024;
 /** How many bytes before a segment are read at first, to find where a search may begin. */
 const WINDOW_BYTES = 1024;
+const BEYOND_ASCII = /[\x80-\xff]/;
 
 export interface RecordEnds {
   /** Decodes the lines that a pattern is tested on. */
@@ -139,8 +140,9 @@ export class FirstLineEnds implements RecordEnds {
   readonly #pattern: RegExp;
   readonly #dropped: number;
   #buffer: Buffer = Buffer.alloc(0);
-  /** The text from `#start` on, if it is ASCII. One decode is faster than one per line. */
-  #text: string | undefined;
+  /** The bytes from `#start` on, as latin1. One decode is faster than one per line. */
+  #text = "";
+  #isAscii = true;
   #start = 0;
   #end = 0;
   #isAtEnd = false;
@@ -157,19 +159,20 @@ export class FirstLineEnds implements RecordEnds {
 
   enter(buffer: Buffer, start: number, end: number, isAtEnd: boolean): void {
     const bytes = buffer.subarray(start, end);
-    this.#text = isAscii(bytes) ? bytes.toString("latin1") : undefined;
+    this.#text = bytes.toString("latin1");
+    this.#isAscii = isAscii(bytes);
     this.#start = start;
-    this.#buffer = buffer.subarray(0, end);
+    this.#buffer = buffer;
     this.#end = end;
     this.#isAtEnd = isAtEnd;
   }
 
   find(from: number): boolean {
     const buffer = this.#buffer;
-    let newline = buffer.indexOf(NEWLINE, from);
+    let newline = this.#newlineFrom(from);
     while (newline !== -1 && newline + 1 < this.#end) {
       const line = newline + 1;
-      const lineEnd = buffer.indexOf(NEWLINE, line);
+      const lineEnd = this.#newlineFrom(line);
       const end = Math.min(lineEnd === -1 ? this.#end : lineEnd, line + TESTED_BYTES);
       const isWhole = lineEnd !== -1 || end - line === TESTED_BYTES || this.#isAtEnd;
       if (!isWhole) break;
@@ -185,12 +188,17 @@ export class FirstLineEnds implements RecordEnds {
     return false;
   }
 
+  #newlineFrom(from: number): number {
+    const at = this.#text.indexOf("\n", from - this.#start);
+    return at === -1 ? -1 : this.#start + at;
+  }
+
   #begins(start: number, end: number): boolean {
     const hasDropped = end > start && this.#buffer[end - 1] === this.#dropped;
     const lineEnd = hasDropped ? end - 1 : end;
-    const line =
-      this.#text?.slice(start - this.#start, lineEnd - this.#start) ??
-      this.decoder.replace(this.#buffer.subarray(start, lineEnd));
+    const bytes = this.#text.slice(start - this.#start, lineEnd - this.#start);
+    const isPlain = this.#isAscii || !BEYOND_ASCII.test(bytes);
+    const line = isPlain ? bytes : this.decoder.replace(this.#buffer.subarray(start, lineEnd));
     // A sticky pattern would continue where its last match ended.
     this.#pattern.lastIndex = 0;
     return this.#pattern.test(line);

@@ -2,6 +2,7 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { counted } from "../../../../test/support/fast-paths.ts";
 import {
   cutAt,
   inputFile,
@@ -11,7 +12,8 @@ import {
   splitOf,
 } from "../../../../test/support/input-bytes.ts";
 import { InputFolder } from "../../../../test/support/input-folder.ts";
-import type { InputFormat, Split } from "../../../api/input.ts";
+import { valueAt } from "../../../api/batch.ts";
+import type { InputFormat, RecordReader, Split } from "../../../api/input.ts";
 import type { Reading } from "../../../files/read/byte-source.ts";
 import { text } from "../text.ts";
 import { beforeNewline } from "./line-blocks.ts";
@@ -105,14 +107,36 @@ async function expectAtEveryCut(
   const open = (split: Split) =>
     new TextRecordReader(split, settings, ends(), new RecordText(), reading);
   const about = inputFile(bytes.length);
-  expect(await readAll([splitOf(about)], open)).toEqual(expected);
-  for (let cut = 1; cut < bytes.length; cut++) {
-    expect(await readAll(cutAt(about, [cut]), open), `cut at ${cut}`).toEqual(expected);
+  for (let cut = 0; cut < Math.max(1, bytes.length); cut++) {
+    const splits = cut === 0 ? [splitOf(about)] : cutAt(about, [cut]);
+    expect(await readAll(splits, open), `cut at ${cut}`).toEqual(expected);
+    expect(await readAll(splits, (it) => inBatches(open(it))), `cut at ${cut}`).toEqual(expected);
   }
+}
+
+const batched = counted("found records");
+
+/** The same reader, whose records come from batches of up to three wherever it gives any. */
+function inBatches(reader: TextRecordReader<string>): RecordReader<unknown, unknown> {
+  let [batch, row] = [reader.nextBatch(3), -1];
+  const next = () => {
+    if (++row >= (batch?.rows.length ?? 0)) [batch, row] = [reader.nextBatch(3), 0];
+    if (batch) reader.showRow(row);
+    return batch !== undefined || reader.next();
+  };
+  const value = () => (batch ? valueAt(batch.columns[0]!, row) : reader.value);
+  return new Proxy(reader, {
+    get(target, name) {
+      if (name === "next" || name === "value") return name === "next" ? next : value();
+      const own = Reflect.get(target, name);
+      return typeof own === "function" ? own.bind(target) : own;
+    },
+  });
 }
 
 describe.each([{ exact: false }, { exact: true }])("split anywhere, exact $exact", ({ exact }) => {
   test("each record with a delimiter at its end is read once", async () => {
+    const before = batched.rows;
     await fc.assert(
       fc.asyncProperty(
         file,
@@ -126,9 +150,11 @@ describe.each([{ exact: false }, { exact: true }])("split anywhere, exact $exact
       ),
       { numRuns: 400 },
     );
+    expect(batched.rows - before).toBeGreaterThan(100);
   });
 
   test("each record with a certain first line is read once", async () => {
+    const before = batched.rows;
     await fc.assert(
       fc.asyncProperty(
         file,
@@ -142,6 +168,7 @@ describe.each([{ exact: false }, { exact: true }])("split anywhere, exact $exact
       ),
       { numRuns: 400 },
     );
+    expect(batched.rows - before).toBeGreaterThan(100);
   });
 });
 

@@ -6,12 +6,14 @@
  * begins at the start of the file. Every other record begins where the previous record ends.
  */
 
-import { isAscii } from "node:buffer";
+import { isAscii, isUtf8 } from "node:buffer";
+import { BATCH_ROWS_USUAL, type Batch, type BatchReader, rowRange } from "../../../api/batch.ts";
 import type { Position, RecordReader, Split } from "../../../api/input.ts";
 import { MovingPosition } from "../../../api/moving-position.ts";
 import { forgetTexts } from "../../../api/words/known-text.ts";
 import { ByteView } from "../../../base/bytes/byte-view.ts";
 import type { SheafError } from "../../../base/error.ts";
+import { noteFastPath } from "../../../base/fast-paths.ts";
 import { excerptOf } from "../../../files/encodings/decode-text.ts";
 import { recordTooLarge } from "../../../files/input-error.ts";
 import type { Reading } from "../../../files/read/byte-source.ts";
@@ -39,7 +41,10 @@ export interface RecordValues<V> {
   set(buffer: Buffer, start: number, end: number, text: string): void;
 }
 
-export class TextRecordReader<V> implements RecordReader<Position, V> {
+const NAMES = ["line"];
+
+export class TextRecordReader<V> implements RecordReader<Position, V>, BatchReader {
+  readonly batches?: BatchReader;
   readonly key = new MovingPosition();
   readonly position = this.key;
   #state: State = "outside";
@@ -56,6 +61,10 @@ export class TextRecordReader<V> implements RecordReader<Position, V> {
   /** The advice for errors about invalid text; computed at the first such error. */
   #advice: string | undefined;
   #lacksAdvice = false;
+  /** Those of the latest batch: the start and the length of each record in the buffer. */
+  #places: Int32Array | undefined;
+  /** Whether the records in the buffer may be their bytes; undefined until a batch is asked for. */
+  #mayBePlain: boolean | undefined;
   readonly #needsText: boolean;
   readonly #bytes: TextBytes;
   readonly #ends: RecordEnds;
@@ -73,12 +82,12 @@ export class TextRecordReader<V> implements RecordReader<Position, V> {
   ) {
     const { lineBytesMax, encoding, exact, invalid, matching } = settings;
     const decoder = lineDecoder(encoding);
-    const isUtf8 = decoder === UTF8;
+    const isDefault = decoder === UTF8;
     const bufferBytesMax = Math.max(reading.blockBytes, lineBytesMax + 3 + ends.aheadBytes);
     this.#bytes = new TextBytes(split, reading, bufferBytesMax, {
-      keepsMark: exact || !isUtf8,
+      keepsMark: exact || !isDefault,
       exact,
-      takesAnyByte: !isUtf8 || invalid === "replace" || values.takesAnyByte,
+      takesAnyByte: !isDefault || invalid === "replace" || values.takesAnyByte,
       encoding,
       cutsArchives: true,
     });
@@ -88,6 +97,7 @@ export class TextRecordReader<V> implements RecordReader<Position, V> {
     this.#filter = matching && new LineFilter(matching, "utf-8");
     this.#settings = settings;
     this.#reading = reading;
+    if (isDefault && !values.takesAnyByte && matching === undefined) this.batches = this;
   }
 
   get value(): V {
@@ -113,8 +123,41 @@ export class TextRecordReader<V> implements RecordReader<Position, V> {
     return false;
   }
 
+  /** A record that needs a check or a change of its line ends, and a file's last, are left to `next`. */
+  nextBatch(rowsMax: number): Batch | undefined {
+    if (this.#state !== "record" || this.#searchedBytes > 0 || this.#lacksAdvice) return undefined;
+    const [bytes, ends, { exact, lineBytesMax }] = [this.#bytes, this.#ends, this.#settings];
+    const { buffer, start: first } = bytes;
+    this.#mayBePlain ??= exact || !buffer.subarray(first, bytes.end).includes(CARRIAGE_RETURN);
+    if (!this.#mayBePlain) return undefined;
+    this.#places ??= new Int32Array(2 * BATCH_ROWS_USUAL);
+    const [places, limit] = [this.#places, first + bytes.limit - bytes.offset];
+    const most = Math.min(rowsMax, BATCH_ROWS_USUAL);
+    let [count, start] = [0, first];
+    for (; count < most && start < limit && ends.find(start); start = ends.next) {
+      if (ends.contentEnd - start > lineBytesMax) break;
+      places[2 * count] = start;
+      places[2 * count++ + 1] = ends.contentEnd - start;
+    }
+    this.#mayBePlain = isUtf8(buffer.subarray(first, start));
+    if (count === 0 || !this.#mayBePlain) return undefined;
+    bytes.start = start;
+    this.showRow(count - 1);
+    noteFastPath("found records", count);
+    const at = (row: number) =>
+      buffer.toString("utf8", places[2 * row]!, places[2 * row]! + places[2 * row + 1]!);
+    const column = { kind: "text", bytes: buffer, places, at } as const;
+    return { names: NAMES, columns: [column], rows: rowRange(0, count) };
+  }
+
+  showRow(row: number): void {
+    const start = this.#places![2 * row]!;
+    this.#enterRecord(start, start + this.#places![2 * row + 1]!);
+  }
+
   async fill(): Promise<boolean> {
     forgetTexts();
+    this.#mayBePlain = undefined;
     if (this.#lacksAdvice) return await this.#findAdvice();
     this.#decoder = await lineDecoder(this.#settings.encoding);
     this.#ends.decoder = this.#decoder;

@@ -5,6 +5,7 @@ import { DAY_MS, epochDay } from "../../../../types/times.ts";
 const [SPACE, PLUS, MINUS, POINT, ZERO, COLON, T, Z] = [32, 43, 45, 46, 48, 58, 84, 90] as const;
 /** So many digits and their power of ten are exact, so one division rounds correctly. */
 const CHARS_MAX = 15;
+const [COMMA, SLASH] = [44, 47] as const;
 const CLOCK_UNITS_MS = [3_600_000, 60_000, 1000, 1];
 
 /** NaN unless it is a plain decimal. */
@@ -82,7 +83,7 @@ interface Clock {
 const spelt = new Uint8Array(36);
 
 function timeOfText(text: string, clock: Clock | undefined): number {
-  if (text.length > spelt.length || text.charCodeAt(4) !== MINUS) return Number.NaN;
+  if (text.length > spelt.length) return Number.NaN;
   for (let i = 0; i < text.length; i++) spelt[i] = Math.min(0xff, text.charCodeAt(i));
   return timeAt(spelt, 0, text.length, clock);
 }
@@ -91,32 +92,77 @@ function timeOfText(text: string, clock: Clock | undefined): number {
 const NO_PAIR = -100_000;
 
 /**
- * `Date.parse` of a day, or of a time with seconds, as ISO 8601 and SQL write them. Otherwise NaN.
- * A time without an offset is that of `clock`.
+ * `Date.parse` of a day as ISO 8601 writes it, or of a time with seconds as that, SQL and logs do.
+ * Otherwise NaN. A time without an offset is that of `clock`.
  */
 export function timeAt(bytes: Uint8Array, start: number, length: number, clock?: Clock): number {
-  if (length < 10 || bytes[start + 4] !== MINUS || bytes[start + 7] !== MINUS) return Number.NaN;
-  const year = 100 * pairAt(bytes, start, 99) + pairAt(bytes, start + 2, 99);
+  if (length < 10) return Number.NaN;
+  const separator = bytes[start + 4];
+  if ((separator !== MINUS && separator !== SLASH) || bytes[start + 7] !== separator)
+    return namedTimeAt(bytes, start, start + length, clock);
+  const year = yearAt(bytes, start);
   const day = dayNumber(year, pairAt(bytes, start + 5, 12), pairAt(bytes, start + 8, 31));
-  if (length === 10) return day * DAY_MS;
-  // With a space, a small year may count as a month, or as one of two digits.
-  const isSql = bytes[start + 10] === SPACE && year >= 1000;
-  if (length < 19 || !(isSql || bytes[start + 10] === T) || bytes[start + 16] !== COLON)
+  if (length === 10) return separator === MINUS ? day * DAY_MS : Number.NaN;
+  const isSql = bytes[start + 10] === SPACE && year >= PLAIN_YEAR_MIN;
+  if (!isSql && (bytes[start + 10] !== T || separator !== MINUS)) return Number.NaN;
+  return timeOn(day, bytes, start + 11, start + length, isSql, clock);
+}
+
+/** Outside of ISO 8601, a smaller year may count as a month, or as one of two digits. */
+const PLAIN_YEAR_MIN = 1000;
+
+/** Each name is its three bytes. */
+const [MONTHS, WEEKDAYS, ZONES] = [
+  "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec",
+  "Mon Tue Wed Thu Fri Sat Sun",
+  "UTC GMT",
+].map((names) => names.split(" ").map((it) => nameAt(new TextEncoder().encode(it), 0))) as [
+  number[],
+  number[],
+  number[],
+];
+
+function nameAt(bytes: Uint8Array, at: number): number {
+  return (bytes[at]! << 16) | (bytes[at + 1]! << 8) | bytes[at + 2]!;
+}
+
+/** Of `05/Jan/2026 12:00:00 +0000` in an access log, or `Mon, 05 Jan 2026 12:00:00 GMT` in HTTP. */
+function namedTimeAt(bytes: Uint8Array, start: number, end: number, clock?: Clock): number {
+  const hasWeekday = bytes[start + 3] === COMMA && bytes[start + 4] === SPACE;
+  const at = hasWeekday && WEEKDAYS.includes(nameAt(bytes, start)) ? start + 5 : start;
+  const separator = bytes[at + 2];
+  if (at + 12 > end || (separator !== SPACE && separator !== SLASH)) return Number.NaN;
+  const year = yearAt(bytes, at + 7);
+  if (bytes[at + 6] !== separator || bytes[at + 11] !== SPACE || year < PLAIN_YEAR_MIN)
     return Number.NaN;
-  const end = start + length;
-  const seconds = 60 * minutesAt(bytes, start + 11) + pairAt(bytes, start + 17, 59);
+  const day = dayNumber(year, MONTHS.indexOf(nameAt(bytes, at + 3)) + 1, pairAt(bytes, at, 31));
+  return timeOn(day, bytes, at + 12, end, true, clock);
+}
+
+/** The hours begin at `start`. With `isSql`, a space precedes them, and more zones are valid. */
+function timeOn(
+  day: number,
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  isSql: boolean,
+  clock: Clock | undefined,
+): number {
+  if (start + 8 > end || bytes[start + 5] !== COLON) return Number.NaN;
+  const seconds = 60 * minutesAt(bytes, start) + pairAt(bytes, start + 6, 59);
   if (seconds < 0 || Number.isNaN(day)) return Number.NaN;
-  let at = start + 19;
+  let at = start + 8;
   let ms = 0;
   if (at + 1 < end && bytes[at] === POINT && isDigit(bytes[at + 1]!))
-    for (let unit = 100; ++at < Math.min(end, start + 29) && isDigit(bytes[at]!); ) {
+    for (let unit = 100; ++at < Math.min(end, start + 18) && isDigit(bytes[at]!); ) {
       ms += unit * (bytes[at]! - ZERO);
       unit = (unit / 10) | 0;
     }
   const time = day * DAY_MS + 1000 * seconds + ms;
   if (at + 1 === end && bytes[at] === Z) return time;
   if (at === end) return clock ? clock.timeAt(time) : Number.NaN;
-  if (isSql && bytes[at] === SPACE && ++at + 3 === end && isUtc(bytes, at)) return time;
+  if (isSql && bytes[at] === SPACE && ++at + 3 === end && ZONES.includes(nameAt(bytes, at)))
+    return time;
   const hours = pairAt(bytes, at + 1, 23);
   let minutes = isSql && at + 3 === end ? 60 * hours : NO_PAIR;
   if (at + 5 === end) minutes = 60 * hours + pairAt(bytes, at + 3, 59);
@@ -125,8 +171,8 @@ export function timeAt(bytes: Uint8Array, start: number, length: number, clock?:
   return time + (bytes[at] === PLUS ? -60_000 : 60_000) * minutes;
 }
 
-function isUtc(bytes: Uint8Array, at: number): boolean {
-  return bytes[at] === 0x55 && bytes[at + 1] === T && bytes[at + 2] === 0x43;
+function yearAt(bytes: Uint8Array, at: number): number {
+  return 100 * pairAt(bytes, at, 99) + pairAt(bytes, at + 2, 99);
 }
 
 /** Those of `12:34`. */

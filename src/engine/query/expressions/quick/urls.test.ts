@@ -78,6 +78,18 @@ test("the parameters of a query are those of URLSearchParams", () => {
   );
 });
 
+test("values are decoded as URLSearchParams does", () => {
+  const escapes = "+ %20 %2B %26 %C3%A9 %C3 %A9 %F0%9F%98%80 %ED%A0%80 %EF%BB%BF %00 %4 % 1 =";
+  fc.assert(
+    fc.property(joined(...escapes.split(" "), "&a=", "&b"), (value) => {
+      const text = `b=1&a=${value}`;
+      expect(queryParameter(parsedQuery(text), "a")).toBe(new URLSearchParams(text).get("a"));
+    }),
+    { numRuns: 5000 },
+  );
+  expect(parsedQuery("q=a+b%20c&page=2")).toBeTypeOf("string");
+});
+
 test("a plain URL needs no object", () => {
   using made = vi.spyOn(globalThis, "URL");
   const text = "https://example.com/a/b.html?c=1&d=2#e";

@@ -78,12 +78,12 @@ export function urlParameter(given: string, name: string, base?: string): string
   return queryParameter(parsedQuery(text.slice(query, fragment)), name);
 }
 
-/** It has nothing to decode. */
-const PLAIN_QUERY = /^[^%+\u0080-\uffff]*$/;
+/** A plain query is ASCII, and only its values may have something to decode. */
+const NOT_PLAIN = /(?:^|&)[^&=%+]*[%+]|[\u0080-\uffff]/;
 
 /** `new URLSearchParams(given)`, or a plain query itself. */
 export function parsedQuery(given: string): string | URLSearchParams {
-  return typeof given === "string" && PLAIN_QUERY.test(given) ? given : new URLSearchParams(given);
+  return typeof given === "string" && !NOT_PLAIN.test(given) ? given : new URLSearchParams(given);
 }
 
 /** The method `get` of what `parsedQuery` gives. */
@@ -96,7 +96,17 @@ export function queryParameter(given: string | URLSearchParams, name: string): s
     if (end < 0) end = given.length;
     const sign = start + name.length;
     const fits = end > start && (sign === end || (sign < end && given[sign] === "="));
-    if (fits && given.startsWith(name, start)) return given.slice(sign + 1, end);
+    if (fits && given.startsWith(name, start)) return decoded(given.slice(sign + 1, end));
   }
   return null;
+}
+
+function decoded(value: string): string {
+  const spaced = value.includes("+") ? value.replaceAll("+", " ") : value;
+  try {
+    return spaced.includes("%") ? decodeURIComponent(spaced) : spaced;
+  } catch {
+    // A query may have a lone "%", or bytes that are no UTF-8.
+    return new URLSearchParams(`a=${value}`).get("a")!;
+  }
 }

@@ -14,6 +14,8 @@ const lineOf = (line: string) =>
     ...[line.replace(/./g, "*"), line.replaceAll(/[\]+]+/g, ""), line.replace(/\D+/g, "#").trim()],
     ...[line.replace(/a/, "b"), line.replace(/a+?/g, "é"), line.replace(/\b(a1|1a)\b/gi, "***")],
     ...[line.replace(/(\d)(-)?(a+)/g, "$3$2$$$1"), line.replaceAll(/-[^a]+/g, "[$&]")],
+    ...[line.replace("-", ":"), line.replaceAll("a", "1"), line.replace(/[a1]/g, "-")],
+    ...[line.replace(/\W/g, "-"), line.replace(/a.+?1/g, "$&$&")],
     // These are left to V8.
     ...[line.replace(/\b/g, "!"), line.replace(/(a)1/g, "$2"), line.replace(/(a)1/g, "$10")],
     ...[line.replace(/a1/g, "$'"), line.replace(/1(?=a)/g, ""), line.replace(/^a/gm, "")],
@@ -38,7 +40,7 @@ test("replace and a text output work on bytes", async () => {
     .sortBy(() => 0);
   await run(read.map(lineOf), { output, inline: true, slots: 1 });
   expect(readFileSync(output, "utf8")).toBe(`${lines.map(lineOf).join("\n")}\n`);
-  expect(taken.replaced).toBe(14);
+  expect(taken.replaced).toBe(19);
   expect(taken.written).toBeGreaterThan(0);
 });
 

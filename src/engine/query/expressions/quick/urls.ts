@@ -18,6 +18,7 @@ let text = "";
 let parsed: URL | undefined;
 /** Where the parts of a plain one begin. */
 let [host, path, query, fragment] = [0, 0, 0, 0];
+let parameters: string | URLSearchParams | undefined;
 
 function read(given: string, base: string | undefined): void {
   if (latest !== undefined && given === latest[0] && base === latest[1]) return;
@@ -28,6 +29,7 @@ function read(given: string, base: string | undefined): void {
   parsed = isPlain ? undefined : new URL(given, base);
   latest = areTexts ? [given, base] : undefined;
   text = whole;
+  parameters = undefined;
   if (!isPlain) return;
   host = text.charCodeAt(4) === 0x3a ? 7 : 8;
   fragment = indexBefore("#", host, text.length);
@@ -74,8 +76,8 @@ export function urlPart(given: string, part: Part | "href", base?: string): stri
 /** `new URL(given, base).searchParams.get(name)` */
 export function urlParameter(given: string, name: string, base?: string): string | null {
   read(given, base);
-  if (parsed !== undefined) return parsed.searchParams.get(name);
-  return queryParameter(parsedQuery(text.slice(query, fragment)), name);
+  parameters ??= parsed?.searchParams ?? parsedQuery(text.slice(query, fragment));
+  return queryParameter(parameters, name);
 }
 
 /** A plain query is ASCII, and only its values may have something to decode. */

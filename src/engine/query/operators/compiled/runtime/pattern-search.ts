@@ -11,6 +11,9 @@ type Piece = Uint8Array | number;
 /** Other uses of `$`, such as `$'` and `$10`, are left to V8. */
 const REFERENCE = /(\$(?:\$|&|[1-9](?!\d)))/;
 
+/** V8 is faster for a longer text, since it copies less. */
+const COPIED_BYTES_MAX = 1024;
+
 const replaced = new ByteWriter();
 
 export class PatternSearch {
@@ -22,7 +25,7 @@ export class PatternSearch {
   readonly #views = new ByteViews();
 
   private constructor(matcher: ByteMatcher, pieces: readonly Piece[], isGlobal: boolean) {
-    this.bytesMax = matcher.bytesMax;
+    this.bytesMax = Math.min(COPIED_BYTES_MAX, matcher.bytesMax);
     this.#matcher = matcher;
     this.#pieces = pieces;
     this.#isGlobal = isGlobal;

@@ -1,11 +1,12 @@
 /** `replace` and `replaceAll` on the bytes of a text, with constant arguments. */
 
 import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
+import { mayBeWide } from "../substrings/wide-class.ts";
 import { PatternSearch } from "./pattern-search.ts";
 
 /** One character, or a run of them, as in `/\s+/g` or `/[^a-z]/g`. */
 const ONE_CLASS = /^(?:\[(?:[^\]\\]|\\.)+]|\\[dsw\W]|\\[DSWnrt]|[^\\^$[()|])(\+)?$/;
-const ASCII = 128;
+const [ASCII, UNKNOWN] = [128, 2];
 /** V8 searches faster, but a call and each match take it as long as a loop over so many bytes. */
 const CALL_BYTES = 40;
 const SAVED_BYTES_MAX = 64 * 1024;
@@ -67,8 +68,8 @@ function isLiteralOrClass(pattern: unknown, by: string): boolean {
 /** For a literal or a class of characters. */
 class ByteSearch implements Search {
   readonly bytesMax = 1024;
-  /** By byte: 1 if a match may begin with it. */
-  readonly #begins = new Uint8Array(ASCII);
+  /** By byte: 1 if a match may begin with it, and `UNKNOWN` if V8 must decide. */
+  readonly #begins = new Uint8Array(256);
   /** The rest of a literal. */
   readonly #rest: Buffer;
   readonly #by: Buffer;
@@ -81,6 +82,7 @@ class ByteSearch implements Search {
       const text = String.fromCharCode(byte);
       this.#begins[byte] = Number(isLiteral ? pattern[0] === text : text.search(pattern) === 0);
     }
+    if (!isLiteral && mayBeWide(pattern.source, pattern.flags)) this.#begins.fill(UNKNOWN, ASCII);
     this.#rest = Buffer.from(isLiteral ? pattern.slice(1) : "");
     this.#by = Buffer.from(by);
     this.#takesRuns = !isLiteral && ONE_CLASS.exec(pattern.source)![1] !== undefined;
@@ -92,13 +94,15 @@ class ByteSearch implements Search {
     const begins = this.#begins;
     const rest = this.#rest;
     const by = this.#by;
+    if (rest.length === 0 && by.length === 1 && !this.#takesRuns && begins[ASCII] === 0)
+      return this.#replaceInPlace(bytes, start, end);
     replaced.reserve((end - start) * Math.max(1, by.length));
     const to = replaced.bytes;
     let length = 0;
     let matches = 0;
     for (let at = start; at < end; ) {
       const byte = bytes[at++]!;
-      if (byte >= ASCII) return -1;
+      if (begins[byte] === UNKNOWN) return -1;
       if (
         begins[byte] === 0 ||
         (matches > 0 && !this.#isGlobal) ||
@@ -115,6 +119,18 @@ class ByteSearch implements Search {
     if (matches > 0) {
       text.position = start;
       text.writeBytes(to, 0, length);
+    }
+    return CALL_BYTES * (1 + matches);
+  }
+
+  #replaceInPlace(bytes: Uint8Array, start: number, end: number): number {
+    const begins = this.#begins;
+    let matches = 0;
+    for (let at = start; at < end; at++) {
+      if (begins[bytes[at]!] === 0) continue;
+      bytes[at] = this.#by[0]!;
+      matches++;
+      if (!this.#isGlobal) break;
     }
     return CALL_BYTES * (1 + matches);
   }

@@ -11,7 +11,7 @@ import { type ByteMatcher, byteMatcher, hasGivenUp, singleOf } from "./byte-matc
 
 export type Stop = () => never;
 
-/** V8 finds a place that is further into a text faster. */
+/** A string finds an index that is further into a text faster. */
 export const NEAR_BYTES = 128;
 /** A slow text costs what so many others save. */
 const SLOW_COST = 8;
@@ -50,7 +50,7 @@ export class Captures extends Cutter {
     noteFastPath("matched bytes", 1);
   }
 
-  /** Whether the matcher is the faster for a text of this length. */
+  /** Whether the matcher takes a text of this length. */
   fits(length: number): boolean {
     return length <= this.#matcher.bytesMax;
   }
@@ -73,8 +73,6 @@ export class Captures extends Cutter {
   find(text: TextBytes, start: number, length: number): number {
     const isFound =
       this.#matchBytes(text, start, length) ?? this.#findInString(text.read(start, length), start);
-    if (!this.#matcher.isAnchored && (isFound ? this.places[0]! - start : length) > NEAR_BYTES)
-      this.charge(true);
     return isFound ? this.places.length >> 1 : -1;
   }
 
@@ -102,7 +100,6 @@ export class Stripper extends Cutter {
   readonly #pattern: RegExp;
   readonly #single: RegExp;
   readonly #captures: Captures;
-  readonly #isAnchored: boolean;
 
   static takes(pattern: RegExp): boolean {
     const matcher = byteMatcher(singleOf(pattern) ?? pattern);
@@ -114,7 +111,6 @@ export class Stripper extends Cutter {
     this.#pattern = pattern;
     this.#single = singleOf(pattern) ?? pattern;
     this.#captures = new Captures(this.#single, stop);
-    this.#isAnchored = byteMatcher(this.#single)!.isAnchored;
   }
 
   /** Returns the length. */
@@ -122,7 +118,7 @@ export class Stripper extends Cutter {
     if (!this.#captures.fits(length)) return this.#stripString(text.read(start, length)!, start);
     const { matches, places } = this.#captures;
     const end = start + length;
-    this.charge(length > NEAR_BYTES && !this.#isAnchored);
+    this.charge(false);
     this.start = start;
     while (matches(text.view, start, end, places, this.start)) {
       if (hasGivenUp(places)) return this.#stripString(text.read(start, length)!, start);

@@ -139,7 +139,7 @@ test.each([
 
 test.each([
   ["s.match(/^(.)/)[1].length", "😀=1"],
-  ["s.match(/b$/)[0]", "b".padStart(200)],
+  ["s.match(/( b?)+/)[0]", "b".padStart(300)],
   ["s.slice(150, 153)", "b".padStart(200)],
   ["s.split(/[^\\w]/).length", "😀,é"],
   ["s.trim()", "é "],

@@ -4,8 +4,9 @@ import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
 import { grown } from "../../../../../base/bytes/key-table.ts";
 import type { TextBytes } from "../../batches/text-bytes.ts";
 import { type Search, searchFor } from "../runtime/text-functions.ts";
-import { type ByteClass, byteMatcher, hasGivenUp, singleOf } from "./byte-matcher.ts";
-import { Captures, Cutter, NEAR_BYTES, type Stop } from "./cutters.ts";
+import { byteMatcher, hasGivenUp, singleOf } from "./byte-matcher.ts";
+import { Captures, Cutter, type Stop } from "./cutters.ts";
+import type { ByteClass } from "./matcher-writer.ts";
 
 /** A longer text may have long parts, whose ends Node finds faster. */
 const WORDWISE_BYTES_MAX = 1024;
@@ -199,7 +200,7 @@ export class Matches extends Parts {
       if (hasGivenUp(places)) return undefined;
       this.#add(count++, places);
     }
-    this.charge(length > NEAR_BYTES * (count + 1));
+    this.charge(false);
     return count;
   }
 

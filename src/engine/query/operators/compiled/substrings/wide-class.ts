@@ -1,6 +1,6 @@
 /**
- * A character or class of a pattern that may match beyond ASCII, for `byte-matcher.ts`. Positions
- * are those of UTF-8 bytes, and always lie between two characters.
+ * A character or class of a pattern that may match beyond ASCII, for `matcher-writer.ts`.
+ * Positions are those of UTF-8 bytes, and always lie between two characters.
  *
  * Each method is called for ASCII too. So all classes share the branches for other characters, and
  * V8 deoptimizes a matcher once for them, and not once for each of its terms.
@@ -19,7 +19,7 @@ const LEAST_CODES = [0, 0, 0x80, 0x800, 0x10000];
 
 /** False only if the source matches nothing but ASCII. With the flags `iu`, "K" matches a sign. */
 export function mayBeWide(source: string, flags: string): boolean {
-  return /^\.$|^\[\^|\\[\dDPpSsuWx]|[^\0-\x7f]/.test(source) || /i.*u/.test(flags);
+  return /^\.|^\[\^|\\[\dDPpSsuWx]|[^\0-\x7f]/.test(source) || /i.*u/.test(flags);
 }
 
 export class WideClass {
@@ -105,6 +105,8 @@ interface RunCode {
   readonly to: string;
   /** Moves `to` past the bytes of ASCII that match. */
   readonly ascii: string;
+  /** In a lazy run, moves it past those of them before which the rest cannot match. */
+  readonly ahead: string;
   /** Matches the rest. */
   readonly then: string;
 }
@@ -116,7 +118,7 @@ interface RunCode {
 export function wideRun(
   wide: string,
   how: Term & { readonly isPossessive: boolean; readonly mayPrecedeWide: boolean },
-  { at, to, ascii, then }: RunCode,
+  { at, to, ascii, ahead, then }: RunCode,
 ): string {
   const { min, max, isPossessive } = how;
   const [isUncounted, isLazy] = [min <= 1 && max === Infinity, how.isLazy && !isPossessive];
@@ -129,10 +131,10 @@ export function wideRun(
     return `let ${to} = ${at} | 0; ${ascii} ${to} = ${wide}.past(bytes, ${to}, end); ${head} { ${then} } ${givingUp(to)}`;
   }
   const [count, next] = [`${to}Count`, `${to}Next`];
-  const isEnough = `${count} >= ${min}`;
+  const isEnough = `${isUncounted ? `${to} - ${at}` : count} >= ${min}`;
   const forth = `let ${to} = ${at} | 0, ${count} = 0;
     for (; ; ${count}++) {
-      ${isLazy ? `if (${isEnough}) { ${then} }` : ""}
+      ${isLazy ? `${ahead} if (${isEnough}) { ${then} }` : ""}
       ${max === Infinity ? "" : `if (${count} === ${max}) break;`}
       const ${next} = ${wide}.next(bytes, ${to}, end, ${takesPairs}); ${givingUp(next)}
       if (${next} === ${to}) break;

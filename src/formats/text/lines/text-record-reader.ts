@@ -63,7 +63,7 @@ export class TextRecordReader<V> implements RecordReader<Position, V>, BatchRead
   #lacksAdvice = false;
   /** Those of the latest batch: the start and the length of each record in the buffer. */
   #places: Int32Array | undefined;
-  /** Whether the records in the buffer may be their bytes; undefined until a batch is asked for. */
+  /** False until the next `fill` once the buffer has shown a CR or invalid UTF-8. */
   #mayBePlain: boolean | undefined;
   readonly #needsText: boolean;
   readonly #bytes: TextBytes;

@@ -126,7 +126,10 @@ function nameAt(bytes: Uint8Array, at: number): number {
   return (bytes[at]! << 16) | (bytes[at + 1]! << 8) | bytes[at + 2]!;
 }
 
-/** Of `05/Jan/2026 12:00:00 +0000` in an access log, or `Mon, 05 Jan 2026 12:00:00 GMT` in HTTP. */
+/**
+ * Of `Mon, 05 Jan 2026 12:00:00 GMT` in HTTP, or of `05/Jan/2026 12:00:00 +0000`, which an access
+ * log has once its first colon is replaced.
+ */
 function namedTimeAt(bytes: Uint8Array, start: number, end: number, clock?: Clock): number {
   const hasWeekday = bytes[start + 3] === COMMA && bytes[start + 4] === SPACE;
   const at = hasWeekday && WEEKDAYS.includes(nameAt(bytes, start)) ? start + 5 : start;

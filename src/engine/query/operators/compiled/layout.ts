@@ -86,7 +86,7 @@ export class Layout {
     this.#add(asColumn(batch), batch.rows, lists);
   }
 
-  /** What `make` has given for an equal layout. Undefined if that has overflowed the stack. */
+  /** What `make` has given for an equal layout. Undefined after a `RangeError`, as of the stack. */
   planIn<Plan>(plans: Plans<Plan | undefined>, make: (root: Slot) => Plan): Plan | undefined {
     const signature = this.#signature;
     for (let i = plans.length - 1; i >= 0; i--)

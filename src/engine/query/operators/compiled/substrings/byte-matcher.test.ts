@@ -47,6 +47,7 @@ test("byteMatcher finds the captures that RegExp finds, and ignores the bytes ar
     for (let length = 0; matcher && length < 12; length++) {
       const text = Array.from({ length }, () => pick("aaaabA1 .s\n\x7f\0")).join("");
       const isFound = matcher.matches(viewOf(Buffer.from(`a${text}a1a`)), 1, 1 + length, places);
+      if (hasGivenUp(places)) continue;
       const rangeOf = (start = 0, size = 0) =>
         size < 0 ? undefined : [start - 1, start - 1 + size];
       const ranges = matcher.names.map((_, at) => rangeOf(places[2 * at], places[2 * at + 1]));
@@ -58,7 +59,7 @@ test("byteMatcher finds the captures that RegExp finds, and ignores the bytes ar
   expect(captures).toBeGreaterThan(PATTERNS / 4);
 });
 
-test("byteMatcher finds the same in any bytes, and gives up only on pairs and invalid ones", () => {
+test("byteMatcher finds the same in any bytes, unless it gives up", () => {
   const next = seededNumbers(fc.sample(fc.noBias(fc.integer()), 1)[0]!);
   const pick = <T>(all: ArrayLike<T>) => all[Math.floor(next() * all.length)]!;
   const usual = [..."aaaabA1 .ééÉſ\u212a\u00a0\u2028€"].map((it) => Buffer.from(it));
@@ -78,7 +79,7 @@ test("byteMatcher finds the same in any bytes, and gives up only on pairs and in
       const own = Buffer.concat(Array.from({ length }, () => pick(alphabets[kind]!)));
       const [text, bytes] = [own.toString(), Buffer.concat([own, Buffer.from([0xa9, 0xa9, 97])])];
       const isFound = matcher.matches(viewOf(bytes), 0, own.length, places);
-      if (kind > 0 && hasGivenUp(places)) continue;
+      if (hasGivenUp(places)) continue;
       const textOf = (start = 0, size = 0) =>
         size < 0 ? undefined : bytes.toString("utf8", start, start + size);
       const texts = matcher.names.map((_, at) => textOf(places[2 * at], places[2 * at + 1]));
@@ -100,6 +101,19 @@ test.each([/^(\S+) "([^"]*)" (.*)$/, /(.+?) "/, /\s+/, /" (.*)/])(
     expect(hasGivenUp(places)).toBe(false);
   },
 );
+
+test.each([
+  [/^(.*) (.*) (.*) → (.*)$/, "word ".repeat(4000), true],
+  [/^(.*?) (.*?) (.*?)=/, "word ".repeat(4000), true],
+  [/(.{0,40})$/, "a".repeat(4000), true],
+  [/[a-z]*[a-y]+1/, "a".repeat(4000), true],
+  [/(\S+)=(\d+)/, "漢字".repeat(4000), false],
+  [/^(.*) (.*) (.*)$/, "word ".repeat(4000), false],
+])("%s gives up if it would backtrack for long", (pattern, text, givesUp) => {
+  const [bytes, places] = [Buffer.from(text), new Int32Array(10)];
+  byteMatcher(pattern)!.matches(viewOf(bytes), 0, bytes.length, places);
+  expect(hasGivenUp(places)).toBe(givesUp);
+});
 
 test.each([/a(?=b)/, /(a)\1/, /(a*)*/, /^a/m, /a/g, /(ab){9999}/])(
   "%s is left to V8",

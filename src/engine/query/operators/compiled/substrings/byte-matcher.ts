@@ -41,9 +41,12 @@ export interface ByteMatcher {
   ) => boolean;
 }
 
+/** The runs that fail may together go through a text so often, and through so many more bytes. */
+const [FAILED_PASSES_MAX, FAILED_BYTES_MIN] = [8, 1024];
+
 const matchers = new WeakMap<RegExp, ByteMatcher | undefined>();
 
-/** After `matches`: whether V8 must decide, since `wide-class.ts` could not. */
+/** After `matches`: whether V8 must decide. `wide-class.ts` and `run-code.ts` say why. */
 export function hasGivenUp(places: Int32Array): boolean {
   return places[1] === UNDECIDED;
 }
@@ -73,9 +76,11 @@ function compile(pattern: RegExp): ByteMatcher | undefined {
   }
   const make = compiled<(...constants: unknown[]) => ByteMatcher["matches"]>(
     [...writer.constants.keys()],
-    `${writer.functions.join("\n")}
+    `let budget = 0;
+    ${writer.functions.join("\n")}
     return function matches(${PARAMETERS}, from = start) {
       start |= 0; end |= 0;
+      budget = Math.min(${2 ** 29}, ${FAILED_BYTES_MIN} + ${FAILED_PASSES_MAX} * (end - start));
       ${names.map((_, at) => `places[${2 * at + 1}] = -1;`).join(" ")}
       for (let first = from | 0; first <= ${isAnchored ? "start" : "end"}; first++) { ${attempt} }
       return false;

@@ -10,7 +10,8 @@ import type {
   Group,
   Term,
 } from "../../../../../formats/text/lines/pattern-syntax.ts";
-import { before, givingUp, mayBeWide, WideClass, wideRun } from "./wide-class.ts";
+import { givingUp, narrowRun, wideRun } from "./run-code.ts";
+import { before, mayBeWide, WideClass } from "./wide-class.ts";
 
 export interface ByteClass {
   readonly ranges: readonly ByteRange[];
@@ -80,7 +81,9 @@ export class MatcherWriter {
     const { atom, min, max } = (!other && terms![0]) || {};
     if (atom?.kind === "group" && min === 1 && max === 1) return this.#pastLeadingRun(atom.body);
     if (atom?.kind !== "character" || max !== Infinity) return "";
-    return `while (first < end && ${this.#test(atom.source, "first")}) first++;`;
+    const ascii = `while (first < end && ${this.#test(atom.source, "first")}) first++;`;
+    if (!this.#tableOf(atom.source)[WIDE]) return ascii;
+    return `${ascii} first = ${this.#wide(atom.source)}.past(bytes, first, end); ${givingUp("first")}`;
   }
 
   /** The next attempt begins at the next character. */
@@ -118,29 +121,16 @@ export class MatcherWriter {
   }
 
   #run(source: string, term: Term, rest: Rest): Rest {
-    const [table, { min, max, isLazy }] = [this.#tableOf(source), term];
-    // Then a shorter run cannot match either.
+    const [table, { min, max }] = [this.#tableOf(source), term];
     const isPossessive = min === max || !BYTES.some((it) => table[it] && rest.mayBegin(it));
+    const isLazy = term.isLazy && !isPossessive;
+    const skipped = isLazy ? table.map((it, byte) => (rest.mayBegin(byte) ? 0 : it)) : table;
+    const facts = { min, max, isLazy, isPossessive, mayPrecedeWide: rest.mayBegin(WIDE) };
     const from = (at: string): string => {
       const to = this.#newName();
-      const then = rest.from(to);
-      const isOpen = isLazy && !isPossessive && min <= 1 && max === Infinity;
-      const hopeless = table.map((it, byte) => (isOpen && !rest.mayBegin(byte) ? it : 0));
-      const ahead = isOpen ? skipping(hopeless, to) : "";
-      if (table[WIDE]) {
-        const how = { ...term, isPossessive, mayPrecedeWide: rest.mayBegin(WIDE) };
-        const ascii = `${skipping(table, to)} while (${to} < end && ${this.#test(source, to)}) ${to}++;`;
-        return wideRun(this.#wide(source), how, { at, to, ascii, ahead, then });
-      }
-      if (min === 1 && max === 1)
-        return `if (${at} < end && ${this.#test(source, at)}) { const ${to} = ${at} + 1; ${then} }`;
-      const hasRoom = max === Infinity ? "" : ` && ${to} - ${at} < ${max}`;
-      const goesOn = `${to} < end${hasRoom} && ${this.#test(source, to)}`;
-      const isEnough = `${to} - ${at} >= ${min}`;
-      if (isLazy && !isPossessive)
-        return `for (let ${to} = ${at} | 0; ; ${to}++) { ${ahead} if (${isEnough}) { ${then} } if (!(${goesOn})) break; }`;
-      const head = isPossessive ? `if (${isEnough})` : `for (; ${isEnough}; ${to}--)`;
-      return `let ${to} = ${at} | 0; ${max === Infinity ? skipping(table, to) : ""} while (${goesOn}) ${to}++; ${head} { ${then} }`;
+      const [test, skip] = [this.#test(source, to), max === Infinity ? skipping(skipped, to) : ""];
+      const run = { ...facts, at, to, test, skip, rest: rest.from(to) };
+      return table[WIDE] ? wideRun(run, this.#wide(source)) : narrowRun(run);
     };
     return { from, mayBegin: (byte) => table[byte] === 1 || (min === 0 && rest.mayBegin(byte)) };
   }

@@ -1,12 +1,10 @@
 /**
- * A character or class of a pattern that may match beyond ASCII, for `matcher-writer.ts`.
+ * A character or class of a pattern that may match beyond ASCII, for `run-code.ts`.
  * Positions are those of UTF-8 bytes, and always lie between two characters.
  *
  * Each method is called for ASCII too. So all classes share the branches for other characters, and
  * V8 deoptimizes a matcher once for them, and not once for each of its terms.
  */
-
-import type { Term } from "../../../../../formats/text/lines/pattern-syntax.ts";
 
 /** In place of a position: the text is no UTF-8, or a match could split a surrogate pair. */
 export const UNDECIDED = -2;
@@ -92,56 +90,6 @@ export function before(bytes: DataView, start: number, at: number, takesPairs: b
   let to = at - 1;
   while (to > start && (bytes.getUint8(to) & 0xc0) === 0x80) to--;
   return at - to === PAIR_BYTES && !takesPairs ? UNDECIDED : to;
-}
-
-/** The code that ends a matcher if this position is `UNDECIDED`. */
-export function givingUp(position: string): string {
-  return `if (${position} === ${UNDECIDED}) { places[1] = ${UNDECIDED}; return true; }`;
-}
-
-interface RunCode {
-  /** The positions of its start and its end. */
-  readonly at: string;
-  readonly to: string;
-  /** Moves `to` past the bytes of ASCII that match. */
-  readonly ascii: string;
-  /** In a lazy run, moves it past those of them before which the rest cannot match. */
-  readonly ahead: string;
-  /** Matches the rest. */
-  readonly then: string;
-}
-
-/**
- * The code of a term whose `WideClass` has the name `wide`. A run takes a surrogate pair as one
- * character only where it could not end between the halves.
- */
-export function wideRun(
-  wide: string,
-  how: Term & { readonly isPossessive: boolean; readonly mayPrecedeWide: boolean },
-  { at, to, ascii, ahead, then }: RunCode,
-): string {
-  const { min, max, isPossessive } = how;
-  const [isUncounted, isLazy] = [min <= 1 && max === Infinity, how.isLazy && !isPossessive];
-  const takesPairs = isUncounted && !how.mayPrecedeWide;
-  const back = `${to} = before(bytes, ${at}, ${to}, ${takesPairs})`;
-  if (isUncounted && !isLazy) {
-    const head = isPossessive
-      ? `if (${to} - ${at} >= ${min})`
-      : `for (; ${to} - ${at} >= ${min}; ${back})`;
-    return `let ${to} = ${at} | 0; ${ascii} ${to} = ${wide}.past(bytes, ${to}, end); ${head} { ${then} } ${givingUp(to)}`;
-  }
-  const [count, next] = [`${to}Count`, `${to}Next`];
-  const isEnough = `${isUncounted ? `${to} - ${at}` : count} >= ${min}`;
-  const forth = `let ${to} = ${at} | 0, ${count} = 0;
-    for (; ; ${count}++) {
-      ${isLazy ? `${ahead} if (${isEnough}) { ${then} }` : ""}
-      ${max === Infinity ? "" : `if (${count} === ${max}) break;`}
-      const ${next} = ${wide}.next(bytes, ${to}, end, ${takesPairs}); ${givingUp(next)}
-      if (${next} === ${to}) break;
-      ${to} = ${next};
-    }`;
-  if (isLazy) return forth;
-  return `${forth} ${isPossessive ? `if (${isEnough})` : `for (; ${isEnough}; ${count}--, ${back})`} { ${then} }`;
 }
 
 function sizeOf(firstByte: number): number {

@@ -164,7 +164,7 @@ export class SubstringWriter extends ItemWriter {
     return name === "!==" ? this.truth(match!) : undefined;
   }
 
-  /** `pattern.test(text)`, for one that has an `byteMatcher`. */
+  /** `pattern.test(text)`, for one that has a `byteMatcher`. */
   protected matches(pattern: RegExp, text: Expression): string {
     const cutter = this.constant(new Captures(pattern, this.bound.stopCutting!));
     return this.variable(`${cutter}.test(${this.bytes(text, this.textBytes(text))})`);

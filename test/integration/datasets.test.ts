@@ -318,7 +318,7 @@ describe("with little memory", () => {
   test("a side or a list that does not fit names the way out", async () => {
     expect(
       await errorOf("many(1).using({ all: many(300_000).asArray() }).map((n) => n)", options),
-    ).toContain("Use join() or leftJoin()");
+    ).toMatch(/Use join\(\) or leftJoin\(\).* raise --memory to \d+MB/);
     expect(
       await errorOf(
         'many(40).aggregate((of) => ({ all: of.list(() => "x".repeat(1e6)) }))',

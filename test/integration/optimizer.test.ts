@@ -212,6 +212,20 @@ test("explain lists the user's opaque functions in a pivot, and none of its own"
   expect(opaque).toEqual([expect.objectContaining({ reason: expect.stringContaining("random") })]);
 });
 
+test("explain names the call that makes a function opaque, and not those that get its result", async () => {
+  using folder = new RunFolder({
+    "job.js": `import { from } from "sheaf";
+      export default from([{ all: ["b", "a"] }])
+        .map(({ all }) => all.map((it) => it + Math.random()).filter((it) => /${"a".repeat(99)}/.test(it)))
+        .filter((all) => /${"b".repeat(99)}/i.test(all[0]));`,
+  });
+  const { opaque, plan } = JSON.parse(
+    (await sheaf(folder.path, "explain", "job.js", "--json")).stdout,
+  );
+  expect(opaque).toEqual([expect.objectContaining({ reason: expect.stringContaining("random") })]);
+  expect(plan[0].text).toBe(`filter /${"b".repeat(37)}.../i.test([0])`);
+});
+
 test("a window of totals over many string keys needs no shuffle of its rows", async () => {
   using folder = new RunFolder({
     "make.js": `import { from } from "sheaf";

@@ -139,7 +139,7 @@ function planLines({ plan, rules = [], opaque = [] }: Explanation, theme: Theme)
     ...(opaque.length > 0
       ? [
           "",
-          `${paint(theme, "strong", "Opaque functions")}: they run as written, and no filter moves past them`,
+          `${paint(theme, "strong", "Opaque functions")}: no filter moves past them, and they may be slower`,
         ]
       : []),
     ...opaque.map(({ place, method, reason }) => row(place, `${method}(): ${reason}`)),

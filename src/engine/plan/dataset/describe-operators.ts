@@ -4,7 +4,7 @@ import type { StepInput, StepOperator } from "../../../api/results/report.ts";
 import { cut } from "../../../base/wording/cut.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { userLineOf } from "../../bundle/user-line.ts";
-import { opaqueReasons } from "../../query/expressions/print.ts";
+import { opaqueCauses } from "../../query/expressions/print.ts";
 import { functionsAt, type Graph, type Operator } from "../../query/physical/operators.ts";
 import type { LabelledStep } from "../../query/physical/plan-graph.ts";
 import { OPERATORS_MAX, STORE_ID } from "../../task/attempt-metrics.ts";
@@ -28,7 +28,7 @@ export function describeOperators(
     }
     const [reason] = functionsAt(operator)
       .flatMap((f) => graph.expressions.get(f) ?? [])
-      .flatMap(opaqueReasons);
+      .flatMap(opaqueCauses);
     return {
       id,
       name: nameOf(operator, step),

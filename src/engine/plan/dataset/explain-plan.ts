@@ -2,7 +2,7 @@
 
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { userLineOf } from "../../bundle/user-line.ts";
-import { opaqueReasons } from "../../query/expressions/print.ts";
+import { opaqueCauses } from "../../query/expressions/print.ts";
 import { inputsOf, isPivoted, nodesOf } from "../../query/logical/plan.ts";
 import { printPlan } from "../../query/logical/print.ts";
 import { hasHiddenCode } from "../../query/logical/properties.ts";
@@ -39,7 +39,7 @@ export async function explainPlan(
   const opaque = nodes.flatMap((node) => {
     if (isPivoted(node)) return [];
     const evaluated = inputsOf(node).flatMap((_, port) => properties.evaluatedBy(node, port));
-    const reasons = new Set(evaluated.flatMap((it) => opaqueReasons(it)));
+    const reasons = new Set(evaluated.flatMap((it) => opaqueCauses(it)));
     if (hasHiddenCode(node)) reasons.add(HIDDEN_CODE[node.kind] ?? "it has a fold");
     const { place } = userLineOf(node.site, bundle);
     return [...reasons].map((reason) => ({ place, method: node.method, reason }));

@@ -5,7 +5,7 @@ import { type Expression, type ExpressionOf, INPUT, isObject } from "./expressio
 import { CALLBACK } from "./front-end/machine.ts";
 import { isEndless, partsOf } from "./loops.ts";
 import { isMethod } from "./standard.ts";
-import { field, has, nodesOf, pathsOf } from "./walk.ts";
+import { childrenOf, field, has, nodesOf, pathsOf } from "./walk.ts";
 
 const CHARS_MAX = 240;
 const STRING_CHARS_MAX = 40;
@@ -40,6 +40,22 @@ export function opaqueReasons(e: Expression): string[] {
   const all = new Set(nodesOf(e).flatMap((it) => (it.kind === "opaque" && it.reason) || []));
   // The call that gets a function says more.
   return [...all].sort((a, b) => Number(a === CALLBACK) - Number(b === CALLBACK));
+}
+
+/** These compile, unless their callback or a user of their result does not. */
+const LOOPING = /^calls \.(map|filter|flatMap|reduce|some|every|find|findIndex|findLast)\(\)$/;
+
+/** Only the reasons that do not follow from another one. */
+export function opaqueCauses(e: Expression): string[] {
+  const reasonOf = (it: Expression) =>
+    it.kind === "opaque" && it.reason !== CALLBACK && !LOOPING.test(it.reason) ? it.reason : "";
+  const [tainted, causes] = [new Set<Expression>(), new Set<string>()];
+  for (const it of nodesOf(e)) {
+    const follows = childrenOf(it).some((child) => tainted.has(child));
+    if (follows || reasonOf(it)) tainted.add(it);
+    if (!follows && reasonOf(it)) causes.add(reasonOf(it));
+  }
+  return causes.size > 0 ? [...causes] : opaqueReasons(e);
 }
 
 function cut(text: string, most: number): string {
@@ -127,7 +143,8 @@ function operatorText({ name, args }: ExpressionOf<"operator">, outer: number): 
 function valueText(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(cut(value, STRING_CHARS_MAX));
   if (typeof value === "bigint") return `${value}n`;
-  if (!isObject(value) || value instanceof RegExp || value instanceof Decimal) return String(value);
+  if (value instanceof RegExp) return `/${cut(value.source, STRING_CHARS_MAX)}/${value.flags}`;
+  if (!isObject(value) || value instanceof Decimal) return String(value);
   if (value instanceof Date)
     return (value.toJSON() ?? "Invalid Date").replace("T00:00:00.000Z", "");
   if (value instanceof Set) return `Set(${value.size})`;

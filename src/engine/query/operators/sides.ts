@@ -216,7 +216,8 @@ async function loadRecords(task: FlowTask, node: SideNode, stored: Operator): Pr
     const message =
       `Cannot give each slot this dataset whole: its ${counted(records, "record")} would take about ` +
       `${sizeInWords(objectBytes(runs))}, and a slot has ${sizeInWords(memoryBytes)}. Use join() or ` +
-      "leftJoin(), which take tables of any size. Or select() fewer fields, or raise --memory.";
+      "leftJoin(), which take tables of any size. Or select() fewer fields, or raise --memory " +
+      `to ${64 * Math.ceil(objectBytes(runs) / (64 * MIB))}MB.`;
     throw new FinalSharedFailure(errorAt(node.site, new SheafError("RECORD_TOO_LARGE", message)));
   }
   const open = new OpenValues();

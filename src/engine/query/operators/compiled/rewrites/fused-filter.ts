@@ -3,7 +3,14 @@
  * computed. Unlike the optimizer, it knows the types of a batch, and what they share runs once.
  */
 
-import { constant, type Expression } from "../../../expressions/expression.ts";
+import {
+  constant,
+  type Expression,
+  type ExpressionOf,
+  resultOf,
+  sequence,
+  stepsOf,
+} from "../../../expressions/expression.ts";
 import { mayNotEnd } from "../../../expressions/loops.ts";
 import { loopsNeedSteps, partOf } from "../../../expressions/tree.ts";
 import type { ValueType } from "../../../expressions/value-type.ts";
@@ -12,6 +19,7 @@ import {
   has,
   isMissing,
   nodesOf,
+  pathOf,
   sharedObjects,
   transform,
 } from "../../../expressions/walk.ts";
@@ -48,6 +56,8 @@ function testOf(e: Expression, conjuncts: readonly Expression[], type: ValueType
     const test = transform(conjunct, (it, original) => {
       // The record may have the same loop.
       if (it.kind === "variable") return { ...it };
+      const inner = it.kind === "field" && pathOf(original) && nestedPartOf(it, type);
+      if (inner) return inner;
       if (!childrenOf(original).some(({ kind }) => kind === "input")) return it;
       const isPresent = (it.kind === "check" && it.name === "present") || holdsForObjects(it);
       const part = it.kind === "field" ? partOf(e, it.name, type) : isPresent ? TRUE : undefined;
@@ -58,6 +68,16 @@ function testOf(e: Expression, conjuncts: readonly Expression[], type: ValueType
     tests.push(test);
   }
   return tests.length > 0 ? allOf(tests) : TRUE;
+}
+
+/** The loop checks the other fields of the record before its test. */
+function nestedPartOf(
+  { of, name }: ExpressionOf<"field">,
+  type: ValueType,
+): Expression | undefined {
+  const literal = resultOf(of);
+  const part = literal.kind === "object" ? partOf(literal, name, type) : undefined;
+  return part && sequence(stepsOf(of), part);
 }
 
 /** Whether it only asks if there is a record. */

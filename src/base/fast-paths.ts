@@ -15,6 +15,7 @@ export type FastPath =
   | "best values"
   | "bounded rows"
   | "candidates"
+  | "caught texts"
   | "chosen owners"
   | "chosen records"
   | "collected in loops"

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import fc from "fast-check";
 import { csv, type Dataset, from, ndjson, parquet, run, text } from "sheaf";
 import { afterAll, expect, test } from "vitest";
-import { onFastPath } from "../support/fast-paths.ts";
+import { counted, onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const OPTIONS = { inline: true, partitions: 1, mapTasks: 1 };
@@ -165,4 +165,56 @@ test("a few bad texts go to the function's catch, and most others stay with the 
     }
   });
   expect(await parsedBy(parsed.map((it) => [it.size]))).toBeGreaterThan(4500);
+});
+
+const BAD = [
+  "",
+  " ",
+  "x",
+  "  at f (a.js:1)",
+  '{"size":1,"name":"é',
+  "2026-01-01 up",
+  '{"a":{}',
+  "7",
+];
+const dirtyLines = folder.at("dirty.txt");
+const lineAt = (id: number) =>
+  id % 7 > 0 ? some[id % some.length] : BAD[id % 1001 === 0 ? id % 8 : [0, 3, 4, 5][id % 4]!];
+writeFileSync(dirtyLines, rows.map(({ id }) => lineAt(id)).join("\n"));
+const dirty = from(text(), { path: dirtyLines });
+
+function orNull(line: string) {
+  try {
+    return JSON.parse(line);
+  } catch {
+    return null;
+  }
+}
+
+test.each<[string, object]>([
+  ["null", dirty.map(orNull).map((it) => [it === null, it?.size, it?.at?.x])],
+  ["a default", dirty.map((line) => ({ line, name: (orNull(line) ?? { name: "bad" }).name }))],
+  ["a filter", dirty.filter((line) => orNull(line)?.size > 0)],
+  [
+    "no record",
+    dirty
+      .flatMap((line, { count }) => {
+        try {
+          return [JSON.parse(line)];
+        } catch {
+          count("bad");
+          return [];
+        }
+      })
+      .map((it) => [it.size, it.any]),
+  ],
+])("lines that plainly are no JSON stay with the kernel, if they give %s", async (_, dataset) => {
+  const caught = counted("caught texts");
+  await parsedBy(dataset as Dataset<unknown>);
+  expect(caught.rows).toBeGreaterThan(4500);
+});
+
+test("a call outside of the try still fails for such a line", async () => {
+  const both = dirty.map((line) => [JSON.parse(line).size, orNull(line)?.name]);
+  await expect(run(both, { ...OPTIONS, output: folder.at("both.ndjson") })).rejects.toThrow("JSON");
 });

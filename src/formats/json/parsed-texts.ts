@@ -23,7 +23,23 @@ const LINES_END = STARTS - 4 * BATCH_ROWS_MAX;
 const ROWS_MIN = 64;
 const [NEWLINE, BLANK, OPEN, CLOSE] = [0x0a, 0x20, 0x7b, 0x7d];
 
-type NoText = Readonly<Record<"missing" | "empty", boolean>>;
+/** The texts that stand for an empty object. */
+interface NoObject {
+  readonly missing: boolean;
+  readonly empty: boolean;
+  /** For those in which the kernel finds no object. The result marks the ones that it accepts. */
+  readonly invalid?: ((text: string) => boolean) | undefined;
+}
+
+interface Parsed {
+  readonly column: Column;
+  /** It has so many of the first rows. */
+  readonly count: number;
+  /** Set if the kernel finds no object in the next one. */
+  readonly isNextOdd: boolean;
+  /** By row: 1 if `NoObject.invalid` has accepted its text. Undefined if it has accepted none. */
+  readonly invalid: Int32Array | undefined;
+}
 
 export class ParsedTexts {
   readonly #lookedAt: LookedAt;
@@ -35,6 +51,7 @@ export class ParsedTexts {
   readonly #starts = new Int32Array(BATCH_ROWS_MAX + 1);
   /** The rows after an odd one are parsed again, so it follows the distance between such rows. */
   #rowsMax = BATCH_ROWS_MAX;
+  #invalid: Int32Array | undefined;
 
   private constructor(lookedAt: LookedAt, names: Buffer, cells: JsonCells) {
     const room = { offset: COLUMNS, bytes: SCRATCH.offset + SCRATCH.bytes - COLUMNS };
@@ -53,28 +70,20 @@ export class ParsedTexts {
     return names && cells && new ParsedTexts(lookedAt, names, cells);
   }
 
-  /**
-   * For the first `count` of the rows. With `isNextOdd`, the kernel finds no object in the next
-   * one. The texts that `mayBe` allows stand for an empty object.
-   */
-  of(
-    texts: TextColumn,
-    rows: Int32Array,
-    mayBe: NoText,
-  ): { column: Column; count: number; isNextOdd: boolean } | undefined {
+  of(texts: TextColumn, rows: Int32Array, mayBe: NoObject): Parsed | undefined {
+    this.#invalid = undefined;
     const taken = Math.min(rows.length, this.#rowsMax);
     const copied = this.#copy(texts, rows.subarray(0, taken), mayBe);
     if (copied === 0) return undefined;
     const [first, end] = [rows[0]!, rows[copied - 1]! + 1];
     const [{ all }, stride] = [this.#cells, CELL_BYTES * this.#lookedAt.size];
     if (stride * end > COLUMNS - CELLS) return undefined;
-    for (let at = CELLS / 4; at < (CELLS + stride * first) / 4; at += CELL_BYTES / 4) {
-      all[at] = ABSENT;
-      all[at + 1] = 0;
-    }
+    clearCells(all, CELLS, CELLS + stride * first);
     const to = { starts: STARTS + 4 * first, cells: CELLS + stride * first, linesMax: end - first };
     const lines = this.#cells.readLines(LINES, this.#starts[end]!, STARTS, this.#names, to);
-    const odd = firstOddRow(this.#cells, this.#starts, first, first + lines, stride);
+    let odd = firstOddRow(this.#cells, this.#starts, first, first + lines, stride);
+    while (odd < first + lines && mayBe.invalid && this.#skips(odd, stride, mayBe.invalid))
+      odd = firstOddRow(this.#cells, this.#starts, odd + 1, first + lines, stride);
     const count = odd === end ? copied : rows.findIndex((row) => row >= odd);
     const isNextOdd = count < taken;
     this.#rowsMax = Math.min(BATCH_ROWS_MAX, isNextOdd ? ROWS_MIN + count : 2 * this.#rowsMax);
@@ -83,12 +92,32 @@ export class ParsedTexts {
     this.#columns.begin();
     const columns = this.#columns.columnsOf(range, this.#lookedAt);
     const some = this.#columns.someFields(range, this.#lookedAt, columns, true);
-    const at = Object.assign((row: number): unknown => JSON.parse(texts.at(row) || "{}"), { some });
-    return { column: { kind: "values", at }, count, isNextOdd };
+    const invalid = this.#invalid as Int32Array | undefined;
+    const parse = (row: number): unknown => JSON.parse((!invalid?.[row] && texts.at(row)) || "{}");
+    const column = { kind: "values", at: Object.assign(parse, { some }) } as const;
+    return { column, count, isNextOdd, invalid };
+  }
+
+  /** Makes an odd row an empty object, if its text is one line that `isInvalid` accepts. */
+  #skips(row: number, stride: number, isInvalid: (text: string) => boolean): boolean {
+    const { all, bytes } = this.#cells;
+    const [start, end] = [this.#starts[row]!, this.#starts[row + 1]! - 1];
+    const isLine = all[STARTS / 4 + row] === start && all[STARTS / 4 + row + 1] === end + 1;
+    if (!isLine || end - start < 2 || !isInvalid(bytes.toString("utf8", start, end))) return false;
+    bytes.fill(BLANK, start, end);
+    [bytes[start], bytes[end - 1]] = [OPEN, CLOSE];
+    clearCells(all, CELLS + stride * row, CELLS + stride * (row + 1));
+    this.#noteInvalid(row);
+    return true;
+  }
+
+  #noteInvalid(row: number): void {
+    this.#invalid ??= new Int32Array(BATCH_ROWS_MAX);
+    this.#invalid[row] = 1;
   }
 
   /** Rows between these get an empty object. Returns how many fit, up to one without a text. */
-  #copy({ bytes, places, codes }: TextColumn, rows: Int32Array, mayBe: NoText): number {
+  #copy({ bytes, places, codes }: TextColumn, rows: Int32Array, mayBe: NoObject): number {
     const [copier, starts] = [this.#copier, this.#starts];
     const { target } = copier;
     let [to, next, count] = [LINES, rows[0]!, 0];
@@ -98,7 +127,7 @@ export class ParsedTexts {
       const length = places[at + 1]!;
       const mayBeBlank =
         length === 0
-          ? !mayBe.empty
+          ? !mayBe.empty && !mayBe.invalid
           : bytes[places[at]!]! <= BLANK && bytes[places[at]! + length - 1]! <= BLANK;
       if ((length < 0 ? !mayBe.missing : mayBeBlank) || to + length > LINES_END) break;
       for (; next < row + Number(length <= 0); next++) {
@@ -107,6 +136,7 @@ export class ParsedTexts {
         target[to++] = CLOSE;
         target[to++] = NEWLINE;
       }
+      if (length === 0 && !mayBe.empty) this.#noteInvalid(row);
       if (length <= 0) continue;
       starts[next++] = to;
       to = copier.copy(bytes, places[at]!, places[at]! + length, to);
@@ -114,6 +144,13 @@ export class ParsedTexts {
     }
     starts[next] = to;
     return count;
+  }
+}
+
+function clearCells(all: Int32Array, from: number, to: number): void {
+  for (let at = from / 4; at < to / 4; at += CELL_BYTES / 4) {
+    all[at] = ABSENT;
+    all[at + 1] = 0;
   }
 }
 

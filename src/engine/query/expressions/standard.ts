@@ -8,6 +8,7 @@ import { Decimal } from "../../../types/decimal.ts";
 import { BINARY } from "./operations.ts";
 import { formatted, formattedParts } from "./quick/locales.ts";
 import { matching } from "./quick/matching.ts";
+import { isNoJson } from "./quick/parsers.ts";
 import { allMatches, distinctItems } from "./quick/parts.ts";
 import { quickSorted, quickSortedBy } from "./quick/sorts.ts";
 import { parsedQuery, queryParameter, urlParameter, urlPart } from "./quick/urls.ts";
@@ -94,7 +95,7 @@ const isFlatLiteral = (it: ValueType | undefined) =>
     ? it.items.every(isCoercible)
     : it?.kind === "object" && !it.isOpen && [...it.fields.values()].every(isCoercible);
 define(undefined, "JSON.stringify", nullable(STRING), ([it, more]) => !more && isFlatLiteral(it));
-define(undefined, "JSON.parse Object.fromEntries", DATA, never);
+define(undefined, "JSON.parse Object.fromEntries parsedQuery", DATA, never);
 define(undefined, "Object.keys Object.values Object.entries Array.from", arrayOf(DATA), never);
 for (const name of [
   "Set",
@@ -155,7 +156,7 @@ define(undefined, "formattedParts", arrayOf({ kind: "object", fields: PART }), n
 function isDate(value: unknown): boolean {
   return value instanceof Date;
 }
-define(undefined, "isDate", BOOLEAN, always);
+define(undefined, "isDate isNoJson", BOOLEAN, always);
 
 /** Only a speculative expression has it, so no plan moves it. */
 const now = () => Date.now();
@@ -197,7 +198,6 @@ function requireCurrent(snapshot: { isCurrent(): boolean }): void {
 define(undefined, "requireCurrent", BOOLEAN, never);
 
 define(undefined, "wallTime", NUMBER, never);
-define(undefined, "parsedQuery", DATA, never);
 define(undefined, "urlPart", STRING, never);
 define(undefined, "urlParameter queryParameter", orNull(STRING), never);
 
@@ -225,6 +225,7 @@ export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
     formatted,
     formattedParts,
     isDate,
+    isNoJson,
     now,
     wallTime,
     urlPart,

@@ -199,3 +199,13 @@ function dayNumber(year: number, month: number, day: number): number {
   if (day > (month === 2 ? 28 : 30 + ((month + (month >> 3)) & 1))) return Number.NaN;
   return epochDay(year, month, day);
 }
+
+const JSON_SCALAR = /^(true|false|null|-?\d+(\.\d+)?([eE][-+]?\d+)?)$/;
+
+/** True only if `JSON.parse` would throw. It looks at the ends, which shows most such texts. */
+export function isNoJson(value: unknown): boolean {
+  if (typeof value !== "string") return value === undefined;
+  const text = value.trim();
+  const closing = text[0] === "{" ? "}" : text[0] === "[" ? "]" : text[0] === '"' ? '"' : "";
+  return closing === "" ? !JSON_SCALAR.test(text) : !text.endsWith(closing);
+}

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { call, constant, type ExpressionOf, INPUT } from "../expression.ts";
 import { interpret } from "../interpret.ts";
 import { isFormatter } from "./locales.ts";
+import { isNoJson } from "./parsers.ts";
 import { quickCall } from "./quick-calls.ts";
 
 const other = fc.constantFrom(undefined, null, 7, -0, 2n, true, "", new Date(5), ["1"], {});
@@ -86,4 +87,16 @@ test.each([
     expect(outcome(() => shown((quick as (...all: unknown[]) => unknown)(...values)))).toEqual(
       outcome(() => shown(interpret(call(name, ...values.map(constant))))),
     );
+});
+
+test("isNoJson holds only for texts that JSON.parse refuses", () => {
+  const parts = [...'{}[]"01-.e \n\u00a0\ufeff', "true", "null", '"a":', "1E+3"];
+  const text = fc.array(fc.constantFrom(...parts), { maxLength: 4 }).map((it) => it.join(""));
+  fc.assert(
+    fc.property(fc.oneof(text, fc.json(), fc.constantFrom(undefined, null, 1)), (given) => {
+      if (isNoJson(given)) expect(() => JSON.parse(given as string)).toThrow();
+    }),
+    { numRuns: 5000 },
+  );
+  expect(["", "at f", '{"a":', "2026-01-01"].map(isNoJson)).not.toContain(false);
 });

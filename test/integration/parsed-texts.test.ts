@@ -193,7 +193,30 @@ function orNull(line: string) {
 
 test.each<[string, object]>([
   ["null", dirty.map(orNull).map((it) => [it === null, it?.size, it?.at?.x])],
-  ["a default", dirty.map((line) => ({ line, name: (orNull(line) ?? { name: "bad" }).name }))],
+  ["a default", dirty.map((line) => ({ line, name: orNull(line)?.name ?? "bad" }))],
+  [
+    "the earlier value",
+    dirty.map((line) => {
+      let size = -1;
+      try {
+        size = JSON.parse(line).size;
+      } catch {
+        // It keeps its value.
+      }
+      return { size };
+    }),
+  ],
+  [
+    "a record beside a branch",
+    dirty.map((line) => {
+      try {
+        const { size, name } = JSON.parse(line);
+        return { isValid: true, name: size > 0 ? name : "" };
+      } catch {
+        return { isValid: false, name: "" };
+      }
+    }),
+  ],
   ["a filter", dirty.filter((line) => orNull(line)?.size > 0)],
   [
     "no record",
@@ -217,4 +240,16 @@ test.each<[string, object]>([
 test("a call outside of the try still fails for such a line", async () => {
   const both = dirty.map((line) => [JSON.parse(line).size, orNull(line)?.name]);
   await expect(run(both, { ...OPTIONS, output: folder.at("both.ndjson") })).rejects.toThrow("JSON");
+});
+
+test.each([
+  "try { try { return JSON.parse(line).size; } catch (e) { return e.name; } } catch { return 0; }",
+  "let n = 0; try { n = 1; n = JSON.parse(line).size; } catch {} return n;",
+  "let n = 0; try { n = (n = 1, JSON.parse(line).size); } catch {} return n;",
+  "try { if (line.length < 15) return Math.random() < 2; return JSON.parse(line).size; } catch { return 0; }",
+  "try { const [text] = new Set([line]); return JSON.parse(text).size; } catch { return 0; }",
+  "try { return line.length < 15 || JSON.parse(line).size; } catch { return 0; }",
+])("the handler gets only the records that it would get in: %s", async (body) => {
+  const f = new Function(`return (line) => { ${body} }`)() as (line: string) => unknown;
+  await parsedBy(dirty.map(f).map((value) => ({ value })));
 });

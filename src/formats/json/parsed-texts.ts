@@ -52,6 +52,8 @@ export class ParsedTexts {
   /** The rows after an odd one are parsed again, so it follows the distance between such rows. */
   #rowsMax = BATCH_ROWS_MAX;
   #invalid: Int32Array | undefined;
+  /** How many objects have been made of the latest result. */
+  made = 0;
 
   private constructor(lookedAt: LookedAt, names: Buffer, cells: JsonCells) {
     const room = { offset: COLUMNS, bytes: SCRATCH.offset + SCRATCH.bytes - COLUMNS };
@@ -72,6 +74,7 @@ export class ParsedTexts {
 
   of(texts: TextColumn, rows: Int32Array, mayBe: NoObject): Parsed | undefined {
     this.#invalid = undefined;
+    this.made = 0;
     const taken = Math.min(rows.length, this.#rowsMax);
     const copied = this.#copy(texts, rows.subarray(0, taken), mayBe);
     if (copied === 0) return undefined;
@@ -93,7 +96,10 @@ export class ParsedTexts {
     const columns = this.#columns.columnsOf(range, this.#lookedAt);
     const some = this.#columns.someFields(range, this.#lookedAt, columns, true);
     const invalid = this.#invalid as Int32Array | undefined;
-    const parse = (row: number): unknown => JSON.parse((!invalid?.[row] && texts.at(row)) || "{}");
+    const parse = (row: number): unknown => {
+      this.made++;
+      return JSON.parse((!invalid?.[row] && texts.at(row)) || "{}");
+    };
     const column = { kind: "values", at: Object.assign(parse, { some }) } as const;
     return { column, count, isNextOdd, invalid };
   }

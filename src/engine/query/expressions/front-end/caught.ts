@@ -1,14 +1,14 @@
 /**
- * Finds the records for which the block of a `try` reaches a `throw` statement, also in a helper,
- * or `JSON.parse` with a text that plainly is no JSON. A speculative expression gives them to the handler, and makes no error, whose stack takes
+ * Finds the records for which the block of a `try` reaches a `throw` statement, also in a helper.
+ * A speculative expression gives them to the handler, and makes no error, whose stack takes
  * microseconds. Any other failure still bails out.
  */
 
 import type { Node } from "@babel/types";
 import { childrenOf as nodesIn } from "../../../../base/syntax.ts";
-import { call, constant, type Expression, operator, sequence } from "../expression.ts";
+import { constant, type Expression, operator, sequence } from "../expression.ts";
 import { SELECTS } from "../standard.ts";
-import { childrenOf, has, isCallOf } from "../walk.ts";
+import { childrenOf, has } from "../walk.ts";
 import { BAILOUT, type Frame, isExpression, type Machine, type Value } from "./machine.ts";
 import type { Name } from "./parsed.ts";
 
@@ -19,7 +19,7 @@ export interface Caught {
 }
 
 /** How many blocks have been tried. */
-const blocks = new WeakMap<Machine, number>();
+export const blocks: WeakMap<Machine, number> = new WeakMap();
 
 /** `run` evaluates the block alone. Undefined if it has no such statement. */
 export function caughtIn(
@@ -52,7 +52,7 @@ export function caughtIn(
 }
 
 /** The locals in the targets of assignments. A block may give one its old value back. */
-function writtenIn(node: Node, isTarget = false): number[] {
+export function writtenIn(node: Node, isTarget = false): number[] {
   const { local } = node as Name;
   if (local) return isTarget ? [local.id] : [];
   const target =
@@ -76,16 +76,10 @@ function throwsIn(
 function testOf(e: Expression, inner: (e: Expression) => Expression | undefined) {
   if (e.kind === "throw") return e === BAILOUT ? undefined : constant(true);
   const all = /^(loop|variable)$/.test(e.kind) ? [] : childrenOf(e);
-  if (isCallOf(e, "JSON.parse") && all.length === 1 && !all.some(inner))
-    return call("isNoJson", all[0]!);
   if (!all.some(inner)) return undefined;
   const tests = all.map((it) => inner(it) ?? sequence([it], constant(false)));
-  if (e.kind !== "operator" || !SELECTS.test(e.name)) {
-    const needed = tests.slice(0, all.findLastIndex(inner) + 1);
-    return needed
-      .filter((it, at) => needed.indexOf(it) === at)
-      .reduce((a, b) => operator("||", a, b));
-  }
+  if (e.kind !== "operator" || !SELECTS.test(e.name))
+    return tests.reduce((a, b) => operator("||", a, b));
   if (e.name !== "?:") return inner(all[0]!);
   const chosen = operator("?:", all[0]!, tests[1]!, tests[2]!);
   return inner(all[0]!) ? operator("||", tests[0]!, chosen) : chosen;

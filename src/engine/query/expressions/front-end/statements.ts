@@ -4,6 +4,7 @@ import type { Node, SwitchStatement, TryStatement, VariableDeclaration } from "@
 import { childrenOf } from "../../../../base/syntax.ts";
 import { type Expression, operator, UNDEFINED } from "../expression.ts";
 import { caughtIn } from "./caught.ts";
+import { caughtJsonIn } from "./caught-json.ts";
 import { END, type Jumps, LoopStatements } from "./loop-statements.ts";
 import { Inexact, Unreadable, type Value } from "./machine.ts";
 import { type Finishing, isInlineCall, type Name } from "./parsed.ts";
@@ -119,7 +120,9 @@ export class Body extends LoopStatements {
   #try(node: TryStatement, jumps: Jumps): Value {
     const [{ machine, frame }, { param, body }] = [this, node.handler!];
     const alone = { ...END, break: END.next, continue: END.next };
-    const caught = caughtIn(machine, frame, node.block, () => this.run(node.block, alone));
+    const caught =
+      caughtIn(machine, frame, node.block, () => this.run(node.block, alone)) ??
+      caughtJsonIn(machine, frame, node, (statement) => this.run(statement, alone));
     if (!caught || (param && param.type !== "Identifier")) return this.run(node.block, jumps);
     const unknown = [...caught.assigned, ...(param ? [(param as Name).local!.id] : [])];
     return this.joining(node, /^(Return|Break|Continue)/, jumps, (inner) => {

@@ -78,8 +78,9 @@ export function withParsedJson(
     const all = parsed && columnOf(listOf([asColumn(batch), parsed.column, ...flags]));
     const given = all && asBatch(all, rows.subarray(0, parsed.count));
     const result = given && (parsed.invalid ? changeCatching! : change)(given, base);
-    // If the handler does not compile, each invalid text ends a batch from now on.
-    if (parsed?.invalid && (result === undefined || result.refusesNext)) invalid = undefined;
+    // If the choice does not compile or needs the objects, later invalid texts end their batches.
+    if (parsed?.invalid && (!result || result.refusesNext || 4 * parser.made > parsed.count))
+      invalid = undefined;
     if (result === undefined) return parsed?.invalid && whole(batch, base);
     if (parsed!.invalid) noteFastPath("caught texts", parsed!.count);
     const count = parsed!.count - (result.left?.length ?? 0);
@@ -134,7 +135,7 @@ function rewrite(given: Expression, owner: Operator, graph: WholeGraph): Rewritt
   return { e, catching, path, unparsed, lookedAt };
 }
 
-/** A choice between `parsed` and null would make each object. So it gets the fields that are read. */
+/** A choice between `parsed` and null would make each object, so it gets the used fields. */
 function spelt(e: Expression, parsed: Expression, map: Operator, graph: WholeGraph) {
   const used = projectionOf(resultUse(graph.used, map));
   if (!outcomesOf(e).includes(parsed)) return e;

@@ -52,8 +52,8 @@ export class ParsedTexts {
   /** The rows after an odd one are parsed again, so it follows the distance between such rows. */
   #rowsMax = BATCH_ROWS_MAX;
   #invalid: Int32Array | undefined;
-  /** How many objects have been made of the latest result. */
-  made = 0;
+  /** Of the latest result. */
+  objectsMade = 0;
 
   private constructor(lookedAt: LookedAt, names: Buffer, cells: JsonCells) {
     const room = { offset: COLUMNS, bytes: SCRATCH.offset + SCRATCH.bytes - COLUMNS };
@@ -74,7 +74,7 @@ export class ParsedTexts {
 
   of(texts: TextColumn, rows: Int32Array, mayBe: NoObject): Parsed | undefined {
     this.#invalid = undefined;
-    this.made = 0;
+    this.objectsMade = 0;
     const taken = Math.min(rows.length, this.#rowsMax);
     const copied = this.#copy(texts, rows.subarray(0, taken), mayBe);
     if (copied === 0) return undefined;
@@ -85,7 +85,7 @@ export class ParsedTexts {
     const to = { starts: STARTS + 4 * first, cells: CELLS + stride * first, linesMax: end - first };
     const lines = this.#cells.readLines(LINES, this.#starts[end]!, STARTS, this.#names, to);
     let odd = firstOddRow(this.#cells, this.#starts, first, first + lines, stride);
-    while (odd < first + lines && mayBe.invalid && this.#skips(odd, stride, mayBe.invalid))
+    while (odd < first + lines && mayBe.invalid && this.#clearsInvalid(odd, stride, mayBe.invalid))
       odd = firstOddRow(this.#cells, this.#starts, odd + 1, first + lines, stride);
     const count = odd === end ? copied : rows.findIndex((row) => row >= odd);
     const isNextOdd = count < taken;
@@ -97,7 +97,7 @@ export class ParsedTexts {
     const some = this.#columns.someFields(range, this.#lookedAt, columns, true);
     const invalid = this.#invalid as Int32Array | undefined;
     const parse = (row: number): unknown => {
-      this.made++;
+      this.objectsMade++;
       return JSON.parse((!invalid?.[row] && texts.at(row)) || "{}");
     };
     const column = { kind: "values", at: Object.assign(parse, { some }) } as const;
@@ -105,7 +105,7 @@ export class ParsedTexts {
   }
 
   /** Makes an odd row an empty object, if its text is one line that `isInvalid` accepts. */
-  #skips(row: number, stride: number, isInvalid: (text: string) => boolean): boolean {
+  #clearsInvalid(row: number, stride: number, isInvalid: (text: string) => boolean): boolean {
     const { all, bytes } = this.#cells;
     const [start, end] = [this.#starts[row]!, this.#starts[row + 1]! - 1];
     const isLine = all[STARTS / 4 + row] === start && all[STARTS / 4 + row + 1] === end + 1;

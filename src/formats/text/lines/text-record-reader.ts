@@ -82,12 +82,12 @@ export class TextRecordReader<V> implements RecordReader<Position, V>, BatchRead
   ) {
     const { lineBytesMax, encoding, exact, invalid, matching } = settings;
     const decoder = lineDecoder(encoding);
-    const isDefault = decoder === UTF8;
+    const hasUtf8 = decoder === UTF8;
     const bufferBytesMax = Math.max(reading.blockBytes, lineBytesMax + 3 + ends.aheadBytes);
     this.#bytes = new TextBytes(split, reading, bufferBytesMax, {
-      keepsMark: exact || !isDefault,
+      keepsMark: exact || !hasUtf8,
       exact,
-      takesAnyByte: !isDefault || invalid === "replace" || values.takesAnyByte,
+      takesAnyByte: !hasUtf8 || invalid === "replace" || values.takesAnyByte,
       encoding,
       cutsArchives: true,
     });
@@ -97,7 +97,7 @@ export class TextRecordReader<V> implements RecordReader<Position, V>, BatchRead
     this.#filter = matching && new LineFilter(matching, "utf-8");
     this.#settings = settings;
     this.#reading = reading;
-    if (isDefault && !values.takesAnyByte && matching === undefined) this.batches = this;
+    if (hasUtf8 && !values.takesAnyByte && matching === undefined) this.batches = this;
   }
 
   get value(): V {

@@ -11,7 +11,7 @@ import { childrenOf as nodesIn } from "../../../../base/syntax.ts";
 import { call, type Expression, sequence } from "../expression.ts";
 import { SELECTS } from "../standard.ts";
 import { childrenOf, has, isCallOf, nodesOf } from "../walk.ts";
-import { blocks, type Caught, writtenIn } from "./caught.ts";
+import { type Caught, triedBlocks, writtenIn } from "./caught.ts";
 import {
   type Frame,
   Inexact,
@@ -45,10 +45,10 @@ export function caughtJsonIn(
   };
   /** `target` is a local that the statement assigns last. */
   const textIn = (statement: Node, target?: number): Expression | undefined => {
-    const count = blocks.get(machine);
+    const count = triedBlocks.get(machine);
     const { e, changed = [] } = tried(statement) ?? {};
     // What an inner block throws is not for this handler.
-    if (e === undefined || blocks.get(machine) !== count || nodesOf(e).some(mayBailOut))
+    if (e === undefined || triedBlocks.get(machine) !== count || nodesOf(e).some(mayBailOut))
       return undefined;
     const written = [...changed, ...writtenIn(statement).filter((id) => before.has(id))];
     return written.every((id) => id === target) ? parsedIn(e) : undefined;

@@ -18,8 +18,8 @@ export interface Caught {
   readonly assigned: readonly number[];
 }
 
-/** How many blocks have been tried. */
-export const blocks: WeakMap<Machine, number> = new WeakMap();
+/** It grows while a block is evaluated if that has an inner `try`. */
+export const triedBlocks: WeakMap<Machine, number> = new WeakMap();
 
 /** `run` evaluates the block alone. Undefined if it has no such statement. */
 export function caughtIn(
@@ -28,15 +28,15 @@ export function caughtIn(
   node: Node,
   run: () => Value,
 ): Caught | undefined {
-  const [before, count] = [frame.locals, (blocks.get(machine) ?? 0) + 1];
-  blocks.set(machine, count);
+  const [before, count] = [frame.locals, (triedBlocks.get(machine) ?? 0) + 1];
+  triedBlocks.set(machine, count);
   frame.locals = new Map(before);
   try {
     return machine.build.attempt(() => {
       const [steps, value] = machine.build.apart(() => machine.settle(run()));
       const block = sequence(steps, value);
       // What an inner block throws is not for this handler.
-      if (blocks.get(machine) !== count || has(block, "opaque", "count")) return undefined;
+      if (triedBlocks.get(machine) !== count || has(block, "opaque", "count")) return undefined;
       const test = throwsIn(block, new Map());
       const written = writtenIn(node);
       const assigned = [...before].filter(

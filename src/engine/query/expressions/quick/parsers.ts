@@ -1,4 +1,4 @@
-/** Read the usual spellings of numbers and times without a call into V8's runtime. */
+/** Read the usual numbers and times, and tell invalid JSON, without a call into V8's runtime. */
 
 import { DAY_MS, epochDay } from "../../../../types/times.ts";
 
@@ -103,25 +103,23 @@ export function timeAt(bytes: Uint8Array, start: number, length: number, clock?:
   const year = yearAt(bytes, start);
   const day = dayNumber(year, pairAt(bytes, start + 5, 12), pairAt(bytes, start + 8, 31));
   if (length === 10) return separator === MINUS ? day * DAY_MS : Number.NaN;
-  const isSql = bytes[start + 10] === SPACE && year >= PLAIN_YEAR_MIN;
-  if (!isSql && (bytes[start + 10] !== T || separator !== MINUS)) return Number.NaN;
-  return timeOn(day, bytes, start + 11, start + length, isSql, clock);
+  const isSpaced = bytes[start + 10] === SPACE && year >= PLAIN_YEAR_MIN;
+  if (!isSpaced && (bytes[start + 10] !== T || separator !== MINUS)) return Number.NaN;
+  return timeOn(day, bytes, start + 11, start + length, isSpaced, clock);
 }
 
 /** Outside of ISO 8601, a smaller year may count as a month, or as one of two digits. */
 const PLAIN_YEAR_MIN = 1000;
 
-/** Each name is its three bytes. */
-const [MONTHS, WEEKDAYS, ZONES] = [
-  "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec",
-  "Mon Tue Wed Thu Fri Sat Sun",
-  "UTC GMT",
-].map((names) => names.split(" ").map((it) => nameAt(new TextEncoder().encode(it), 0))) as [
-  number[],
-  number[],
-  number[],
-];
+const MONTHS = namesIn("Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec");
+const WEEKDAYS = namesIn("Mon Tue Wed Thu Fri Sat Sun");
+const ZONES = namesIn("UTC GMT");
 
+function namesIn(words: string): number[] {
+  return words.split(" ").map((it) => nameAt(new TextEncoder().encode(it), 0));
+}
+
+/** The three bytes of a name, as one number. */
 function nameAt(bytes: Uint8Array, at: number): number {
   return (bytes[at]! << 16) | (bytes[at + 1]! << 8) | bytes[at + 2]!;
 }
@@ -142,13 +140,13 @@ function namedTimeAt(bytes: Uint8Array, start: number, end: number, clock?: Cloc
   return timeOn(day, bytes, at + 12, end, true, clock);
 }
 
-/** The hours begin at `start`. With `isSql`, a space precedes them, and more zones are valid. */
+/** The hours begin at `start`. With a space before them, more spellings of a zone are valid. */
 function timeOn(
   day: number,
   bytes: Uint8Array,
   start: number,
   end: number,
-  isSql: boolean,
+  isSpaced: boolean,
   clock: Clock | undefined,
 ): number {
   if (start + 8 > end || bytes[start + 5] !== COLON) return Number.NaN;
@@ -164,10 +162,10 @@ function timeOn(
   const time = day * DAY_MS + 1000 * seconds + ms;
   if (at + 1 === end && bytes[at] === Z) return time;
   if (at === end) return clock ? clock.timeAt(time) : Number.NaN;
-  if (isSql && bytes[at] === SPACE && ++at + 3 === end && ZONES.includes(nameAt(bytes, at)))
+  if (isSpaced && bytes[at] === SPACE && ++at + 3 === end && ZONES.includes(nameAt(bytes, at)))
     return time;
   const hours = pairAt(bytes, at + 1, 23);
-  let minutes = isSql && at + 3 === end ? 60 * hours : NO_PAIR;
+  let minutes = isSpaced && at + 3 === end ? 60 * hours : NO_PAIR;
   if (at + 5 === end) minutes = 60 * hours + pairAt(bytes, at + 3, 59);
   else if (at + 6 === end) minutes = minutesAt(bytes, at + 1);
   if (minutes < 0 || (bytes[at] !== PLUS && bytes[at] !== MINUS)) return Number.NaN;

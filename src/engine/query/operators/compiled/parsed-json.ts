@@ -64,7 +64,7 @@ export function withParsedJson(
   if (parser === undefined || change === undefined) return undefined;
   const [odd, changeCatching] = [new OddRows(), catching && compile(catching)];
   let invalid = changeCatching && isNoJson;
-  const whole: ChangeBatch = (batch, base) => {
+  const parseAndChange: ChangeBatch = (batch, base) => {
     const [{ rows }, source] = [batch, columnAt(batch, path)];
     const texts = source && withoutNull(source);
     if (texts?.kind !== "text") return undefined;
@@ -79,9 +79,9 @@ export function withParsedJson(
     const given = all && asBatch(all, rows.subarray(0, parsed.count));
     const result = given && (parsed.invalid ? changeCatching! : change)(given, base);
     // If the choice does not compile or needs the objects, later invalid texts end their batches.
-    if (parsed?.invalid && (!result || result.refusesNext || 4 * parser.made > parsed.count))
+    if (parsed?.invalid && (!result || result.refusesNext || 4 * parser.objectsMade > parsed.count))
       invalid = undefined;
-    if (result === undefined) return parsed?.invalid && whole(batch, base);
+    if (result === undefined) return parsed?.invalid && parseAndChange(batch, base);
     if (parsed!.invalid) noteFastPath("caught texts", parsed!.count);
     const count = parsed!.count - (result.left?.length ?? 0);
     noteFastPath("parsed texts", count);
@@ -92,7 +92,7 @@ export function withParsedJson(
       result.left ? result.refusesNext : parsed!.isNextOdd,
     );
   };
-  return whole;
+  return parseAndChange;
 }
 
 function isParsing(e: Expression): boolean {
@@ -131,12 +131,13 @@ function rewrite(given: Expression, owner: Operator, graph: WholeGraph): Rewritt
   const avoids =
     catches && pathsOf(simplify(withTest(constant(true)), ANY)).every(([it]) => it === "0");
   const caught = avoids ? withTest(operator("===", field(INPUT, "2"), constant(true))) : undefined;
-  const catching = caught && (owner.kind === "map" ? spelt(caught, parsed, owner, graph) : caught);
+  const catching =
+    caught && (owner.kind === "map" ? withUsedFields(caught, parsed, owner, graph) : caught);
   return { e, catching, path, unparsed, lookedAt };
 }
 
 /** A choice between `parsed` and null would make each object, so it gets the used fields. */
-function spelt(e: Expression, parsed: Expression, map: Operator, graph: WholeGraph) {
+function withUsedFields(e: Expression, parsed: Expression, map: Operator, graph: WholeGraph) {
   const used = projectionOf(resultUse(graph.used, map));
   if (!outcomesOf(e).includes(parsed)) return e;
   if (used === "all" || mayTellLacking(graph, map)) return undefined;

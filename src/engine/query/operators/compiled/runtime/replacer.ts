@@ -6,7 +6,8 @@ import { PatternSearch } from "./pattern-search.ts";
 
 /** One character, or a run of them, as in `/\s+/g` or `/[^a-z]/g`. */
 const ONE_CLASS = /^(?:\[(?:[^\]\\]|\\.)+]|\\[dsw\W]|\\[DSWnrt]|[^\\^$[()|])(\+)?$/;
-const [ASCII, UNKNOWN] = [128, 2];
+const ASCII = 128;
+const UNKNOWN = 2;
 /** V8 searches faster, but a call and each match take it as long as a loop over so many bytes. */
 const CALL_BYTES = 40;
 const SAVED_BYTES_MAX = 64 * 1024;

@@ -108,6 +108,7 @@ export type FastPath =
   | "document bytes"
   | "unwrapped cells"
   | "tied rows"
+  | "times of day"
   | "unused fields"
   | "parsed texts"
   | "written digits"

@@ -6,7 +6,7 @@
 
 import { columnOfNumbersOr, FLAGS, type NumberColumn } from "../../api/batch.ts";
 import { clearLong, NO_HIGH } from "../../base/longs.ts";
-import { kernelOf } from "../../kernels/page-memory.ts";
+import { kernelOf, type Room } from "../../kernels/page-memory.ts";
 import type { DataType } from "../../types/data-type.ts";
 import type { TimeZone } from "../../types/time-zones.ts";
 import type { TypeName } from "../../types/type-names.ts";
@@ -19,9 +19,10 @@ import { ByteArrays, FixedValues, type StoredValues } from "./pages/decode-value
 import type { Rooms } from "./pages/rooms.ts";
 import { spread, spreadCodes, spreadPairs } from "./pages/spread-values.ts";
 import type { SchemaNode } from "./parquet-schema.ts";
-import { TextPiece, type Texts, textsOf, uuidTextsOf } from "./text-piece.ts";
+import { type Speller, spellerOf } from "./spelt-texts.ts";
+import { TextPiece, type Texts, textsOf } from "./text-piece.ts";
 import { HAS_NAN, type NumberRule, numberRuleOf } from "./values/number-rules.ts";
-import { textOf, uuidOf } from "./values/texts.ts";
+import { textOf } from "./values/texts.ts";
 import { type Convert, UnfitValue } from "./values/unfit-value.ts";
 import { textType } from "./values/value-types.ts";
 
@@ -48,6 +49,7 @@ export class PageValues {
   readonly #rule: NumberRule | undefined;
   readonly #zone: TimeZone | undefined;
   readonly #isText: boolean;
+  readonly #spell: Speller | undefined;
   readonly #longs: LongRule | undefined;
   readonly #bytes: BytesRule | undefined;
   #dictionary: ColumnDictionary | undefined;
@@ -65,6 +67,7 @@ export class PageValues {
     const isMoved = readAs !== undefined && readAs.kind !== "decimal";
     this.#rule = isMoved && !zone ? undefined : numberRuleOf(leaf, isFine ? undefined : kind);
     this.#isText = convert === textOf || convert === textType.usual;
+    this.#spell = spellerOf(leaf, convert, kind);
     this.#longs = isMoved ? undefined : longRuleOf(leaf, isFine ? undefined : kind);
     this.#bytes = readAs ? undefined : bytesRuleOf(leaf, convert, kind);
   }
@@ -106,12 +109,17 @@ export class PageValues {
     return codes && pieceOf!(codes, false);
   }
 
-  #textsOf(stored: StoredValues, from: number, to: number, places: Int32Array): Texts | undefined {
+  #textsOf(
+    stored: StoredValues,
+    from: number,
+    to: number,
+    places: Int32Array,
+    room: Room,
+  ): Texts | undefined {
     if (stored instanceof ByteArrays)
       return this.#isText ? textsOf(stored, from, to, places) : undefined;
-    const areUuids = stored instanceof FixedValues && this.#convert === uuidOf;
-    return areUuids
-      ? uuidTextsOf(stored.bytes.subarray(16 * from, 16 * to), places, this.#rooms.codes)
+    return stored instanceof FixedValues
+      ? this.#spell?.(stored, from, to, places, room)
       : undefined;
   }
 
@@ -142,8 +150,9 @@ export class PageValues {
       if (!mayLack) return new FlagPiece(flags.subarray(0, rows), false);
       spreadCodes(flags, levels, FLAGS.indexOf(undefined), flags.subarray(rows));
       return new FlagPiece(flags.subarray(rows), true);
-    } else if (this.#isText || this.#convert === uuidOf) {
-      const texts = this.#textsOf(stored, from, from + count, room.int32s(2 * rows));
+    } else if (this.#isText || this.#spell) {
+      const places = room.int32s(2 * rows);
+      const texts = this.#textsOf(stored, from, from + count, places, this.#rooms.codes);
       if (texts !== undefined) {
         if (mayLack) spreadPairs(texts.places, count, levels, -1);
         return new TextPiece(texts, undefined, mayLack);
@@ -245,8 +254,7 @@ export class PageValues {
     const bytes = this.#bytes?.place(stored, 0, size, places);
     if (bytes)
       return dictionary((codes, lacks) => this.#bytes!.pieceOf({ bytes, places, codes }, lacks));
-    if (!(stored instanceof ByteArrays && this.#isText)) return dictionary(oneByOne);
-    const texts = textsOf(stored, 0, size, places);
+    const texts = this.#textsOf(stored, 0, size, places, this.#rooms.bounds);
     return dictionary(texts ? (codes, mayLack) => new TextPiece(texts, codes, mayLack) : oneByOne);
   }
 

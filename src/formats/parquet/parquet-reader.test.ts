@@ -101,6 +101,12 @@ const SAMPLES: readonly Sample[] = [
     usual: fc.uint8Array({ minLength: 16, maxLength: 16 }),
     rare: fc.constant(new Uint8Array(16)),
   },
+  {
+    element: { type: "INT64", converted_type: "TIME_MICROS" },
+    kinds: ["string", "time(ms)", "time(us)"],
+    usual: fc.bigInt(0n, 86_400_000n).map((ms) => ms * 1000n),
+    rare: near(1n, 86_400_000_000n),
+  },
   { element: { type: "BOOLEAN" }, kinds: ["boolean"], usual: fc.boolean(), rare: fc.boolean() },
 ];
 

@@ -5,9 +5,8 @@
 
 import { constants, isAscii, isUtf8 } from "node:buffer";
 import type { TextColumn } from "../../api/batch.ts";
-import { kernelOf, type Room } from "../../kernels/page-memory.ts";
+import { kernelOf } from "../../kernels/page-memory.ts";
 import type { ByteArrays } from "./pages/decode-values.ts";
-import { spellUuids, UUID_CHARS } from "./values/texts.ts";
 
 /** V8 copies a shorter part of a string. A longer one would keep the whole string in memory. */
 const SLICE_CHARS_MAX = 12;
@@ -115,20 +114,6 @@ export function textsOf(
   const areTexts = areAscii || (isUtf8(bytes) && (gap > 0 || beginWhole(bytes, places, count)));
   if (hidesLengths) writeLengths(bytes, places, count, -1);
   return areTexts ? new Texts(bytes, places, areAscii) : undefined;
-}
-
-/** As `textsOf`, for the bytes of UUIDs. */
-export function uuidTextsOf(stored: Uint8Array, places: Int32Array, room: Room): Texts {
-  const count = stored.length >> 4;
-  const texts = room.bytes(count * UUID_CHARS);
-  const kernel = kernelOf(stored, texts) && kernelOf(texts, places);
-  kernel?.spellUuids(stored.byteOffset, count, texts.byteOffset, places.byteOffset);
-  if (kernel) return new Texts(texts, places, true);
-  for (let i = 0; i < count; i++) {
-    places[2 * i] = i * UUID_CHARS;
-    places[2 * i + 1] = UUID_CHARS;
-  }
-  return new Texts(spellUuids(stored), places, true);
 }
 
 /** Returns the bits that any length has. */

@@ -23,11 +23,11 @@ export class Rooms {
   readonly items: Room;
   /** For a leaf in a list: the first entry of each loaded row. */
   readonly starts: Room;
-  /** The dictionary: its bytes, their bounds, and its numbers or the places of its texts. */
+  /** The dictionary: its bytes, their bounds or spelt texts, and its numbers or places. */
   readonly dictionary: Room;
   readonly bounds: Room;
   readonly entries: Room;
-  /** The current piece: its codes or the texts of its UUIDs, and its values. */
+  /** The current piece: its codes or its spelt texts, and its values. */
   readonly codes: Room;
   readonly values: Room;
   /** For the column test with the index of these rooms: the entries that pass. */

@@ -122,6 +122,14 @@ export class Decimal {
     return this.round(digits).toString();
   }
 
+  /** As a number's method, but exact. */
+  toLocaleString(locales?: Intl.LocalesArgument, options?: Intl.NumberFormatOptions): string {
+    return (
+      exactNumber(this)?.toLocaleString(locales, options) ??
+      new Intl.NumberFormat(locales, options).format(this.toString() as `${number}`)
+    );
+  }
+
   toJSON(): string {
     return this.toString();
   }

@@ -1,6 +1,6 @@
 /** A run warns of names and comparisons that TypeScript accepts, and that cannot mean what they say. */
 
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { INT64, STRING, structOf } from "../../src/types/data-type.ts";
 import { tableOf } from "../support/typed-tables.ts";
 import { RunFolder } from "./support/run-folder.ts";
@@ -36,7 +36,7 @@ async function warningsAbout(dataset: string, input: string): Promise<string> {
   const job = `job-${jobs++}.js`;
   folder.write(
     job,
-    `import { csv, from, ndjson, parquet } from "sheaf"; export default ${dataset};`,
+    `import { csv, from, monthIn, ndjson, parquet } from "sheaf"; export default ${dataset};`,
   );
   const { events } = await folder.run({ job, inline: true, inputs: [folder.at(input)] });
   return events.flatMap((it) => (it.type === "warning" ? it.message : [])).join("\n");
@@ -243,4 +243,55 @@ test.each([
   const given = [table('on: "day", at: "date", n: "int", s: "string"'), table('n: "string"')];
   const said = await warningsAbout(`((rows, other) => ${calls})(${given})`, "declared.csv");
   expect(said).toEqual(warning ? expect.stringContaining(warning) : "");
+});
+
+const MEANT = { net: "decimal(9,2)", paid: "decimal(9,2)", at: "time(us)", on: "day" } as const;
+const DECIMALS = "A Decimal is an object";
+
+test.each([
+  [".filter((r) => r.net === r.paid)", DECIMALS],
+  [".filter((r) => r.paid != r.net.round(1))", DECIMALS],
+  [".filter((r) => [0, 1].includes(r.net))", DECIMALS],
+  [".map((r) => ({ ...r, open: r.net.minus(r.paid) })).filter((r) => 0 !== r.open)", DECIMALS],
+  ['.aggregate((of) => ({ all: of.sum("net") })).filter((r) => r.all === 0)', DECIMALS],
+  [".filter((r) => r.net == 0 || r.net < r.paid || r.net.compare(r.paid) === 0)", undefined],
+  [".filter((r) => r.net !== undefined && r.net.toNumber() === 0)", undefined],
+  ['.aggregate((of) => ({ n: of.average("net") })).filter((r) => r.n === 0)', undefined],
+  ['.filter((r) => r.at <= "18:00")', "Write '18:00:00.000000'"],
+  ['.filter((r) => "18:00:00" < r.at)', "Write '18:00:00.000000'"],
+  ['.filter((r) => r.at >= "9:00")', "Write '09:00:00.000000'"],
+  ['.filter((r) => ["18:00:00"].includes(r.at))', "Write '18:00:00.000000'"],
+  ['.filter((r) => "18:00" > r.at && r.at >= "09:00" && r.at !== "12:00:00.000000")', undefined],
+  ['.map((r) => monthIn("America/New_York", r.on))', "monthIn() sees the day before"],
+  ['.map((r) => [monthIn("Europe/Berlin", r.on), monthIn("UTC", r.on)])', undefined],
+  ['.filter((r) => [new Date("2024-01-01")].includes(r.on))', "Two dates are two objects"],
+  [".map((r) => ({ ...r, to: r.on })).filter((r) => r.on == r.to)", "so == never finds them"],
+])("%s on exact types says: %s", async (calls, warning) => {
+  folder.write("meant.csv", "net,paid,at,on\n1.10,1.10,18:00,2024-01-01\n");
+  const table = `from(csv({ columns: ${JSON.stringify(MEANT)} }))`;
+  const said = await warningsAbout(table + calls, "meant.csv");
+  expect(said).toEqual(warning ? expect.stringContaining(warning) : "");
+});
+
+test.each([
+  ["America/Chicago", "getMonth", "getMonth() sees the day before. Write getUTCMonth()"],
+  ["America/Chicago", "getUTCMonth", undefined],
+  ["Asia/Tokyo", "getMonth", undefined],
+])("in %s, %s() of a day says: %s", async (zone, getter, warning) => {
+  vi.stubEnv("TZ", zone);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const dataset = `from(parquet({ columns: { on: "date" } })).map((r) => r.on.${getter}())`;
+  const said = await warningsAbout(dataset, "typed.parquet");
+  expect(said).toEqual(warning ? expect.stringContaining(warning) : "");
+});
+
+test("a sum of wide decimals gets a warning if some of them are strings", async () => {
+  const rows = [{ long: "123456789.0123456789", short: 1.5 }];
+  const columns = { long: "decimal(38,10)", short: "decimal(38,10)" } as const;
+  folder.write("wide.parquet", await tableOf(columns, rows));
+  const said = (e: string) => warningsAbout(`from(parquet()).map((r) => [${e}])`, "wide.parquet");
+  expect(await said("r.short + r.long")).toContain(
+    'so + joins them. Declare the column as "decimal(38,10)"',
+  );
+  expect(await said('r.short + 1, r.long + " EUR", r.long * 2')).toBe("");
 });

@@ -14,13 +14,16 @@ export interface ValueShape {
   readonly column?: PeekedColumn | undefined;
   /** Set if only the first records show the kind. */
   readonly isSample?: boolean;
+  /** Set for a date without a time. */
+  readonly isDay?: boolean;
 }
 
 /** The shape of the cells of a column. */
 export function cellShape(column: PeekedColumn): ValueShape | undefined {
   const name = column.kind.replace("?", "");
   const kind = name === "bigint" ? name : typeNamed(name)?.family;
-  return kind && { kind, column: column.spelt && column };
+  const isDay = name === "day" || column.type?.kind === "day";
+  return kind && { kind, column: column.spelt && column, isDay };
 }
 
 /** The type in which a column has to be read so that it can match the other key of a join. */
@@ -31,11 +34,11 @@ export function reconciled(own: ValueShape, other: ValueShape): string | undefin
   return isNumeric && other.column === undefined ? "bigint" : undefined;
 }
 
-/** Warns of a method that gives the day before for a midnight in UTC, west of Greenwich. */
-export function zoneWarning({ kind }: ValueShape, method: string): string | undefined {
+/** Warns of a method that depends on the machine's zone. The run itself does so for days. */
+export function zoneWarning({ kind, isDay }: ValueShape, method: string): string | undefined {
   const [, part] = /^get(FullYear|Month|Date|Day|Hours)$/.exec(method) ?? [];
   const isUtc = [0, 6].every((month) => new Date(2024, month).getTimezoneOffset() === 0);
-  if (kind !== "date" || part === undefined || isUtc) return undefined;
+  if (kind !== "date" || isDay || part === undefined || isUtc) return undefined;
   return (
     `${method}() uses this machine's time zone, but a date without a zone is read as UTC. Write ` +
     `getUTC${part}(), or name a zone with dayIn(), weekIn() or monthIn().`

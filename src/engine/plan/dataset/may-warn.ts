@@ -6,7 +6,7 @@
 import { otherFieldsOf } from "../../../api/scan.ts";
 import { type DataType, someType } from "../../../types/data-type.ts";
 import type { Expression } from "../../query/expressions/expression.ts";
-import { isCallOf, isStrictNullTest, strictOperandsOf } from "../../query/expressions/walk.ts";
+import { equalityOperandsOf, isCallOf, isStrictNullTest } from "../../query/expressions/walk.ts";
 import { type PlanNode, replacedKeyOf } from "../../query/logical/plan.ts";
 import { spreadFields } from "../../query/physical/schema/schemas.ts";
 import type { Table } from "./optimize-plan.ts";
@@ -33,10 +33,36 @@ export function mayWarn(
   }
   const familyAt = (e: Expression) =>
     e.kind === "field" ? families.get(e.name) : isCallOf(e, "new Date") ? "date" : undefined;
-  return all.some((e) => {
-    const [left, right] = strictOperandsOf(e).map(familyAt);
+  const isApart = (e: Expression) => {
+    if (isCallOf(e, "includes") || isCallOf(e, "has")) return e.args.map(familyAt)[1] === "date";
+    const [left, right] = equalityOperandsOf(e).map(familyAt);
     return left && right && (left === "date" || left !== right);
-  });
+  };
+  return all.some(isApart) || mayMistakeMeaning(all, tables);
+}
+
+/** For `meaning-warnings.ts`. */
+function mayMistakeMeaning(all: readonly Expression[], tables: readonly Table[]): boolean {
+  const declared = tables.flatMap(({ source: { format } }) =>
+    typeof format.guarantee === "object" ? Object.values(format.guarantee.columns) : [],
+  );
+  const hasDecimals = declared.some((it) => it?.startsWith("decimal"));
+  const hasTimes = declared.some((it) => it?.startsWith("time("));
+  const hasDays = tables.some(({ schema }) => someType(schema, ({ kind }) => kind === "day"));
+  const isWest = [0, 6].some((month) => new Date(2024, month).getTimezoneOffset() > 0);
+  const shifts = isWest ? /^(get(FullYear|Month|Date|Day)|\w+In)$/ : /^\w+In$/;
+  const isLabel = (e: Expression) =>
+    e.kind === "constant" &&
+    (e.value == null || (typeof e.value === "string" && !/\d/.test(e.value)));
+  return (
+    hasTimes ||
+    all.some((e) => {
+      if (e.kind === "call" && hasDays && shifts.test(e.name)) return true;
+      const operands =
+        isCallOf(e, "includes") || isCallOf(e, "has") ? e.args.slice(1) : equalityOperandsOf(e);
+      return hasDecimals && operands.length > 0 && !operands.some(isLabel);
+    })
+  );
 }
 
 function familyOf({ kind }: DataType): string {

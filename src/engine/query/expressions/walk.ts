@@ -171,6 +171,10 @@ export function strictOperandsOf(e: Expression): readonly Expression[] {
   return e.kind === "operator" && /^[=!]==$/.test(e.name) ? e.args : [];
 }
 
+export function equalityOperandsOf(e: Expression): readonly Expression[] {
+  return e.kind === "operator" && /^[=!]==?$/.test(e.name) ? e.args : [];
+}
+
 export function isStrictNullTest(e: Expression): boolean {
   return strictOperandsOf(e).some((it) => isConstant(it, null));
 }

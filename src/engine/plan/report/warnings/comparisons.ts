@@ -1,6 +1,43 @@
 /** Comparisons that JavaScript accepts, and whose result is the same for every record. */
 
+import { EACH_ITEM } from "../../../../api/batch.ts";
 import { show } from "../../../../base/wording/show.ts";
+import { constant, type Expression } from "../../../query/expressions/expression.ts";
+import { field, isCallOf, isVarying } from "../../../query/expressions/walk.ts";
+
+export interface Compared {
+  readonly left: Expression;
+  readonly operator: string;
+  readonly right: Expression;
+}
+
+const ITEMS_MAX = 16;
+
+/** What an operator compares, both ways round, or what `includes` and `has` do. */
+export function comparedIn(e: Expression): Compared[] {
+  if (e.kind === "operator" && /^([=!]==?|[<>]=?)$/.test(e.name)) {
+    const [left, right] = e.args as [Expression, Expression];
+    const turned = e.name.replace(/[<>]/, (it) => (it === "<" ? ">" : "<"));
+    return [
+      { left, operator: e.name, right },
+      { left: right, operator: turned, right: left },
+    ];
+  }
+  const [list, item] = isCallOf(e, "includes") || isCallOf(e, "has") ? e.args : [];
+  if (!list || !item) return [];
+  const items = itemsOf(list);
+  if (items) return items.map((right) => ({ left: item, operator: "===", right }));
+  const isNumber = item.kind === "constant" && typeof item.value === "number";
+  return isNumber ? [{ left: field(list, EACH_ITEM), operator: "===", right: item }] : [];
+}
+
+/** The first items of a literal, or of a constant that is no secret. */
+function itemsOf(list: Expression): readonly Expression[] | undefined {
+  if (list.kind === "array") return list.args.slice(0, ITEMS_MAX);
+  const all = list.kind === "constant" && !isVarying(list) ? list.value : undefined;
+  const isListed = Array.isArray(all) || all instanceof Set;
+  return isListed ? [...all].slice(0, ITEMS_MAX).map((it) => constant(it)) : undefined;
+}
 
 /** `kind` is that of a field. `value` is a constant that means such a field, but has another type. */
 export function comparisonMistake(
@@ -25,10 +62,12 @@ export function comparisonMistake(
   return advice && `A ${kind} never equals the ${typeof value} ${show(value)}. ${advice}`;
 }
 
-/** For `===` between the values of two fields. */
-export function equalityMistake(left: string, right: string): string | undefined {
-  if (left === "date" && right === "date") return comparisonMistake(left, "===", new Date(0));
-  return areApart(left, right) ? `A ${left} never equals a ${right}. Convert one.` : undefined;
+/** For `===` or `==` between the values of two fields. */
+export function equalityMistake(left: string, right: string, operator: string): string | undefined {
+  if (left === "date" && right === "date") return comparisonMistake(left, operator, new Date(0));
+  return operator.length === 3 && areApart(left, right)
+    ? `A ${left} never equals a ${right}. Convert one.`
+    : undefined;
 }
 
 /** Whether values of these kinds are never equal, not even as keys. */

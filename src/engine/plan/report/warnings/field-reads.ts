@@ -82,15 +82,19 @@ export function scannedPath(
   value: Expression,
   properties: Properties,
 ): [scan: NodeOf<"files">, path: Path] | undefined {
-  const path = pathOf(transform(value, pastSpread));
+  const path = pathOf(pastSpreads(value));
   if (!path?.length) return undefined;
   if (node.kind === "files") return node.withKeys ? undefined : [node, path];
   const mayFollow = inputsOf(node).length > 0 && properties.isReadOnly(node);
-  const [route, other] = mayFollow ? routesOf(node, transform(value, pastSpread), properties) : [];
+  const [route, other] = mayFollow ? routesOf(node, pastSpreads(value), properties) : [];
   return route && !other ? scannedPath(route.input, route.expression, properties) : undefined;
 }
 
 /** `r.a` for `{ ...r, b }.a`. */
+export function pastSpreads(root: Expression): Expression {
+  return transform(root, pastSpread);
+}
+
 function pastSpread(e: Expression): Expression {
   if (e.kind !== "field" || e.of.kind !== "object") return e;
   const [part, other] = spliced(e.of).filter(({ name }) => name === undefined || name === e.name);

@@ -13,6 +13,7 @@ import { columnWarnings } from "./column-warnings.ts";
 import { concatWarnings } from "./concat-warnings.ts";
 import { jsonWarnings } from "./json-warnings.ts";
 import { likelyTypeOf } from "./likely-types.ts";
+import { meaningWarnings } from "./meaning-warnings.ts";
 import { nullWarnings } from "./null-warnings.ts";
 import { Samples } from "./samples.ts";
 import { typeWarnings } from "./type-warnings.ts";
@@ -33,6 +34,7 @@ export async function planWarnings(
     ...nullWarnings(nodes, properties),
     ...(await typeWarnings(nodes, reading)),
     ...(await columnWarnings(nodes, reading)),
+    ...(await meaningWarnings(nodes, reading)),
     ...concatWarnings(nodes, reading),
     ...(await jsonWarnings(nodes, properties, tables)),
   ];

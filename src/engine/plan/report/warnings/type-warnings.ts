@@ -6,22 +6,26 @@
 import { EACH_ITEM } from "../../../../api/batch.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import { show } from "../../../../base/wording/show.ts";
-import { type Expression, resultOf } from "../../../query/expressions/expression.ts";
+import {
+  type Expression,
+  type ExpressionOf,
+  resultOf,
+} from "../../../query/expressions/expression.ts";
 import { interpret } from "../../../query/expressions/interpret.ts";
 import type { Path } from "../../../query/expressions/uses.ts";
 import { formOf, type ValueType } from "../../../query/expressions/value-type.ts";
 import {
+  equalityOperandsOf,
   isCallOf,
   isConstant,
   isVarying,
   nodesOf,
   pathOf,
-  strictOperandsOf,
 } from "../../../query/expressions/walk.ts";
 import { inputsOf, type PlanNode } from "../../../query/logical/plan.ts";
 import type { Properties } from "../../../query/logical/properties.ts";
 import { fieldAdvice } from "../../../query/physical/schema/field-names.ts";
-import { comparisonMistake, equalityMistake } from "./comparisons.ts";
+import { comparedIn, comparisonMistake, equalityMistake } from "./comparisons.ts";
 import {
   functionsAt,
   requiredFields,
@@ -66,9 +70,10 @@ function equalityWarnings(root: Expression, record: ValueType): string[] {
   );
   const tested = new Set([...testedPaths(root), ...withGetTime]);
   return nodesOf(root).flatMap((e) => {
-    const [left, right] = strictOperandsOf(e).map(pathOf);
+    const [left, right] = equalityOperandsOf(e).map(pathOf);
     if (!left?.length || !right?.length || tested.has(String(left))) return [];
-    const mistake = equalityMistake(typeAt(record, left).kind, typeAt(record, right).kind);
+    const kinds = [typeAt(record, left).kind, typeAt(record, right).kind] as const;
+    const mistake = equalityMistake(...kinds, (e as ExpressionOf<"operator">).name);
     return mistake
       ? `Check the comparison of ${showPath(left)} with ${showPath(right)}. ${mistake}`
       : [];
@@ -122,24 +127,10 @@ function comparisonWarnings(root: Expression, record: ValueType): (string | unde
 }
 
 function comparisonsIn(e: Expression): Comparison[] {
-  if (e.kind === "operator" && /^([=!]==?|[<>]=?)$/.test(e.name))
-    return e.args.flatMap((it, at) => compared(it, e.name, valuesOf(e.args[1 - at]!)));
-  if (!isCallOf(e, "includes") && !isCallOf(e, "has")) return [];
-  const [[all], [list, item]] = [valuesOf(e.args[0]!), e.args];
-  if (Array.isArray(all) || all instanceof Set) return compared(item!, "===", [...all]);
-  const items: Expression = { kind: "field", of: list!, name: EACH_ITEM };
-  return item
-    ? compared(
-        items,
-        "===",
-        valuesOf(item).filter((it) => typeof it === "number"),
-      )
-    : [];
-}
-
-function compared(e: Expression, operator: string, values: readonly unknown[]): Comparison[] {
-  const path = pathOf(e);
-  return path?.length ? values.slice(0, 16).map((value) => ({ path, operator, value })) : [];
+  return comparedIn(e).flatMap(({ left, operator, right }) => {
+    const path = pathOf(left);
+    return path?.length ? valuesOf(right).map((value) => ({ path, operator, value })) : [];
+  });
 }
 
 /** That of a constant, or of a date that is made of one. A varying one may be a secret. */

@@ -2,6 +2,7 @@
 
 import { csv, from, ndjson } from "sheaf";
 import { expect, test } from "vitest";
+import { counted, IN_THIS_THREAD } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const OPTIONS = { slots: 1, mapTasks: 1 };
@@ -61,4 +62,25 @@ test("a batch may have a missing text of a large table, and texts from its end",
     [undefined, 500],
     [220, 500],
   ]);
+});
+
+test("a shuffle join probes with short chunks together, whatever their types", async () => {
+  const value = (it: number) => [it, `${it}`, null, { it }][Math.floor(it / 3000)];
+  const left = Array.from({ length: 12_000 }, (_, it) => ({ id: it % 5000, value: value(it) }));
+  using folder = new RunFolder({
+    "left.ndjson": linesOf(left.length, (it) => JSON.stringify(left[it])),
+    "right.ndjson": linesOf(6000, (it) => JSON.stringify({ id: it + 1000 })),
+  });
+  const read = (name: string) => from(ndjson<(typeof left)[0]>(), { path: folder.at(name) });
+  const coalesced = counted("coalesced chunks");
+  const found = await read("left.ndjson")
+    .fullJoin(read("right.ndjson"), "id", "id")
+    .map(([one, other]) => JSON.stringify([one, other?.id]))
+    .toArray({ ...IN_THIS_THREAD, mapTasks: 8, optimize: false });
+  const expected = [
+    ...left.map((it) => [it, it.id < 1000 ? undefined : it.id]),
+    ...Array.from({ length: 2000 }, (_, it) => [undefined, 5000 + it]),
+  ];
+  expect(found.sort()).toEqual(expected.map((it) => JSON.stringify(it)).sort());
+  expect(coalesced.rows).toBe(left.length);
 });

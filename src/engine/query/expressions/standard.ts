@@ -96,7 +96,9 @@ const isFlatLiteral = (it: ValueType | undefined) =>
     : it?.kind === "object" && !it.isOpen && [...it.fields.values()].every(isCoercible);
 define(undefined, "JSON.stringify", nullable(STRING), ([it, more]) => !more && isFlatLiteral(it));
 define(undefined, "JSON.parse Object.fromEntries parsedQuery", DATA, never);
-define(undefined, "Object.keys Object.values Object.entries Array.from", arrayOf(DATA), never);
+define(undefined, "Object.values Array.from", arrayOf(DATA), never);
+define(undefined, "Object.keys", arrayOf(STRING), never);
+define(undefined, "Object.entries", arrayOf({ kind: "tuple", items: [STRING, DATA] }), never);
 for (const name of [
   "Set",
   "Map",

@@ -129,6 +129,8 @@ function presentUnion(one: ValueType, other: ValueType): ValueType {
   if (one.kind === "tuple" && other.kind === "tuple" && one.items.length === other.items.length)
     return { kind: "tuple", items: one.items.map((it, at) => union(it, other.items[at]!)) };
   if (one.kind === "object" && other.kind === "object" && one.fields.size === other.fields.size) {
+    if (one.fields === other.fields && !one.isOpen && !other.isOpen)
+      return { kind: "object", fields: one.fields };
     const all = [...one.fields];
     if (!one.isOpen && !other.isOpen && all.every(([name]) => other.fields.has(name))) {
       const fields = new Map(all.map(([name, it]) => [name, union(it, other.fields.get(name)!)]));

@@ -26,7 +26,7 @@ import { compiledFilter } from "./compiled/compiled-filter.ts";
 import { compiledFlatMap } from "./compiled/compiled-flat-map.ts";
 import { compiledMap, filteringMap } from "./compiled/compiled-map.ts";
 import { aroundCalls } from "./compiled/foreign/around-calls.ts";
-import { Layout, type Plans } from "./compiled/layout.ts";
+import { Layout, Plans } from "./compiled/layout.ts";
 import { withListedFields } from "./compiled/listed-fields.ts";
 import { withParsedJson } from "./compiled/parsed-json.ts";
 import type { FlowTask } from "./flow-task.ts";
@@ -128,7 +128,7 @@ function stagesOf(ways: Ways): Stage[] {
  * Keeps results with copies of objects, until their types allow a later function to compare two.
  */
 function unlessCompared(change: ChangeBatch, { mayCompare }: LaterFunctions): ChangeBatch {
-  const verdicts: Plans<boolean | undefined> = [];
+  const verdicts = new Plans<boolean>();
   let isRefused = false;
   return (batch, base) => {
     const result = isRefused ? undefined : change(batch, base);

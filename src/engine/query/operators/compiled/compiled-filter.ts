@@ -10,19 +10,19 @@ import { mayFail } from "../../expressions/typing.ts";
 import { childrenOf, has } from "../../expressions/walk.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
 import { narrowedTo } from "../batches/columns.ts";
-import { isOfRow, Layout, type Plans, type Slot, slotOf } from "./layout.ts";
+import { isOfRow, Layout, Plans, type Slot, slotOf } from "./layout.ts";
 import { loopedLists } from "./looped-lists.ts";
 import { bind, type LoopHost, RowLoop, uncut } from "./row-loop.ts";
 import type { Bound } from "./writers/cell-writer.ts";
 import { ColumnWriter } from "./writers/column-writer.ts";
 
-const plansByExpression = new WeakMap<Expression, Plans<RowLoop[] | undefined>>();
+const plansByExpression = new WeakMap<Expression, Plans<RowLoop[]>>();
 /** More comparisons cost more than the branches that would skip them. */
 const CHEAP_NODES_MAX = 16;
 
 /** The result gives undefined for a batch that the user's function must take. */
 export function compiledFilter(e: Expression, host: LoopHost): ChangeBatch {
-  const plans = plansByExpression.get(e) ?? [];
+  const plans = plansByExpression.get(e) ?? new Plans<RowLoop[]>();
   plansByExpression.set(e, plans);
   const passed = new Int32Array(BATCH_ROWS_MAX);
   const lists = loopedLists(e);

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { onFastPath } from "../../../../../test/support/fast-paths.ts";
+import { counted, onFastPath } from "../../../../../test/support/fast-paths.ts";
 import { lifted } from "../../../../../test/support/lifted.ts";
 import { seededNumbers } from "../../../../../test/support/random-source.ts";
 import { rowRange, valueAt, withRows } from "../../../../api/batch.ts";
@@ -9,6 +9,7 @@ import { ResultDictionary } from "../batches/result-dictionary.ts";
 import { Vector } from "../vectors/vector.ts";
 import { compiledFlatMap } from "./compiled-flat-map.ts";
 import { compiledMap } from "./compiled-map.ts";
+import { Layout, Plans } from "./layout.ts";
 import { ResultTexts } from "./runtime/result-texts.ts";
 import { mayCompareObjects } from "./writers/identities.ts";
 import { PERIODS } from "./writers/memos.ts";
@@ -222,3 +223,55 @@ test.each(["find", "findIndex", "some", "every"])(
     expect(code).not.toContain(`.${method}(`);
   },
 );
+
+const WIDE = Array.from({ length: 7 }, (_, row) => ({
+  2024: row,
+  id: `r${row}`,
+  ...Object.fromEntries(
+    Array.from({ length: 40 }, (_, at) => [`n${at}`, at > row ? at : undefined]),
+  ),
+  at: new Date(row),
+  inner: row % 2 ? { b: [row], a: null } : undefined,
+}));
+
+test.each([
+  "Object.entries(r).map(([name, value]) => ({ name, value }))",
+  "Object.entries(r).filter((entry) => entry[1] != null).map((entry) => ({ entry }))",
+  "Object.values(r).flatMap((value, at) => (at % 2 ? [{ value }] : []))",
+  "Object.keys(r).filter((name) => r[name] === undefined).map((name) => ({ name }))",
+  "['id', 'toString', 'none', 2024].concat(r.id).map((name) => ({ type: typeof r[name] }))",
+  "r.inner ? Object.entries(r.inner).map(([name, value]) => ({ name, value })) : []",
+  "{ const { id, n0, ...rest } = r; return Object.keys(rest).map((k) => ({ id, v: rest[k] ?? rest[id] })); }",
+  "{ const all = []; for (const [k, v] of Object.entries(r)) if (v) all.push({ k, n: Object.values(r).length }); return all; }",
+])("the fields of a record are read from its columns in %s", async (body) => {
+  const { functions, e } = await lifted("", `(r) => ${body}`);
+  const cells = counted("record cells");
+  const result = compiledFlatMap(e, host, { arePure: true, mayCopy: true })!(batchOf(WIDE), 0)!;
+  const found = Array.from(result.rows, (row) => valueAt(asColumn(result), row));
+  expect(found).toStrictEqual(WIDE.flatMap((it) => functions[0]!(it, {})));
+  expect(cells.rows).toBeGreaterThan(0);
+});
+
+test("a date that is found by its name is the one in the record", async () => {
+  await expectResults("", "(r) => ({ at: Object.keys(r).findIndex((k) => r[k] === r.at) })", WIDE);
+});
+
+test("nulls that wander among the columns need only a few plans", async () => {
+  const names = Array.from({ length: 20 }, (_, at) => `n${at}`);
+  const withNull = (missing: string) =>
+    [undefined, 1].map((it) => Object.fromEntries(names.map((n) => [n, n === missing ? it : 2])));
+  using planned = vi.spyOn(Layout.prototype, "planIn");
+  const sum = names.map((it) => `(r.${it} ?? 0)`).join(" + ");
+  await expectResults("", `(r) => ({ sum: ${sum} })`, ...names.map(withNull));
+  expect(new Set(planned.mock.results.map(({ value }) => value)).size).toBe(4);
+});
+
+test("layouts that never repeat are refused, until enough rows have passed", () => {
+  const plans = new Plans<number>();
+  const planOf = (at: number, length = 1) =>
+    new Layout(batchOf(Array(length).fill({ [`n${at}`]: 1 }))).planIn(plans, () => at);
+  const found = Array.from({ length: 40 }, (_, at) => planOf(at));
+  expect(found.indexOf(undefined)).toBe(32);
+  for (let batch = 0; batch < 8; batch++) expect(planOf(0, 32_768)).toBe(0);
+  expect(planOf(40)).toBe(40);
+});

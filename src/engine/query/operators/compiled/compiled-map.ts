@@ -18,7 +18,7 @@ import { gathered } from "../batches/gathered.ts";
 import { type HeldResults, ResultColumn } from "../batches/result-column.ts";
 import { ResultDictionary } from "../batches/result-dictionary.ts";
 import { ReusingBudget } from "../vectors/store.ts";
-import { Layout, type Plans } from "./layout.ts";
+import { Layout, Plans } from "./layout.ts";
 import { loopedLists } from "./looped-lists.ts";
 import { MapPlan, type Results } from "./map-plan.ts";
 import { fusedFilter } from "./rewrites/fused-filter.ts";
@@ -42,7 +42,7 @@ type Result =
 /** So many rows show whether the filters after a map are selective. */
 const TRIED_ROWS = 512;
 
-const plansByExpression = new WeakMap<Expression, Plans<MapPlan | undefined>>();
+const plansByExpression = new WeakMap<Expression, Plans<MapPlan>>();
 /** The computed texts that an encoding could not hold, once for each such encoding. */
 const variedByExpression = new WeakMap<Expression, number[]>();
 
@@ -63,7 +63,7 @@ export interface MapOptions {
 export function compiledMap(e: Expression, host: LoopHost, options: MapOptions): ChangeBatch {
   const { mayCopy, mayFill = false, used = "all", gives = "one", predicates } = options;
   if (!mayCopy && nodesOf(e).some((it) => isCallOf(it, "requireUnchanged"))) return () => undefined;
-  const plans = plansByExpression.get(e) ?? [];
+  const plans = plansByExpression.get(e) ?? new Plans<MapPlan>();
   plansByExpression.set(e, plans);
   const held: HeldResults = { bytes: 0, hasChangeable: false };
   const passed = gives === "one" ? undefined : { count: 0, rows: new Int32Array(BATCH_ROWS_MAX) };
@@ -84,7 +84,6 @@ export function compiledMap(e: Expression, host: LoopHost, options: MapOptions):
       gives,
       mayCopy,
       mayFill,
-      varied.length,
       uncut.has(e),
       usedAsText,
       ...(predicates ?? []),
@@ -122,6 +121,7 @@ export function compiledMap(e: Expression, host: LoopHost, options: MapOptions):
       const full = results.findIndex((it) => "isFull" in it && it.isFull);
       if (full >= 0) {
         varied.push(full);
+        plans.clear();
         buffers.clear();
         return change(batch, base);
       }

@@ -61,6 +61,10 @@ export interface Slot {
 export const ENTRIES_MAX = 65_536;
 const JOINED_ENTRIES_MAX = 2 ** 20;
 const LAYOUTS_MAX = 32;
+/** Plans are dropped for new ones only after so many rows, which have paid for making them. */
+const PAYING_ROWS = LAYOUTS_MAX * 8192;
+/** In a wide table with rare nulls, each batch has them in other columns. */
+const WIDENINGS_MAX = 2;
 const INDEX = /^(0|[1-9]\d{0,8})$/;
 
 function dictionaryOf(column: Column): Slot["dictionary"] {
@@ -71,34 +75,66 @@ function dictionaryOf(column: Column): Slot["dictionary"] {
   return entries <= ENTRIES_MAX ? "small" : "large";
 }
 
-/** The plans of one expression, each with the signature of its layout. */
-export type Plans<Plan> = { readonly signature: readonly unknown[]; readonly plan: Plan }[];
+interface Planned<Plan> {
+  readonly signature: readonly unknown[];
+  /** For each column: whether the plan expects missing numbers or dates. */
+  readonly lacking: readonly boolean[];
+  /** How many plans for fewer of these it has replaced. */
+  readonly widenings: number;
+  readonly plan: Plan | undefined;
+}
+
+/** The plans of one expression. */
+export class Plans<Plan> {
+  readonly all: Planned<Plan>[] = [];
+  /** Those of all batches since `clear`. */
+  rows = 0;
+
+  clear(): void {
+    this.all.length = this.rows = 0;
+  }
+}
 
 export class Layout {
   /** The records themselves, and then all columns, depth first. */
   readonly columns: Column[] = [];
   /** Primitives that are equal for equal layouts. A string would take long to build and hash. */
   readonly #signature: unknown[];
+  readonly #rows: number;
 
   /** `variant` has the primitives that also decide a plan. */
   constructor(batch: Batch, lists?: LoopedLists, ...variant: unknown[]) {
     this.#signature = variant;
+    this.#rows = batch.rows.length;
     this.#add(asColumn(batch), batch.rows, lists);
   }
 
-  /** What `make` has given for an equal layout. Undefined after a `RangeError`, as of the stack. */
-  planIn<Plan>(plans: Plans<Plan | undefined>, make: (root: Slot) => Plan): Plan | undefined {
-    const signature = this.#signature;
-    for (let i = plans.length - 1; i >= 0; i--)
-      if (areEqual(plans[i]!.signature, signature)) return plans[i]!.plan;
-    if (plans.length === LAYOUTS_MAX) plans.length = 0;
+  /**
+   * What `make` has given for this layout, perhaps with more nullable columns. Undefined if layouts
+   * change too often, and after a `RangeError`, as of the stack.
+   */
+  planIn<Plan>(plans: Plans<Plan>, make: (root: Slot) => Plan | undefined): Plan | undefined {
+    const [signature, { columns }] = [this.#signature, this];
+    const known = plans.all.findLast((it) => areEqual(it.signature, signature));
+    plans.rows += this.#rows;
+    if (known && columns.every((it, at) => known.lacking[at] || !lacksNumbers(it)))
+      return known.plan;
+    if (known) plans.all.splice(plans.all.indexOf(known), 1);
+    if (plans.all.length === LAYOUTS_MAX) {
+      if (plans.rows < PAYING_ROWS) return undefined;
+      plans.clear();
+    }
+    const widenings = known ? known.widenings + 1 : 0;
+    const lacking = columns.map(
+      (it, at) => widenings > WIDENINGS_MAX || known?.lacking[at] || lacksNumbers(it),
+    );
     let plan: Plan | undefined;
     try {
-      plan = make(this.#slot({ next: 0 }));
+      plan = make(this.#slot({ next: 0, lacking }));
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
     }
-    plans.push({ signature, plan });
+    plans.all.push({ signature, lacking, widenings, plan });
     return plan;
   }
 
@@ -122,7 +158,6 @@ export class Layout {
         scalarsOf(column) !== undefined,
       );
     else if (column.kind === "text") signature.push(dictionaryOf(column));
-    else if (column.kind !== "bigint") signature.push(column.mayLack);
     const inner = itemsOf(column)?.column ?? scalarsOf(column);
     if (inner) this.#add(inner, rows, lists?.inner.get(EACH_ITEM));
     if (fields === undefined) return;
@@ -134,7 +169,7 @@ export class Layout {
     }
   }
 
-  #slot(cursor: { next: number }): Slot {
+  #slot(cursor: { next: number; readonly lacking: readonly boolean[] }): Slot {
     const index = cursor.next++;
     const column = this.columns[index]!;
     const inner = knownFieldsOf(column);
@@ -153,7 +188,7 @@ export class Layout {
         index,
         fields,
         kind: column.kind,
-        type: { kind: column.kind, isNullable: column.mayLack },
+        type: { kind: column.kind, isNullable: cursor.lacking[index]! },
       };
     if (column.longs) {
       const { kind } = column.longs;
@@ -193,6 +228,10 @@ export class Layout {
     const type = inner.present === undefined ? whole : isOpen ? orNull(whole) : nullable(whole);
     return { index, fields, kind: "record", type };
   }
+}
+
+function lacksNumbers(column: Column): boolean {
+  return (column.kind === "number" || column.kind === "date") && column.mayLack;
 }
 
 /** The numbers, dates or texts of a column with nulls. */

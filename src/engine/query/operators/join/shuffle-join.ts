@@ -7,6 +7,8 @@
  */
 
 import { BATCH_ROWS_MAX, type Batch, NO_COLUMN, rowRange } from "../../../../api/batch.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { MIB } from "../../../../base/limits.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import type { FlowTask } from "../flow-task.ts";
 import type { ChannelReducer, HotKey } from "../shuffle/channel.ts";
@@ -19,6 +21,10 @@ import { Probe, pairsOf } from "./join-table.ts";
 import { KeyTypes } from "./key-types.ts";
 import { BUILD_CHUNK, SLICE_CHUNKS } from "./shuffle-join-sink.ts";
 import { SpilledJoin } from "./spilled-join.ts";
+
+/** Chunks with fewer rows than the first are coalesced, until they have the second. */
+const [SHORT_ROWS, COALESCED_ROWS] = [256, 2048];
+const COALESCED_BYTES_MAX = 4 * MIB;
 
 /** For the next bucket of each join in this thread, since they are much alike. */
 const expected = new WeakMap<object, Pick<Budget, "capacity" | "varied">>();
@@ -56,12 +62,12 @@ export function shuffleJoinReducer(task: FlowTask, join: OperatorOf<"join">): Ch
     if (firstSide === SLICE_CHUNKS[0].build && !hasMore) return spilled?.close();
     expected.set(join, { capacity: Math.ceil(1.1 * table.index.count), varied: budget.varied });
     table.finish();
-    for (; hasMore; hasMore = groups.next()) {
-      const chunk = chunkOf();
-      if (spilled) spilled.add(0, chunk);
-      else yield* probe.results(table, recordsOf(chunk), table.find(probe, chunk), true);
+    if (spilled) {
+      for (; hasMore; hasMore = groups.next()) spilled.add(0, chunkOf());
+      return yield* spilled.results(table, probe);
     }
-    if (spilled) return yield* spilled.results(table, probe);
+    for (const chunk of hasMore ? coalesced(chunkOf, () => groups.next(), bytesMax / 4) : [])
+      yield* probe.results(table, recordsOf(chunk), table.find(probe, chunk), true);
     const unmatched = join.how === "fullJoin" ? table.unmatched() : rowRange(0, 0);
     for (let start = 0; start < unmatched.length; start += BATCH_ROWS_MAX) {
       const indices = unmatched.subarray(start, start + BATCH_ROWS_MAX);
@@ -82,6 +88,31 @@ export function shuffleJoinReducer(task: FlowTask, join: OperatorOf<"join">): Ch
     },
     close: () => spilled?.close(),
   };
+}
+
+/**
+ * The current chunk and those after it, with runs of short ones as one. A chunk of wide records has
+ * few rows, and each batch costs each later operator a time for each column.
+ */
+function* coalesced(chunkOf: () => Vector, next: () => boolean, bytes: number): Generator<Vector> {
+  const bytesMax = Math.min(bytes, COALESCED_BYTES_MAX);
+  let chunk: Vector | undefined = chunkOf();
+  const following = () => (next() ? chunkOf() : undefined);
+  while (chunk) {
+    if (chunk.length >= SHORT_ROWS) {
+      yield chunk;
+      chunk = following();
+      continue;
+    }
+    const budget = new ReusingBudget(COALESCED_ROWS + SHORT_ROWS);
+    const all = new Vector(budget);
+    const isFull = () => all.length >= COALESCED_ROWS || budget.bytes > bytesMax;
+    for (; chunk && chunk.length < SHORT_ROWS && !isFull(); chunk = following())
+      all.append(chunk.slice(0, chunk.length), rowRange(0, chunk.length));
+    noteFastPath("coalesced chunks", all.length);
+    yield all;
+    budget.release();
+  }
 }
 
 /**

@@ -204,7 +204,7 @@ export class TextStore extends ByteStore implements Store {
 
   override encode(start: number, end: number, to: ByteWriter): void {
     const codes = this.#codes?.subarray(start, end);
-    const used = codes ? renumber(this.places, codes) : 0;
+    const used = codes ? renumber(this.places, codes, this.#entryCount) : 0;
     const entries = used <= 8 + (end - start) / 2 ? used : 0;
     to.writeByte(entries >> 8);
     to.writeByte(entries & 0xff);
@@ -292,9 +292,9 @@ function translate(
 }
 
 /** Fills `shortCodes` and `chunkPlaces` with the entries that occur, and returns their number. */
-function renumber(places: Int32Array, codes: Int32Array): number {
+function renumber(places: Int32Array, codes: Int32Array, entryCount: number): number {
   let count = 0;
-  chunkCodes.fill(0);
+  chunkCodes.fill(0, 0, entryCount);
   for (let i = 0; i < codes.length; i++) {
     const code = codes[i]!;
     if (chunkCodes[code] === 0) {

@@ -34,7 +34,7 @@ import type { Push } from "../../flow-task.ts";
 import { iterableOf, settled } from "../../narrow.ts";
 import type { Narrow } from "../../narrow-expressions.ts";
 import { compiledMap } from "../compiled-map.ts";
-import { Layout, type Plans } from "../layout.ts";
+import { Layout, Plans } from "../layout.ts";
 import { type SplitCalls, splitCalls } from "./split-calls.ts";
 
 export interface CallOptions extends MapOptions {
@@ -57,12 +57,12 @@ interface Running {
   readonly rest: ChangeBatch | undefined;
 }
 
-const plansByExpression = new WeakMap<Expression, Plans<Split | undefined>>();
+const plansByExpression = new WeakMap<Expression, Plans<Split>>();
 
 /** With `isLast`, the results may have copies of objects. */
 export function aroundCalls(e: Expression, operator: Narrow, options: CallOptions): Stage {
   const { f, kind, field, sides, site } = operator;
-  const plans = plansByExpression.get(e) ?? [];
+  const plans = plansByExpression.get(e) ?? new Plans<Split>();
   plansByExpression.set(e, plans);
   const { progress, scope, isPure, isRepeatable, maySkip } = options;
   const hasResources = sides.some(({ node }) => node.kind === "resource");

@@ -8,7 +8,7 @@ import { functionOf } from "../../../expressions/compile.ts";
 import { UNDEFINED } from "../../../expressions/expression.ts";
 import { liftWithCallsOf } from "../../../expressions/lift.ts";
 import { asColumn, columnOf } from "../../batches/columns.ts";
-import { Layout } from "../layout.ts";
+import { Layout, Plans } from "../layout.ts";
 import { splitCalls } from "./split-calls.ts";
 
 /** Each helper shows when it was called, and most change what they get or have given before. */
@@ -141,7 +141,7 @@ test("a split function is the function", async () => {
   let splits = 0;
   for (const [at, f] of functions.entries()) {
     const e = liftWithCallsOf(expressions[at]!)?.();
-    const split = e && new Layout(BATCH).planIn([], (input) => splitCalls(e, input));
+    const split = e && new Layout(BATCH).planIn(new Plans(), (input) => splitCalls(e, input));
     if (split === undefined) continue;
     splits++;
     const [operands, rest, scope] = [

@@ -27,7 +27,7 @@ function searchesPrimitives(method: string, of: Expression | undefined): boolean
 }
 
 /** Whether it may ask if two objects are the same one. */
-function comparesObjects(e: Expression, { types }: Inference): boolean {
+export function comparesObjects(e: Expression, { types }: Inference): boolean {
   const isObject = (it: Expression) => !isPrimitive(types.get(it) ?? ANY);
   const holdsPrimitives = ({ name, args: [list] }: ExpressionOf<"call">) => {
     const type = /^(new Set|distinctItems)$/.test(name) && list && types.get(list);

@@ -30,7 +30,7 @@ import {
   PartsByText,
 } from "../substrings/list-cutters.ts";
 import type { Bound } from "./cell-writer.ts";
-import { ItemWriter } from "./item-writer.ts";
+import { FieldWriter } from "./field-writer.ts";
 import { type Dependency, dependenciesOf } from "./memos.ts";
 
 /** Short substrings are mostly labels, which V8 hashes only once if they are the same string. */
@@ -39,7 +39,7 @@ const LABEL_BYTES_MAX = 12;
 /** The names of a text's start and length in bytes, or those of a list's cutter and length. */
 type Found = readonly [start: string, length: string];
 
-export class SubstringWriter extends ItemWriter {
+export class SubstringWriter extends FieldWriter {
   protected readonly dependencies: ReadonlyMap<Expression, Dependency>;
   readonly #cuts: Cuts;
   /** The name of the cutter for each call. */

@@ -1,12 +1,13 @@
 /** Lines of one shape, and the items of their lists, become columns that have the same values. */
 
 import { inspect } from "node:util";
+import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { type Dataset, from, ndjson, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
 import type { FastPath } from "../../src/base/fast-paths.ts";
-import { IN_THIS_THREAD, onFastPath } from "../support/fast-paths.ts";
+import { counted, IN_THIS_THREAD, onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const usual = (id: number) =>
@@ -49,6 +50,20 @@ test("whole records are the same, whichever lines have another shape", async () 
     expect(folder.read(`${at}.ndjson`) === expected).toBe(true);
   }
   expect(taken).toBeGreaterThan(lines.length / 2);
+});
+
+test("the names of one small file serve the next, also if that has others", async () => {
+  const files = Array.from({ length: 30 }, (_, file) =>
+    Array.from({ length: 200 }, (_, id) => (file % 12 === 11 ? OTHERS[id % 9]! : usual(id))),
+  );
+  const packed = files.map((it, at) => [`in/${100 + at}.ndjson.gz`, gzipSync(it.join("\n"))]);
+  using folder = new RunFolder(Object.fromEntries(packed));
+  const taken = counted("lines of one shape");
+  const found = await from(ndjson<object>(), { path: folder.at("in") })
+    .map((it) => ({ text: JSON.stringify(it) }))
+    .toArray({ ...IN_THIS_THREAD, mapTasks: 1 });
+  expect(found).toEqual(files.flat().map((it) => ({ text: JSON.stringify(JSON.parse(it)) })));
+  expect(taken.rows).toBeGreaterThan(1000);
 });
 
 const ITEMS = [

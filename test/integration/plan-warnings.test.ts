@@ -295,3 +295,15 @@ test("a sum of wide decimals gets a warning if some of them are strings", async 
   );
   expect(await said('r.short + 1, r.long + " EUR", r.long * 2')).toBe("");
 });
+
+test.each([
+  ["", ".map((r) => Object.values(r).length)", "Some files have no column 'late'"],
+  ["", ".filter((r) => r.id).flatMap(({ id, ...r }) => Object.keys(r))", "no column 'late'"],
+  ["", ".map(({ late, ...r }) => Object.keys(r).length)", undefined],
+  ['{ columns: { late: "int?" }, others: true }', ".map((r) => Object.keys(r).length)", undefined],
+])("on files with different columns, parquet(%s)%s says: %s", async (options, calls, warning) => {
+  folder.write("grown/a.parquet", await tableOf({ id: "int32" }, [{ id: 1 }]));
+  folder.write("grown/b.parquet", await tableOf({ id: "int32", late: "int32" }, [{ id: 2 }]));
+  const said = await warningsAbout(`from(parquet(${options}))${calls}`, "grown");
+  expect(said).toEqual(warning ? expect.stringContaining(warning) : "");
+});

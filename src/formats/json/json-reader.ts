@@ -3,7 +3,7 @@
  * value by the schema, if there is one.
  */
 
-import type { Batch, BatchReader } from "../../api/batch.ts";
+import type { Batch, BatchReader, LookedAt } from "../../api/batch.ts";
 import type { Position, RecordReader, Split } from "../../api/input.ts";
 import { jsonFault } from "../../api/json/json-fault.ts";
 import type { Schema } from "../../api/params.ts";
@@ -51,6 +51,8 @@ export class JsonReader implements RecordReader<Position, unknown> {
   readonly #settings: JsonSettings;
   #batches: JsonBatches;
   readonly #finder: NameFinder | undefined;
+  /** The finder's names, for which `#batches` were made. */
+  #seen: LookedAt | undefined;
   /** Whether records are just the columns of `#batches`. */
   readonly #hasColumns: boolean;
   /** Whether batches pay even if their lines have unknown names. */
@@ -81,7 +83,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
     this.#folders = columns && new FolderValues(columns);
     const hasBatches = columns ? !columns.hasOthers : lookedAt !== undefined;
     this.#settings = settings;
-    this.#finder = lookedAt && new NameFinder(lookedAt);
+    this.#finder = lookedAt && NameFinder.of(lookedAt);
     this.#batches = this.#newBatches();
     this.#hasColumns = columns?.hasOthers === false;
     this.#looksAtColumns = this.#hasColumns || (lookedAt?.size ?? 0) > 0;
@@ -99,6 +101,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
 
   #newBatches(): JsonBatches {
     const [{ text, columns, lookedAt, inner }, seen] = [this.#settings, this.#finder?.names];
+    this.#seen = seen;
     const parse = (json: string): unknown =>
       LONG_DIGITS.test(json) ? this.#parseExactly(json, false) : JSON.parse(json);
     const parser = lookedAt
@@ -155,7 +158,7 @@ export class JsonReader implements RecordReader<Position, unknown> {
   }
 
   nextBatch(rowsMax: number): Batch | undefined {
-    if (!this.#looksAtColumns && !this.#finder?.names) return undefined;
+    if (!this.#looksAtColumns && !this.#seen) return undefined;
     const batch = this.#joined ? undefined : this.#batches.batchFrom(this.#line, rowsMax);
     this.#earn(batch?.rows.length ?? (this.#looksAtColumns ? -1 : 0));
     this.#grows = this.#credit > 0;
@@ -210,8 +213,8 @@ export class JsonReader implements RecordReader<Position, unknown> {
     const size = this.#lines.pieceBytesMax;
     if (this.#batches.isCrowded) this.#pieceBytesMax = Math.max(PIECE_BYTES, size / 2);
     this.#lines.pieceBytesMax = this.#grows ? Math.min(this.#pieceBytesMax, 2 * size) : PIECE_BYTES;
-    if (this.#finder?.revise(this.#batches.count))
-      this.#lines.taker = this.#batches = this.#newBatches();
+    this.#finder?.revise(this.#batches.count);
+    if (this.#finder?.names !== this.#seen) this.#lines.taker = this.#batches = this.#newBatches();
     this.#leavePiece();
     if (this.#breaks.has(this.#lines.file)) this.#breaks.pass(this.#lines.key.byte);
     try {

@@ -49,7 +49,9 @@ export class SeenNames {
   }
 }
 
-/** Chooses the names for each piece of a split, from what has become of the one before. */
+const finders = new WeakMap<LookedAt, NameFinder>();
+
+/** Chooses the names for each piece of a table, from what has become of the one before. */
 export class NameFinder {
   names: LookedAt | undefined;
   readonly #lookedAt: LookedAt;
@@ -60,7 +62,14 @@ export class NameFinder {
   /** How many pieces were made whole although they had no new name. */
   #misses = 0;
 
-  constructor(lookedAt: LookedAt) {
+  /** That of the thread's earlier files, since a small one ends before its names are known. */
+  static of(lookedAt: LookedAt): NameFinder {
+    const last = finders.get(lookedAt);
+    if (!last || last.#misses >= TRIES_MAX) finders.set(lookedAt, new NameFinder(lookedAt));
+    return finders.get(lookedAt)!;
+  }
+
+  private constructor(lookedAt: LookedAt) {
     this.#lookedAt = lookedAt;
   }
 
@@ -70,21 +79,20 @@ export class NameFinder {
     if (this.#misses < TRIES_MAX && this.#seen.note(record)) this.#hasNews = true;
   }
 
-  /** After a piece of so many lines. Returns whether the names have changed. */
-  revise(lines: number): boolean {
+  /** After a piece of so many lines. It may change `names`. */
+  revise(lines: number): void {
     const [before, records] = [this.names, this.#records];
     const isMissed = before ? 2 * records > lines : LINES_PER_RECORD * records > lines;
     this.#records = 0;
-    if (lines === 0) return false;
+    if (lines === 0) return;
     // The first piece may be made whole only to check its names.
     const wasMissed = this.#wasMissed || before !== undefined;
     this.#wasMissed = isMissed;
-    if (!isMissed || !wasMissed) return false;
+    if (!isMissed || !wasMissed) return;
     const seen = this.#seen.all;
     if (this.#hasNews) this.names = seen && together(seen, this.#lookedAt);
     else if (++this.#misses === TRIES_MAX) this.names = undefined;
     this.#hasNews = false;
-    return this.names !== before;
   }
 }
 

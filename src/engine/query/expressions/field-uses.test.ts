@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { lifted } from "../../../../test/support/lifted.ts";
 import { INPUT } from "./expression.ts";
 import { fieldUsesOf, returnedBy } from "./field-uses.ts";
 import { liftAlone } from "./lift-alone.ts";
@@ -56,4 +57,15 @@ test.each([
     kind,
     paths,
   ]);
+});
+
+test.each([
+  ["NAMES.reduce((sum, name) => sum + (r[name] ?? 0), 0)", 70],
+  ["{ let n = r.id; for (const { name } of RULES) n += r[name]; return n; }", 71],
+  ["NAMES.some((name) => r[name + r.id])", undefined],
+  ["MIXED.some((name) => r[name])", undefined],
+])("with long lists of names, %s uses %s fields", async (body, count) => {
+  const names = JSON.stringify(Array.from({ length: 70 }, (_, at) => `n${at}`));
+  const module = `var NAMES = ${names}, RULES = ${names}.map((name) => ({ name })), MIXED = [...${names}, "toString"];`;
+  expect(fieldUsesOf((await lifted(module, `(r) => ${body}`)).e)?.size).toBe(count);
 });

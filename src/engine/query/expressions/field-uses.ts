@@ -30,7 +30,7 @@ import {
   type Returned,
   usesEachItem,
 } from "./uses.ts";
-import { has, isCallOf, isMissing, pathOf, spliced, transform } from "./walk.ts";
+import { childrenOf, has, isCallOf, isMissing, pathOf, spliced, transform } from "./walk.ts";
 
 /** Undefined for a value that is only evaluated. */
 type Wanted = FieldUse | undefined;
@@ -112,6 +112,8 @@ function useOfNode(
   record: RecordKind,
   of: (e: Expression, use: Wanted) => Wanted,
 ): Wanted {
+  const names = e.kind === "operator" && e.name === "[]" && namesOf(e.args[1]!);
+  if (names) return of(childrenOf(e)[0]!, new Map(wanted && names.map((it) => [it, wanted])));
   const parts = record === "data" && usedPartsOf(e, wanted);
   if (parts) return together(parts.map((it) => of(...it)));
   switch (e.kind) {
@@ -160,6 +162,20 @@ function useOfNode(
       return together(e.args.map((it) => of(it, asks ? "asked" : "kept")));
     }
   }
+}
+
+/** The names that a key can be, if it is an item of a constant list, or a part of one. */
+function namesOf(key: Expression): string[] | undefined {
+  const valuesOf = (e: Expression): unknown[] | undefined => {
+    if (e.kind === "field") return valuesOf(e.of)?.map((it) => Reflect.get(Object(it), e.name));
+    const list = e.kind === "variable" && e.name === "item" ? e.args[0]! : undefined;
+    const isKnown = list?.kind === "constant" && !list.source && Array.isArray(list.value);
+    return isKnown ? [...(list.value as unknown[])] : undefined;
+  };
+  const all = valuesOf(key);
+  const isName = (it: unknown): it is string =>
+    typeof it === "string" && /^[^\d\0]/.test(it) && !(it in []);
+  return all?.every(isName) ? all : undefined;
 }
 
 function together(uses: readonly Wanted[]): Wanted {

@@ -18,6 +18,10 @@ export class Samples {
     this.#tables = tables;
   }
 
+  get tables(): Table[] {
+    return [...this.#tables.values()];
+  }
+
   tableOf({ site }: { readonly site: Site }): Table {
     return this.#tables.get(site)!;
   }

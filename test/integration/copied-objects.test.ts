@@ -123,6 +123,16 @@ const QUERIES: [name: string, FastPath, times: number, (rows: Invoices) => unkno
       }),
   ],
   [
+    "arithmetic with a looked-up decimal",
+    "side lookups",
+    1,
+    (rows) =>
+      withSide(rows).map((it, { all }) => ({
+        id: it.id,
+        product: all.get(it.no)!.total.times(it.total).round(2),
+      })),
+  ],
+  [
     "looked-up records",
     "side lookups",
     1,

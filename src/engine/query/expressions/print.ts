@@ -1,7 +1,7 @@
 /** Shows expressions in plans. The text is short, and is not meant to be parsed. */
 
 import { Decimal } from "../../../types/decimal.ts";
-import { type Expression, type ExpressionOf, INPUT, isObject } from "./expression.ts";
+import { type Expression, type ExpressionOf, INPUT, isObject, yieldedBy } from "./expression.ts";
 import { CALLBACK } from "./front-end/machine.ts";
 import { isEndless, partsOf } from "./loops.ts";
 import { isMethod } from "./standard.ts";
@@ -46,7 +46,9 @@ export function opaqueReasons(e: Expression): string[] {
 const LOOPING = /^calls \.(map|filter|flatMap|reduce|some|every|find|findIndex|findLast)\(\)$/;
 
 /** Only the reasons that do not follow from another one. */
-export function opaqueCauses(e: Expression): string[] {
+export function opaqueCauses(given: Expression): string[] {
+  // A generator that is known to yield a list is compiled as that.
+  const e = yieldedBy(given) ?? given;
   const reasonOf = (it: Expression) =>
     it.kind === "opaque" && it.reason !== CALLBACK && !LOOPING.test(it.reason) ? it.reason : "";
   const [tainted, causes] = [new Set<Expression>(), new Set<string>()];

@@ -281,7 +281,7 @@ define("date", "toISOString", STRING, ([it]) => it?.kind === "date" && !it.mayBe
 define("date", "toJSON", orNull(STRING));
 define("date", "toDateString toTimeString toUTCString", STRING, upTo(-1));
 define("date", "toLocaleString toLocaleDateString toLocaleTimeString", STRING, upTo(-1));
-/** Packages have functions of these names too, so they count only on the values of a record. */
+/** Packages have functions of these names too, so they count only on records and sides. */
 export const DECIMAL_METHODS: readonly string[] =
   "plus minus times dividedBy round compare equals toNumber".split(" ");
 define("decimal", DECIMAL_METHODS.join(" "), DATA, never);

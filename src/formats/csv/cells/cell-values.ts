@@ -321,7 +321,10 @@ function notWhole(text: string, { format = "csv" }: Spelling): BadCell {
 }
 
 function tooManyDigits(text: string, kind: "int" | "number"): BadCell {
-  const others = kind === "int" ? '"bigint" or "string"' : '"string", or as "float" to round it';
+  const others =
+    kind === "int"
+      ? '"bigint" or "string"'
+      : '"decimal(p,s)" or "string", or as "float" to round it';
   return new BadCell(
     `is ${show(text)}, which has more digits than a JavaScript number`,
     `Read the column as ${others}.`,

@@ -8,7 +8,7 @@ const ZERO = 0x30;
 const TOO_LONG = "has more digits than a JavaScript number";
 const MANY_DIGITS = new UnfitValue(
   TOO_LONG,
-  'Read the column as "string", or as "float" to round it.',
+  'Read the column as "decimal(p,s)" or "string", or as "float" to round it.',
 );
 const BIG_INTEGER = new UnfitValue(
   TOO_LONG,

@@ -229,7 +229,7 @@ export function callMethod(
     const changed = build.opaque(reason, args);
     return /^(fill|sort|reverse)$/.test(name) ? build.owned(changed) : changed;
   }
-  const isForeign = DECIMAL_METHODS.includes(name) && has(receiver, "opaque", "scope");
+  const isForeign = DECIMAL_METHODS.includes(name) && has(receiver, "opaque");
   if (isForeign || (!isMethod(name) && !ITERATES.test(name) && !ONLY_READS.test(name)))
     return build.opaque(reason, args, ANY_EFFECTS);
   if (/^(test|exec)$/.test(name) && !isStateless(receiver))

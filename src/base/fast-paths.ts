@@ -30,6 +30,7 @@ export type FastPath =
   | "decoded optionals"
   | "decoded shapes"
   | "distinct rows"
+  | "divided loop"
   | "eliminated sorts"
   | "flat states"
   | "foreign calls"

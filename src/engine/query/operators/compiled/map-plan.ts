@@ -35,6 +35,7 @@ import { HELD_BYTES_MAX, repeatsObject } from "../batches/batched-map.ts";
 import { columnOf, columnOfShapes, listOf, someOf, withNested } from "../batches/columns.ts";
 import { copiedSlot, optionalText, textsOf } from "./copied-values.ts";
 import { isAbsent, isOfRow, type Slot, slotOf } from "./layout.ts";
+import { SEAM } from "./loop-fission.ts";
 import { type FlatMapParts, sitesOf } from "./rewrites/flat-map-parts.ts";
 import { RowLoop } from "./row-loop.ts";
 import { ChosenSpread, Spread } from "./runtime/spread-columns.ts";
@@ -77,6 +78,7 @@ export class MapPlan {
   readonly #records: SpeltRecords;
   readonly #mayCopy: boolean;
   readonly #copiesItems: boolean;
+  readonly #givesOne: boolean;
   readonly #varied: readonly number[];
   /** For each encoding: its value, or for "integers" none. */
   readonly #computed: (Expression | undefined)[] = [];
@@ -95,6 +97,7 @@ export class MapPlan {
     this.#records = new SpeltRecords(bound, mayCopy, (e) => this.#copied(e));
     this.#mayCopy = mayCopy;
     this.#copiesItems = gives === "listed";
+    this.#givesOne = gives === "one";
     this.#varied = varied;
     // The types of a layout may rule out all results.
     this.isPossible =
@@ -129,13 +132,13 @@ export class MapPlan {
       writer.storeItems(bound.e, () => storeRecord(record));
     } else storeRecord(gives === "one" ? bound.e : childrenOf(bound.e)[1]!);
     if (writer.statements === "") return;
-    writer.line("kept++;");
-    if (this.#mayHoldMuch) writer.line(`if (held.bytes > ${HELD_BYTES_MAX}) break;`);
-    if (gives === "listed") writer.line(`if (passed.count > ${LISTED_MAX}) break;`);
+    const ending = ["kept++;"];
+    if (this.#mayHoldMuch) ending.push(`if (held.bytes > ${HELD_BYTES_MAX}) break;`);
+    if (gives === "listed") ending.push(`if (passed.count > ${LISTED_MAX}) break;`);
     for (const [at, it] of this.encodings.entries())
-      if (it === "parts") writer.line(`if (result${at}.count > ${LISTED_MAX}) break;`);
+      if (it === "parts") ending.push(`if (result${at}.count > ${LISTED_MAX}) break;`);
     const names = ["result", "out"].flatMap((stem) => this.encodings.map((_, at) => stem + at));
-    this.loop = new RowLoop(writer, ["held", "passed", ...names]);
+    this.loop = new RowLoop(writer, ["held", "passed", ...names], ending.join("\n"));
   }
 
   get #mayHoldMuch(): boolean {
@@ -323,6 +326,7 @@ export class MapPlan {
       isPrimitive(type) && !counts ? this.#computed.findIndex((it) => it && isSame(it, e)) : -1;
     if (known >= 0) return this.#assemblers[known]!;
     const at = this.#computed.push(e) - 1;
+    if (this.#givesOne) this.#writer.line(SEAM);
     const misses = this.#varied.filter((it) => it === at).length;
     const encoding = encodingOf(this.#writer, e, type, { misses, mayCopy: this.#mayCopy });
     this.encodings.push(encoding);

@@ -18,6 +18,7 @@ import { DATA } from "../../expressions/value-type.ts";
 import { childrenOf, nodesOf, transform } from "../../expressions/walk.ts";
 import { CALL_ROWS } from "../batches/batch-loops.ts";
 import type { Slot } from "./layout.ts";
+import { bodiesOf, namesIn } from "./loop-fission.ts";
 import { withoutChosenOwners } from "./rewrites/chosen-owners.ts";
 import { withoutChosenRecords } from "./rewrites/chosen-records.ts";
 import { withoutCopies } from "./rewrites/copied-lists.ts";
@@ -79,16 +80,28 @@ function withIndices(root: Expression, input: Slot): Expression {
 
 type Run = (first: number, end: number, kept: number, ...given: unknown[]) => number;
 
+/** What each loop gets, before the outputs and the cells. */
+const PARAMETERS = ["rows", "base", "ordinal", "scope"];
+/** Several loops take turns with so many rows, after which the results may be full. */
+const TURN_ROWS = 128;
+
+interface Part {
+  readonly run: Run;
+  /** The indices of the values that it gets. */
+  readonly takes: readonly number[];
+}
+
 export class RowLoop {
   /** Whether a run that fails has blamed that very row, and is complete for those before. */
   readonly keepsEarlierRows: boolean;
-  readonly #run: Run | undefined;
+  /** The loop. Or the parts of a divided one, and then its `ending`, which gets their last row. */
+  readonly #parts: readonly Part[];
   readonly #cells: readonly ((columns: readonly Column[]) => unknown)[];
   readonly #counters: readonly string[];
   readonly #counts: Float64Array;
 
-  /** The writer's code may use `kept`, `break`, and the names in `outputs`. */
-  constructor(writer: ColumnWriter, outputs: readonly string[]) {
+  /** The writer's code and the `ending` of each row may use `kept`, `break`, and the `outputs`. */
+  constructor(writer: ColumnWriter, outputs: readonly string[], ending = "") {
     this.#cells = [...writer.cells.values()];
     this.#counters = writer.counters;
     this.#counts = new Float64Array(2 * writer.counters.length);
@@ -99,22 +112,11 @@ export class RowLoop {
       writer.constants.includes(quickSplit);
     const blames = mayHang || writer.mayBailOut;
     this.keepsEarlierRows = blames && writer.counters.length === 0;
-    const make = compiled<(...constants: unknown[]) => Run>(
-      ["counts", ...writer.constants.map((_, index) => `k${index}`)],
-      `return function compiledLoop(first, end, kept, rows, base, ordinal, scope, ${[...outputs, ...writer.cells.keys()]}) {
-        let i = first | 0;
-        end |= 0;
-        kept |= 0;
-        ${writer.lasting.join("\n")}
-        for (; i < end; i++) {
-          const row = rows[i];
-          ${blames ? `${BLAME};` : ""}
-          ${writer.statements}
-        }
-        return i < end ? ~kept : kept;
-      };`,
+    const parameters = [...PARAMETERS, ...outputs, ...writer.cells.keys()];
+    const bodies = bodiesOf(writer).map((it) => (blames ? `${BLAME};\n${it}` : it));
+    this.#parts = (bodies.length > 1 ? [...bodies, ending] : [`${bodies[0]}\n${ending}`]).map(
+      (body) => partOf(body, writer, parameters, this.#counts),
     );
-    this.#run = make?.(this.#counts, ...writer.constants);
   }
 
   /** Returns `kept`, which begins as 0; undefined if a row has failed. */
@@ -125,28 +127,63 @@ export class RowLoop {
     base: number,
     outputs: readonly unknown[],
   ): number | undefined {
-    const given = [
-      rows,
-      base,
-      progress.ordinal,
-      scope,
-      ...outputs,
-      ...this.#cells.map((get) => get(columns)),
-    ];
-    const counts = this.#counts.fill(0);
+    const cells = this.#cells.map((get) => get(columns));
+    const all = [rows, base, progress.ordinal, scope, ...outputs, ...cells];
+    const [parts, counts] = [this.#parts, this.#counts.fill(0)];
+    const given = parts.map(({ takes }) => takes.map((at) => all[at]));
+    const step = parts.length > 1 ? TURN_ROWS : CALL_ROWS;
     let kept = 0;
-    for (let first = 0; first < rows.length && kept >= 0; first += CALL_ROWS) {
-      progress.blame(base + rows[first]!);
-      try {
-        kept = this.#run!(first, Math.min(rows.length, first + CALL_ROWS), kept, ...given);
-      } catch {
-        return undefined;
+    for (let first = 0; first < rows.length && kept >= 0; first += step) {
+      let end = Math.min(rows.length, first + step);
+      let hasFailed = false;
+      for (let at = 0; at < parts.length; at++) {
+        const isEnding = at > 0 && at === parts.length - 1;
+        const from = isEnding ? end - 1 : first;
+        if (isEnding && hasFailed) return void progress.blame(base + rows[end]!);
+        progress.blame(base + rows[from]!);
+        try {
+          kept = parts[at]!.run(from, end, isEnding ? from : kept, ...given[at]!);
+        } catch {
+          if (at === parts.length - 1 || !this.keepsEarlierRows) return undefined;
+          end = rows.indexOf(progress.read().ordinal - base, first);
+          hasFailed = true;
+        }
       }
     }
     for (const [at, name] of this.#counters.entries())
       if (counts[2 * at]! > 0)
         (scope as { count(name: string, amount: number): void }).count(name, counts[2 * at + 1]!);
     noteFastPath("compiled loop", rows.length);
+    if (parts.length > 1) noteFastPath("divided loop", rows.length);
     return kept < 0 ? ~kept : kept;
   }
+}
+
+function partOf(
+  body: string,
+  { constants, lasting }: ColumnWriter,
+  parameters: readonly string[],
+  counts: Float64Array,
+): Part {
+  const used = namesIn(body);
+  // Each such line begins with the variable that it sets.
+  const before = lasting.filter((it) => used.has(/[a-z]+\d+/.exec(it)![0])).join("\n");
+  const names = new Set([...PARAMETERS, ...used, ...namesIn(before)]);
+  const takes = [...parameters.keys()].filter((at) => names.has(parameters[at]!));
+  const make = compiled<(...constants: unknown[]) => Run>(
+    ["counts", ...constants.map((_, index) => `k${index}`)],
+    `return function compiledLoop(first, end, kept, ${takes.map((at) => parameters[at])}) {
+      let i = first | 0;
+      end |= 0;
+      kept |= 0;
+      ${before}
+      for (; i < end; i++) {
+        const row = rows[i];
+        ${body}
+      }
+      return i < end ? ~kept : kept;
+    };`,
+  );
+  // Without generated code, each run fails.
+  return { run: make?.(counts, ...constants) as Run, takes };
 }

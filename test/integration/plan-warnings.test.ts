@@ -307,3 +307,23 @@ test.each([
   const said = await warningsAbout(`from(parquet(${options}))${calls}`, "grown");
   expect(said).toEqual(warning ? expect.stringContaining(warning) : "");
 });
+
+test.each([
+  [".filter((r) => r.device.make === undefined)", "A missing 'device.make' is null"],
+  [
+    '.flatMap((r) => r.seen ?? []).map(({ make = "none" }) => make)',
+    "missing 'seen[].make' is null",
+  ],
+  [".filter((r) => r.device.make === undefined || r.device.make === null)", undefined],
+  [".filter((r) => r.device === undefined || r.device.make == null)", undefined],
+  [".aggregate((of) => ({ median: of.quantile((r) => r.n * 2, 0.5) }))", "of.quantile() got NaN"],
+  ['.aggregate((of) => ({ median: of.quantile("n", 0.5) }))', undefined],
+  ['.groupBy("n").flatMap((_, all) => [{ n: all.length }])', "their length is undefined"],
+  ['.groupBy("n").flatMap((_, all) => [{ n: Array.from(all).length }])', undefined],
+])("with missing values, %s says: %s", async (calls, warning) => {
+  const columns = { n: "int32", device: DEVICE, seen: { kind: "list", item: DEVICE } } as const;
+  const rows = [1, null].map((n) => ({ n, device: { make: null }, seen: [{ make: null }] }));
+  folder.write("nulls.parquet", await tableOf(columns, rows));
+  const said = await warningsAbout(`from(parquet())${calls}`, "nulls.parquet");
+  expect(said).toEqual(warning ? expect.stringContaining(warning) : "");
+});

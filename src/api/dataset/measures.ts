@@ -56,7 +56,8 @@ export interface Measures<T, None = never> {
   standardDeviation(by: Numeric<T>): Measure<number | undefined>;
   /**
    * The exact quantile, interpolated between two values: a `share` of 0.5 gives the median. The
-   * values need not fit in memory. `error`, an acceptable relative error, has no effect.
+   * values need not fit in memory. NaN counts as the greatest value, with a warning. `error`, an
+   * acceptable relative error, has no effect.
    */
   quantile<const B extends Numeric<T>>(
     by: B,

@@ -29,6 +29,8 @@ const halves = new Int32Array(double.buffer);
 const views = new ByteViews();
 /** A pass over the file finds this many bits of a value. */
 const DIGIT_BITS = 16;
+const HAS_NAN =
+  "of.quantile() got NaN, which counts as the greatest value. Arithmetic on a missing value gives NaN; return undefined to skip it.";
 
 export const quantile: AggregateFunction = {
   takes: "numbers",
@@ -49,6 +51,7 @@ class Quantile implements Accumulator {
   #nans = 0;
   #kept: Spill | undefined;
   #keptCount = 0;
+  #hasWarned = false;
 
   constructor(measure: MeasureNode, context: AggregateContext) {
     this.#measure = measure;
@@ -117,6 +120,8 @@ class Quantile implements Accumulator {
 
   finish(): unknown {
     const { share, shares } = this.#measure;
+    if (this.#nans > 0 && !this.#hasWarned) this.#context.warn(HAS_NAN);
+    this.#hasWarned ||= this.#nans > 0;
     return shares?.map((it) => this.#quantile(it)) ?? this.#quantile(share!);
   }
 

@@ -10,14 +10,7 @@ import { partitionTexts } from "../../../../formats/rows/partition-values.ts";
 import { memberOf, someType } from "../../../../types/data-type.ts";
 import { type Expression, resultOf } from "../../../query/expressions/expression.ts";
 import type { Path } from "../../../query/expressions/uses.ts";
-import {
-  childrenOf,
-  field,
-  has,
-  isCallOf,
-  nodesOf,
-  pathOf,
-} from "../../../query/expressions/walk.ts";
+import { childrenOf, has, nodesOf, pathOf } from "../../../query/expressions/walk.ts";
 import { inputsOf, orderKeysOf, type PlanNode } from "../../../query/logical/plan.ts";
 import type { Properties } from "../../../query/logical/properties.ts";
 import type { Table } from "../../dataset/optimize-plan.ts";
@@ -59,9 +52,8 @@ type Used = [value: Expression, use?: Use];
 
 export async function columnWarnings(
   nodes: readonly PlanNode[],
-  reading: Reading,
+  { properties, likely, samples }: Reading,
 ): Promise<[Site, string][]> {
-  const { properties, likely, samples } = reading;
   const tables = nodes.flatMap((it) => (it.kind === "files" ? samples.tableOf(it) : []));
   const [hasTexts, hasMixed] = [tables.some(hasTextCells), tables.some(mayBeMixed)];
   const warnings = new Map<string, Site>();
@@ -70,7 +62,6 @@ export async function columnWarnings(
       const isText = ([e]: Used) => typeAt(likely.typeOf(input), pathOf(e) ?? []).kind === "string";
       const texts = hasTexts ? textUsesAt(node, port, properties).filter(isText) : [];
       const fields = hasMixed ? properties.evaluatedBy(node, port).flatMap(unconvertedFields) : [];
-      for (const it of listedWarnings(node, port, reading)) warnings.set(it, node.site);
       for (const [value, use] of [...texts, ...fields.map((e): Used => [e])]) {
         const [scan, path] = scannedPath(input, value, properties) ?? [];
         const table = scan && samples.tableOf(scan);
@@ -82,31 +73,6 @@ export async function columnWarnings(
       }
     }
   return Array.from(warnings, ([message, site]) => [site, message]);
-}
-
-/** For a function that lists the fields of a record, which has only the columns of its own file. */
-function listedWarnings(node: PlanNode, port: number, { properties, samples }: Reading): string[] {
-  const input = inputsOf(node)[port]!;
-  const listed = properties
-    .evaluatedBy(node, port)
-    .flatMap(nodesOf)
-    .flatMap((e) => (isCallOf(e, "Object.keys", "Object.values", "Object.entries") ? e.args : []));
-  return listed.flatMap((record) => {
-    const absent = samples.tables.flatMap((table) => {
-      const { schema } = table;
-      const isFrom = (name: string) => {
-        const [scan] = scannedPath(input, field(record, name), properties) ?? [];
-        return scan && samples.tableOf(scan) === table && isUndeclared(table, name);
-      };
-      const fields = schema.kind === "struct" ? schema.fields : [];
-      return fields.find(({ name, mayBeAbsent }) => mayBeAbsent && isFrom(name))?.name ?? [];
-    });
-    return absent.map(
-      (name) =>
-        `Some files have no column ${show(name)}, so Object.keys() and its kin do not list it for ` +
-        "their records. To get it as a missing value, declare it with a nullable type, and others: true.",
-    );
-  });
 }
 
 function hasTextCells({ source, files }: Table): boolean {
@@ -158,7 +124,7 @@ function operandsOf(condition: Expression): Expression[] {
   return e.kind === "operator" && /^(&&|\|\|)$/.test(e.name) ? e.args.flatMap(operandsOf) : [e];
 }
 
-function isUndeclared({ source: { format } }: Table, name: string): boolean {
+export function isUndeclared({ source: { format } }: Table, name: string): boolean {
   const { guarantee } = format;
   return typeof guarantee === "object" && !!guarantee.others && !(name in guarantee.columns);
 }

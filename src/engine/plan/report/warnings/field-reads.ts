@@ -3,7 +3,8 @@
 import { EACH_ITEM } from "../../../../api/batch.ts";
 import { show } from "../../../../base/wording/show.ts";
 import { effectsOf } from "../../../query/expressions/effects.ts";
-import type { Expression } from "../../../query/expressions/expression.ts";
+import { type Expression, resultOf } from "../../../query/expressions/expression.ts";
+import { withoutDefault } from "../../../query/expressions/loops.ts";
 import type { Path } from "../../../query/expressions/uses.ts";
 import { DATA, fieldType, type ValueType } from "../../../query/expressions/value-type.ts";
 import {
@@ -85,6 +86,9 @@ export function scannedPath(
   const path = pathOf(pastSpreads(value));
   if (!path?.length) return undefined;
   if (node.kind === "files") return node.withKeys ? undefined : [node, path];
+  const list = node.kind === "flatMap" && withoutDefault(resultOf(properties.expressionOf(node)));
+  if (list && pathOf(list))
+    return scannedPath(inputsOf(node)[0]!, [EACH_ITEM, ...path].reduce(field, list), properties);
   const mayFollow = inputsOf(node).length > 0 && properties.isReadOnly(node);
   const [route, other] = mayFollow ? routesOf(node, pastSpreads(value), properties) : [];
   return route && !other ? scannedPath(route.input, route.expression, properties) : undefined;

@@ -14,6 +14,7 @@ import { concatWarnings } from "./concat-warnings.ts";
 import { jsonWarnings } from "./json-warnings.ts";
 import { likelyTypeOf } from "./likely-types.ts";
 import { meaningWarnings } from "./meaning-warnings.ts";
+import { missingWarnings } from "./missing-warnings.ts";
 import { nullWarnings } from "./null-warnings.ts";
 import { Samples } from "./samples.ts";
 import { typeWarnings } from "./type-warnings.ts";
@@ -35,6 +36,7 @@ export async function planWarnings(
     ...(await typeWarnings(nodes, reading)),
     ...(await columnWarnings(nodes, reading)),
     ...(await meaningWarnings(nodes, reading)),
+    ...(await missingWarnings(nodes, reading)),
     ...concatWarnings(nodes, reading),
     ...(await jsonWarnings(nodes, properties, tables)),
   ];

@@ -4,6 +4,7 @@
  * group need not fit in memory.
  */
 
+import { WARN } from "../../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../../api/defined-in.ts";
 import { SheafError } from "../../../../base/error.ts";
 import { rowMaker } from "../../../../formats/rows/make-row.ts";
@@ -11,7 +12,7 @@ import type { OperatorOf } from "../../physical/operators.ts";
 import { CONTINUED } from "../aggregate/accumulators.ts";
 import { RecordCopier, readNumber } from "../encoding/record-decoder.ts";
 import { TAG } from "../encoding/record-format.ts";
-import type { FlowTask } from "../flow-task.ts";
+import { type FlowTask, scopeOf } from "../flow-task.ts";
 import { iterableOf } from "../narrow.ts";
 import type { ChannelReducer } from "../shuffle/channel.ts";
 import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
@@ -20,6 +21,11 @@ import { firstRecordsInBatches } from "../sort/sort.ts";
 
 /** The first byte of a list. No record and no key begins with it. */
 export const LISTED: number = TAG.chunk;
+
+const NO_LENGTH =
+  "The records of a group are no array, so their length is undefined. Make one: const all = [...records].";
+
+type Warn = (message: () => string) => void;
 
 export async function groupReducer(
   task: FlowTask,
@@ -36,6 +42,7 @@ export async function groupReducer(
     const isShared = typeof value === "object" && typeof each === "function";
     return isShared ? copier.copy(value, site) : value;
   };
+  const warn = scopeOf(task, site)[WARN]!;
   let records: GroupRecords | undefined;
   let key: unknown;
   return {
@@ -50,7 +57,7 @@ export async function groupReducer(
       groups.next();
       const isListed = skips(groups, LISTED);
       const given = names ? isListed && makeKey(names.map(() => groups.read())) : groups.read();
-      records = new GroupRecords(groups, operator, isListed ? lengthOfList(groups) : 1);
+      records = new GroupRecords(groups, operator, isListed ? lengthOfList(groups) : 1, warn);
       key = given || makeKey(names!.map(fieldOf.bind(undefined, records.first)));
       return typeof each === "number" ? records : iterableOf(each(key, records, scope), site);
     },
@@ -76,18 +83,25 @@ class GroupRecords implements IterableIterator<unknown> {
   readonly #groups: ShuffleGroups;
   readonly #operator: OperatorOf<"groups">;
   readonly #count: number;
+  readonly #warn: Warn;
   #taken = 0;
   /** How many records the current value still has. */
   #left: number;
   #state: "open" | "ended" | "closed" = "open";
 
-  constructor(groups: ShuffleGroups, operator: OperatorOf<"groups">, left: number) {
+  constructor(groups: ShuffleGroups, operator: OperatorOf<"groups">, left: number, warn: Warn) {
+    this.#warn = warn;
     this.#groups = groups;
     this.#operator = operator;
     this.#count = typeof operator.each === "number" ? operator.each : Number.POSITIVE_INFINITY;
     this.#left = left;
     this.#moves();
     this.first = groups.read();
+  }
+
+  /** It does not throw, since libraries ask any collection. */
+  get length(): undefined {
+    return void this.#warn(() => NO_LENGTH);
   }
 
   close(): void {

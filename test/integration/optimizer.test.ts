@@ -212,6 +212,20 @@ test("explain lists the user's opaque functions in a pivot, and none of its own"
   expect(opaque).toEqual([expect.objectContaining({ reason: expect.stringContaining("random") })]);
 });
 
+test("explain shows an opaque key at its groupBy", async () => {
+  using folder = new RunFolder({
+    "job.js": `import { from } from "sheaf";
+      export default from([1])
+        .groupBy(() => ({ side: Math.random() > 0.5 }))
+        .aggregate((of) => ({ n: of.sum(() => process.pid) }));`,
+  });
+  const { opaque } = JSON.parse((await sheaf(folder.path, "explain", "job.js", "--json")).stdout);
+  expect(opaque).toMatchObject([
+    { place: "job.js:3", method: "groupBy" },
+    { place: "job.js:4", method: "aggregate" },
+  ]);
+});
+
 test("explain names the call that makes a function opaque, and not those that get its result", async () => {
   using folder = new RunFolder({
     "job.js": `import { from } from "sheaf";

@@ -1,5 +1,6 @@
 /** Describes the optimized plan: its tree with estimates, and the functions that stay opaque. */
 
+import type { Site } from "../../../api/dataset/nodes.ts";
 import type { JobBundle } from "../../bundle/job-bundle.ts";
 import { userLineOf } from "../../bundle/user-line.ts";
 import { opaqueCauses } from "../../query/expressions/print.ts";
@@ -39,10 +40,26 @@ export async function explainPlan(
   const opaque = nodes.flatMap((node) => {
     if (isPivoted(node)) return [];
     const evaluated = inputsOf(node).flatMap((_, port) => properties.evaluatedBy(node, port));
-    const reasons = new Set(evaluated.flatMap((it) => opaqueCauses(it)));
-    if (hasHiddenCode(node)) reasons.add(HIDDEN_CODE[node.kind] ?? "it has a fold");
-    const { place } = userLineOf(node.site, bundle);
-    return [...reasons].map((reason) => ({ place, method: node.method, reason }));
+    const key = "key" in node && typeof node.key === "object" ? node.key : undefined;
+    const ofKey = typeof key?.by === "function" ? evaluated.splice(0, 1) : [];
+    const reasons = evaluated.flatMap((it) => opaqueCauses(it));
+    if (hasHiddenCode(node)) reasons.push(HIDDEN_CODE[node.kind] ?? "it has a fold");
+    const listed = (all: readonly string[], method: string, site: Site) =>
+      Array.from(new Set(all), (reason) => ({
+        place: userLineOf(site, bundle).place,
+        method,
+        reason,
+      }));
+    return [
+      ...(key
+        ? listed(
+            ofKey.flatMap((it) => opaqueCauses(it)),
+            "groupBy",
+            key.site,
+          )
+        : []),
+      ...listed(reasons, node.method, node.site),
+    ];
   });
   return { plan, rules: bound.plan.rules ?? [], opaque };
 }

@@ -1,5 +1,6 @@
 /** Shows expressions in plans. The text is short, and is not meant to be parsed. */
 
+import { cut } from "../../../base/wording/cut.ts";
 import { Decimal } from "../../../types/decimal.ts";
 import { type Expression, type ExpressionOf, INPUT, isObject, yieldedBy } from "./expression.ts";
 import { CALLBACK } from "./front-end/machine.ts";
@@ -58,10 +59,6 @@ export function opaqueCauses(given: Expression): string[] {
     if (!follows && reasonOf(it)) causes.add(reasonOf(it));
   }
   return causes.size > 0 ? [...causes] : opaqueReasons(e);
-}
-
-function cut(text: string, most: number): string {
-  return text.length > most ? `${text.slice(0, most - 3)}...` : text;
 }
 
 function textOf(e: Expression, outer: number): string {

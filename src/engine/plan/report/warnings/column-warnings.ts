@@ -21,6 +21,7 @@ import {
   typeAt,
   unconvertedFields,
   valuesAt,
+  warningsOfInputs,
 } from "./field-reads.ts";
 import type { Samples } from "./samples.ts";
 import type { Reading } from "./type-warnings.ts";
@@ -50,29 +51,27 @@ const MISTAKES = {
 type Use = keyof typeof MISTAKES;
 type Used = [value: Expression, use?: Use];
 
-export async function columnWarnings(
+export function columnWarnings(
   nodes: readonly PlanNode[],
   { properties, likely, samples }: Reading,
 ): Promise<[Site, string][]> {
   const tables = nodes.flatMap((it) => (it.kind === "files" ? samples.tableOf(it) : []));
   const [hasTexts, hasMixed] = [tables.some(hasTextCells), tables.some(mayBeMixed)];
-  const warnings = new Map<string, Site>();
-  for (const node of nodes.toReversed())
-    for (const [port, input] of inputsOf(node).entries()) {
-      const isText = ([e]: Used) => typeAt(likely.typeOf(input), pathOf(e) ?? []).kind === "string";
-      const texts = hasTexts ? textUsesAt(node, port, properties).filter(isText) : [];
-      const fields = hasMixed ? properties.evaluatedBy(node, port).flatMap(unconvertedFields) : [];
-      for (const [value, use] of [...texts, ...fields.map((e): Used => [e])]) {
-        const [scan, path] = scannedPath(input, value, properties) ?? [];
-        const table = scan && samples.tableOf(scan);
-        if (!table || !path || !isUndeclared(table, path[0]!)) continue;
-        const message = use
-          ? await textWarning(table, path, use, samples)
-          : await mixedWarning(table, path, samples);
-        if (message) warnings.set(message, node.site);
-      }
+  return warningsOfInputs(nodes, async (node, port, input) => {
+    const isText = ([e]: Used) => typeAt(likely.typeOf(input), pathOf(e) ?? []).kind === "string";
+    const texts = hasTexts ? textUsesAt(node, port, properties).filter(isText) : [];
+    const fields = hasMixed ? properties.evaluatedBy(node, port).flatMap(unconvertedFields) : [];
+    const messages: (string | undefined)[] = [];
+    for (const [value, use] of [...texts, ...fields.map((e): Used => [e])]) {
+      const [scan, path] = scannedPath(input, value, properties) ?? [];
+      const table = scan && samples.tableOf(scan);
+      if (!table || !path || !isUndeclared(table, path[0]!)) continue;
+      messages.push(
+        await (use ? textWarning(table, path, use, samples) : mixedWarning(table, path, samples)),
+      );
     }
-  return Array.from(warnings, ([message, site]) => [site, message]);
+    return messages;
+  });
 }
 
 function hasTextCells({ source, files }: Table): boolean {

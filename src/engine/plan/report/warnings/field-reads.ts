@@ -1,6 +1,7 @@
 /** The fields that the functions of a plan read, and the tables that they come from. */
 
 import { EACH_ITEM } from "../../../../api/batch.ts";
+import type { Site } from "../../../../api/dataset/nodes.ts";
 import { show } from "../../../../base/wording/show.ts";
 import { effectsOf } from "../../../query/expressions/effects.ts";
 import { type Expression, resultOf } from "../../../query/expressions/expression.ts";
@@ -20,6 +21,18 @@ import { inputsOf, type NodeOf, type PlanNode, pickersOf } from "../../../query/
 import type { Properties } from "../../../query/logical/properties.ts";
 import { routesOf } from "../../../query/logical/routes.ts";
 import { coveredBy } from "./null-warnings.ts";
+
+/** What `find` says of each input of each node. A message that repeats is given once. */
+export async function warningsOfInputs(
+  nodes: readonly PlanNode[],
+  find: (node: PlanNode, port: number, input: PlanNode) => Promise<(string | undefined)[]>,
+): Promise<[Site, string][]> {
+  const warnings = new Map<string, Site>();
+  for (const node of nodes.toReversed())
+    for (const [port, input] of inputsOf(node).entries())
+      for (const it of await find(node, port, input)) if (it) warnings.set(it, node.site);
+  return Array.from(warnings, ([message, site]) => [site, message]);
+}
 
 /**
  * What the functions of a node compute, with the field `EACH_ITEM` for the items of a list. It

@@ -15,7 +15,13 @@ import { inputsOf, type PlanNode } from "../../../query/logical/plan.ts";
 import { routesOf } from "../../../query/logical/routes.ts";
 import type { Table } from "../../dataset/optimize-plan.ts";
 import { type Compared, comparedIn } from "./comparisons.ts";
-import { functionsAt, pastSpreads, showPath, testedPaths } from "./field-reads.ts";
+import {
+  functionsAt,
+  pastSpreads,
+  showPath,
+  testedPaths,
+  warningsOfInputs,
+} from "./field-reads.ts";
 import type { Reading } from "./type-warnings.ts";
 
 type Meaning =
@@ -36,25 +42,25 @@ const KEEPS_TYPE = /^(sum|min|max|minBy|maxBy|first|last)$/;
 const LOCAL_GETTER = /^get(FullYear|Month|Date|Day)$/;
 const MIDNIGHTS = [new Date("2024-01-01"), new Date("2024-07-01")];
 
-export async function meaningWarnings(
+export function meaningWarnings(
   nodes: readonly PlanNode[],
   reading: Reading,
 ): Promise<[Site, string][]> {
-  const warnings = new Map<string, Site>();
-  for (const node of nodes.toReversed())
-    for (const [port, input] of inputsOf(node).entries())
-      for (const root of functionsAt(node, port, reading.properties)) {
-        const tested = new Set(testedPaths(root));
-        const of: MeaningOf = (e) =>
-          tested.has(String(pathOf(e))) ? undefined : meaningAt(input, e, reading);
-        for (const e of nodesOf(root)) {
-          const compared = comparedIn(e).map((it) => decimalMistake(it, of) ?? timeMistake(it, of));
-          const message =
-            compared.find(Boolean) ?? dayMistake(e, of) ?? (await sumMistake(e, of, reading));
-          if (message) warnings.set(message, node.site);
-        }
+  return warningsOfInputs(nodes, async (node, port, input) => {
+    const messages: (string | undefined)[] = [];
+    for (const root of functionsAt(node, port, reading.properties)) {
+      const tested = new Set(testedPaths(root));
+      const of: MeaningOf = (e) =>
+        tested.has(String(pathOf(e))) ? undefined : meaningAt(input, e, reading);
+      for (const e of nodesOf(root)) {
+        const compared = comparedIn(e).map((it) => decimalMistake(it, of) ?? timeMistake(it, of));
+        messages.push(
+          compared.find(Boolean) ?? dayMistake(e, of) ?? (await sumMistake(e, of, reading)),
+        );
       }
-  return Array.from(warnings, ([message, site]) => [site, message]);
+    }
+    return messages;
+  });
 }
 
 /** Follows a value of a node's records to its column. */

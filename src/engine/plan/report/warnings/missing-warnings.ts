@@ -17,21 +17,17 @@ import {
 } from "../../../query/expressions/walk.ts";
 import { inputsOf, type PlanNode } from "../../../query/logical/plan.ts";
 import { isUndeclared } from "./column-warnings.ts";
-import { functionsAt, scannedPath, showPath, valuesAt } from "./field-reads.ts";
+import { functionsAt, scannedPath, showPath, valuesAt, warningsOfInputs } from "./field-reads.ts";
 import type { Reading } from "./type-warnings.ts";
 
-export async function missingWarnings(
+export function missingWarnings(
   nodes: readonly PlanNode[],
   reading: Reading,
 ): Promise<[Site, string][]> {
-  const warnings = new Map<string, Site>();
-  for (const node of nodes.toReversed())
-    for (const port of inputsOf(node).keys()) {
-      const nulls = await nestedNullWarnings(node, port, reading);
-      for (const it of [...listedWarnings(node, port, reading), ...nulls])
-        warnings.set(it, node.site);
-    }
-  return Array.from(warnings, ([message, site]) => [site, message]);
+  return warningsOfInputs(nodes, async (node, port) => [
+    ...listedWarnings(node, port, reading),
+    ...(await nestedNullWarnings(node, port, reading)),
+  ]);
 }
 
 /** For a function that lists the fields of a record, which has only the columns of its own file. */

@@ -22,7 +22,7 @@ import {
   nodesOf,
   pathOf,
 } from "../../../query/expressions/walk.ts";
-import { inputsOf, type PlanNode } from "../../../query/logical/plan.ts";
+import type { PlanNode } from "../../../query/logical/plan.ts";
 import type { Properties } from "../../../query/logical/properties.ts";
 import { fieldAdvice } from "../../../query/physical/schema/field-names.ts";
 import { comparedIn, comparisonMistake, equalityMistake } from "./comparisons.ts";
@@ -33,6 +33,7 @@ import {
   showPath,
   testedPaths,
   typeAt,
+  warningsOfInputs,
 } from "./field-reads.ts";
 import type { Samples } from "./samples.ts";
 
@@ -46,22 +47,21 @@ export interface Reading {
   readonly samples: Samples;
 }
 
-export async function typeWarnings(
+export function typeWarnings(
   nodes: readonly PlanNode[],
   reading: Reading,
 ): Promise<[Site, string][]> {
-  const warnings = new Map<string, Site>();
-  for (const node of nodes.toReversed())
-    for (const [port, input] of inputsOf(node).entries())
-      for (const e of functionsAt(node, port, reading.properties)) {
-        const record = reading.likely.typeOf(input);
-        const messages = [...comparisonWarnings(e, record), ...equalityWarnings(e, record)];
-        for (const it of requiredFields(e)) messages.push(await lackWarning(input, it, reading));
-        if (node.kind === "filter" && isConstant(resultOf(e), undefined))
-          messages.push("The function of filter() returns nothing, so it drops every record.");
-        for (const it of messages) if (it) warnings.set(it, node.site);
-      }
-  return Array.from(warnings, ([message, site]) => [site, message]);
+  return warningsOfInputs(nodes, async (node, port, input) => {
+    const messages: (string | undefined)[] = [];
+    for (const e of functionsAt(node, port, reading.properties)) {
+      const record = reading.likely.typeOf(input);
+      messages.push(...comparisonWarnings(e, record), ...equalityWarnings(e, record));
+      for (const it of requiredFields(e)) messages.push(await lackWarning(input, it, reading));
+      if (node.kind === "filter" && isConstant(resultOf(e), undefined))
+        messages.push("The function of filter() returns nothing, so it drops every record.");
+    }
+    return messages;
+  });
 }
 
 function equalityWarnings(root: Expression, record: ValueType): string[] {

@@ -263,6 +263,7 @@ test.each([
   ['.filter((r) => ["18:00:00"].includes(r.at))', "Write '18:00:00.000000'"],
   ['.filter((r) => "18:00" > r.at && r.at >= "09:00" && r.at !== "12:00:00.000000")', undefined],
   ['.map((r) => monthIn("America/New_York", r.on))', "monthIn() sees the day before"],
+  ['.map((r) => monthIn(r.at > "12:00:00.000000" ? "Asia/Tokyo" : "UTC", r.on))', undefined],
   ['.map((r) => [monthIn("Europe/Berlin", r.on), monthIn("UTC", r.on)])', undefined],
   ['.filter((r) => [new Date("2024-01-01")].includes(r.on))', "Two dates are two objects"],
   [".map((r) => ({ ...r, to: r.on })).filter((r) => r.on == r.to)", "so == never finds them"],
@@ -299,6 +300,7 @@ test("a sum of wide decimals gets a warning if some of them are strings", async 
 test.each([
   ["", ".map((r) => Object.values(r).length)", "Some files have no column 'late'"],
   ["", ".filter((r) => r.id).flatMap(({ id, ...r }) => Object.keys(r))", "no column 'late'"],
+  ["", ".map((r) => ({ late: r.late })).map((r) => Object.keys(r).length)", undefined],
   ["", ".map(({ late, ...r }) => Object.keys(r).length)", undefined],
   ['{ columns: { late: "int?" }, others: true }', ".map((r) => Object.keys(r).length)", undefined],
 ])("on files with different columns, parquet(%s)%s says: %s", async (options, calls, warning) => {
@@ -315,6 +317,7 @@ test.each([
     "missing 'seen[].make' is null",
   ],
   [".filter((r) => r.device.make === undefined || r.device.make === null)", undefined],
+  [".filter((r) => r.device?.make !== undefined).map((r) => [r.device.make ?? 1])", undefined],
   [".filter((r) => r.device === undefined || r.device.make == null)", undefined],
   [".aggregate((of) => ({ median: of.quantile((r) => r.n * 2, 0.5) }))", "of.quantile() got NaN"],
   ['.aggregate((of) => ({ median: of.quantile("n", 0.5) }))', undefined],

@@ -10,7 +10,13 @@ import { isWideDecimal, memberOf } from "../../../../types/data-type.ts";
 import { Decimal } from "../../../../types/decimal.ts";
 import { parseColumnType, typeNamed } from "../../../../types/type-names.ts";
 import type { Expression } from "../../../query/expressions/expression.ts";
-import { isCallOf, isVarying, nodesOf, pathOf } from "../../../query/expressions/walk.ts";
+import {
+  isCallOf,
+  isConditional,
+  isVarying,
+  nodesOf,
+  pathOf,
+} from "../../../query/expressions/walk.ts";
 import { inputsOf, type PlanNode } from "../../../query/logical/plan.ts";
 import { routesOf } from "../../../query/logical/routes.ts";
 import type { Table } from "../../dataset/optimize-plan.ts";
@@ -132,8 +138,10 @@ function dayMistake(e: Expression, of: MeaningOf): string | undefined {
     : `${what} West of Greenwich, ${e.name}() sees the day before. Give it the zone "UTC".`;
 }
 
+/** One that a record names may be any. */
 function mayBeWest(zone: Expression): boolean {
-  if (zone.kind !== "constant" || isVarying(zone)) return true;
+  if (isConditional(zone)) return zone.args.slice(1).some(mayBeWest);
+  if (zone.kind !== "constant") return nodesOf(zone).some(({ kind }) => kind === "input");
   try {
     return MIDNIGHTS.some((it) => !it.toJSON().startsWith(dayIn(zone.value as string, it)));
   } catch {

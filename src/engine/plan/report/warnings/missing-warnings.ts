@@ -12,7 +12,6 @@ import {
   isCallOf,
   isConstant,
   nodesOf,
-  pathOf,
   strictOperandsOf,
 } from "../../../query/expressions/walk.ts";
 import { inputsOf, type PlanNode } from "../../../query/logical/plan.ts";
@@ -20,13 +19,17 @@ import { isUndeclared } from "./column-warnings.ts";
 import { functionsAt, scannedPath, showPath, valuesAt, warningsOfInputs } from "./field-reads.ts";
 import type { Reading } from "./type-warnings.ts";
 
+/** Only a spread passes on a field of this name. */
+const NO_NAME = "\0";
+
 export function missingWarnings(
   nodes: readonly PlanNode[],
   reading: Reading,
 ): Promise<[Site, string][]> {
+  const covered = namesTestedForNull(nodes, reading);
   return warningsOfInputs(nodes, async (node, port) => [
     ...listedWarnings(node, port, reading),
-    ...(await nestedNullWarnings(node, port, reading)),
+    ...(await nestedNullWarnings(node, port, reading, covered)),
   ]);
 }
 
@@ -45,6 +48,8 @@ function listedWarnings(node: PlanNode, port: number, { properties, samples }: R
         return scan && samples.tableOf(scan) === table && isUndeclared(table, name);
       };
       const fields = schema.kind === "struct" ? schema.fields : [];
+      // A literal that names the field has it in each record.
+      if (!isFrom(NO_NAME)) return [];
       return fields.find(({ name, mayBeAbsent }) => mayBeAbsent && isFrom(name))?.name ?? [];
     });
     return absent.map(
@@ -56,16 +61,19 @@ function listedWarnings(node: PlanNode, port: number, { properties, samples }: R
 }
 
 /** For `=== undefined`, and so for a default in a pattern, on a field within a stored column. */
-async function nestedNullWarnings(node: PlanNode, port: number, { properties, samples }: Reading) {
-  const all = functionsAt(node, port, properties).flatMap(nodesOf);
-  const comparedWith = (value: unknown, operandsOf: typeof strictOperandsOf) =>
-    all.flatMap((e) => (operandsOf(e).some((it) => isConstant(it, value)) ? operandsOf(e) : []));
-  const covered = new Set(comparedWith(null, equalityOperandsOf).map((it) => String(pathOf(it))));
+async function nestedNullWarnings(
+  node: PlanNode,
+  port: number,
+  { properties, samples }: Reading,
+  covered: ReadonlySet<string>,
+) {
+  const all = functionsAt(node, port, properties).flatMap(nodesOf).map(strictOperandsOf);
+  const compared = all.filter((both) => both.some((it) => isConstant(it, undefined))).flat();
   const warnings: string[] = [];
-  for (const value of comparedWith(undefined, strictOperandsOf)) {
+  for (const value of compared) {
     const [scan, path = []] = scannedPath(inputsOf(node)[port]!, value, properties) ?? [];
     const table = scan && samples.tableOf(scan);
-    if (!table || path.length < 2 || covered.has(String(pathOf(value)))) continue;
+    if (!table || path.length < 2 || covered.has(path.at(-1)!)) continue;
     if (!/^(struct|list)$/.test(memberOf(table.schema, path[0]!).kind)) continue;
     if (valuesAt((await samples.valuesOf(table, path[0]!)) ?? [], path.slice(1)).includes(null))
       warnings.push(
@@ -74,4 +82,16 @@ async function nestedNullWarnings(node: PlanNode, port: number, { properties, sa
       );
   }
   return warnings;
+}
+
+/** The fields that any function compares with null, or gives a default with `??`. */
+function namesTestedForNull(nodes: readonly PlanNode[], { properties }: Reading): Set<string> {
+  const all = nodes.flatMap((node) =>
+    inputsOf(node).flatMap((_, port) => properties.evaluatedBy(node, port)),
+  );
+  const tested = all.flatMap(nodesOf).flatMap((e) => {
+    if (e.kind === "operator" && e.name === "??") return e.args.slice(0, 1);
+    return equalityOperandsOf(e).some((it) => isConstant(it, null)) ? equalityOperandsOf(e) : [];
+  });
+  return new Set(tested.flatMap((e) => (e.kind === "field" ? e.name : [])));
 }

@@ -4,6 +4,7 @@ import { lifted } from "../../../../../test/support/lifted.ts";
 import { seededNumbers } from "../../../../../test/support/random-source.ts";
 import { rowRange, valueAt, withRows } from "../../../../api/batch.ts";
 import { ProgressCells } from "../../../task/progress.ts";
+import type { ValueType } from "../../expressions/value-type.ts";
 import { asBatch, asColumn } from "../batches/columns.ts";
 import { ResultDictionary } from "../batches/result-dictionary.ts";
 import { Vector } from "../vectors/vector.ts";
@@ -263,7 +264,7 @@ test("nulls that wander among the columns need only a few plans", async () => {
   using planned = vi.spyOn(Layout.prototype, "planIn");
   const sum = names.map((it) => `(r.${it} ?? 0)`).join(" + ");
   await expectResults("", `(r) => ({ sum: ${sum} })`, ...names.map(withNull));
-  expect(new Set(planned.mock.results.map(({ value }) => value)).size).toBe(4);
+  expect(new Set(planned.mock.results.map(({ value }) => value)).size).toBe(9);
 });
 
 test("layouts that never repeat are refused, until enough rows have passed", () => {
@@ -274,4 +275,16 @@ test("layouts that never repeat are refused, until enough rows have passed", () 
   expect(found.indexOf(undefined)).toBe(32);
   for (let batch = 0; batch < 8; batch++) expect(planOf(0, 32_768)).toBe(0);
   expect(planOf(40)).toBe(40);
+});
+
+test("a batch without nulls keeps its plan after many with some", () => {
+  const plans = new Plans<ValueType>();
+  const typeOf = (missing: number) => {
+    const cells = (first: unknown) =>
+      Array.from({ length: 12 }, (_, at) => (at === missing ? first : 1));
+    return new Layout(batchOf([cells(1), cells(undefined)])).planIn(plans, ({ type }) => type);
+  };
+  const complete = typeOf(-1);
+  for (let at = 0; at < 12; at++) expect(typeOf(at)).not.toEqual(complete);
+  expect(typeOf(-1)).toBe(complete);
 });

@@ -63,8 +63,8 @@ const JOINED_ENTRIES_MAX = 2 ** 20;
 const LAYOUTS_MAX = 32;
 /** Plans are dropped for new ones only after so many rows, which have paid for making them. */
 const PAYING_ROWS = LAYOUTS_MAX * 8192;
-/** In a wide table with rare nulls, each batch has them in other columns. */
-const WIDENINGS_MAX = 2;
+/** Later plans expect nulls anywhere, since in a wide table each batch has them in other columns. */
+const EXACT_LAYOUTS_MAX = 8;
 const INDEX = /^(0|[1-9]\d{0,8})$/;
 
 function dictionaryOf(column: Column): Slot["dictionary"] {
@@ -77,10 +77,6 @@ function dictionaryOf(column: Column): Slot["dictionary"] {
 
 interface Planned<Plan> {
   readonly signature: readonly unknown[];
-  /** For each column: whether the plan expects missing numbers or dates. */
-  readonly lacking: readonly boolean[];
-  /** How many plans for fewer of these it has replaced. */
-  readonly widenings: number;
   readonly plan: Plan | undefined;
 }
 
@@ -89,6 +85,10 @@ export class Plans<Plan> {
   readonly all: Planned<Plan>[] = [];
   /** Those of all batches since `clear`. */
   rows = 0;
+
+  find(signature: readonly unknown[]): Planned<Plan> | undefined {
+    return this.all.findLast((it) => areEqual(it.signature, signature));
+  }
 
   clear(): void {
     this.all.length = this.rows = 0;
@@ -100,6 +100,8 @@ export class Layout {
   readonly columns: Column[] = [];
   /** Primitives that are equal for equal layouts. A string would take long to build and hash. */
   readonly #signature: unknown[];
+  /** The places in it that say that a column has no missing number or date. */
+  readonly #complete: number[] = [];
   readonly #rows: number;
 
   /** `variant` has the primitives that also decide a plan. */
@@ -114,27 +116,24 @@ export class Layout {
    * change too often, and after a `RangeError`, as of the stack.
    */
   planIn<Plan>(plans: Plans<Plan>, make: (root: Slot) => Plan | undefined): Plan | undefined {
-    const [signature, { columns }] = [this.#signature, this];
-    const known = plans.all.findLast((it) => areEqual(it.signature, signature));
+    const signature = this.#signature;
     plans.rows += this.#rows;
-    if (known && columns.every((it, at) => known.lacking[at] || !lacksNumbers(it)))
-      return known.plan;
-    if (known) plans.all.splice(plans.all.indexOf(known), 1);
+    const exact = plans.find(signature);
+    const expectsNulls = !exact && plans.all.length >= EXACT_LAYOUTS_MAX;
+    if (expectsNulls) for (const at of this.#complete) signature[at] = true;
+    const known = expectsNulls ? plans.find(signature) : exact;
+    if (known) return known.plan;
     if (plans.all.length === LAYOUTS_MAX) {
       if (plans.rows < PAYING_ROWS) return undefined;
       plans.clear();
     }
-    const widenings = known ? known.widenings + 1 : 0;
-    const lacking = columns.map(
-      (it, at) => widenings > WIDENINGS_MAX || known?.lacking[at] || lacksNumbers(it),
-    );
     let plan: Plan | undefined;
     try {
-      plan = make(this.#slot({ next: 0, lacking }));
+      plan = make(this.#slot({ next: 0, expectsNulls }));
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
     }
-    plans.all.push({ signature, lacking, widenings, plan });
+    plans.all.push({ signature, plan });
     return plan;
   }
 
@@ -158,6 +157,10 @@ export class Layout {
         scalarsOf(column) !== undefined,
       );
     else if (column.kind === "text") signature.push(dictionaryOf(column));
+    else if (column.kind !== "bigint") {
+      if (!column.mayLack) this.#complete.push(signature.length);
+      signature.push(column.mayLack);
+    }
     const inner = itemsOf(column)?.column ?? scalarsOf(column);
     if (inner) this.#add(inner, rows, lists?.inner.get(EACH_ITEM));
     if (fields === undefined) return;
@@ -169,7 +172,7 @@ export class Layout {
     }
   }
 
-  #slot(cursor: { next: number; readonly lacking: readonly boolean[] }): Slot {
+  #slot(cursor: { next: number; readonly expectsNulls: boolean }): Slot {
     const index = cursor.next++;
     const column = this.columns[index]!;
     const inner = knownFieldsOf(column);
@@ -188,7 +191,7 @@ export class Layout {
         index,
         fields,
         kind: column.kind,
-        type: { kind: column.kind, isNullable: cursor.lacking[index]! },
+        type: { kind: column.kind, isNullable: column.mayLack || cursor.expectsNulls },
       };
     if (column.longs) {
       const { kind } = column.longs;
@@ -228,10 +231,6 @@ export class Layout {
     const type = inner.present === undefined ? whole : isOpen ? orNull(whole) : nullable(whole);
     return { index, fields, kind: "record", type };
   }
-}
-
-function lacksNumbers(column: Column): boolean {
-  return (column.kind === "number" || column.kind === "date") && column.mayLack;
 }
 
 /** The numbers, dates or texts of a column with nulls. */

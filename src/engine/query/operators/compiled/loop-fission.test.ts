@@ -15,7 +15,7 @@ const FIELDS = [
   "r.n# > 3 ? 'high' : 'low'",
   "r.s#?.toUpperCase() ?? 'NONE'",
   "r.n# > 3 ? r.s# : null",
-  "r.s#?.split('-')",
+  "r.s#?.split('-')[1]",
   "r.s#?.match(/^([a-z]+)-/)?.[1]",
   "r.id + ':' + r.n#",
   "r.n0 + r.n#",
@@ -74,4 +74,11 @@ test("they end together once the results are large", async () => {
   fields[0] = "r.long + r.id";
   const records = RECORDS.map((it) => ({ ...it, long: "x".repeat(40_000) + it.id }));
   expect(await resultsOf(fields, records)).toHaveLength(128);
+});
+
+test("a map that stores the parts of long texts takes as many rows as it has room for", async () => {
+  const fields: string[] = Array(WIDTH).fill(FIELDS[0]);
+  fields[0] = "r.text.split(' ')";
+  const records = RECORDS.map((it) => ({ ...it, text: `${"a ".repeat(400)}${it.id}` }));
+  expect((await resultsOf(fields, records)).length).toBeGreaterThan(30);
 });

@@ -78,7 +78,6 @@ export class MapPlan {
   readonly #records: SpeltRecords;
   readonly #mayCopy: boolean;
   readonly #copiesItems: boolean;
-  readonly #givesOne: boolean;
   readonly #varied: readonly number[];
   /** For each encoding: its value, or for "integers" none. */
   readonly #computed: (Expression | undefined)[] = [];
@@ -97,7 +96,6 @@ export class MapPlan {
     this.#records = new SpeltRecords(bound, mayCopy, (e) => this.#copied(e));
     this.#mayCopy = mayCopy;
     this.#copiesItems = gives === "listed";
-    this.#givesOne = gives === "one";
     this.#varied = varied;
     // The types of a layout may rule out all results.
     this.isPossible =
@@ -138,7 +136,9 @@ export class MapPlan {
     for (const [at, it] of this.encodings.entries())
       if (it === "parts") ending.push(`if (result${at}.count > ${LISTED_MAX}) break;`);
     const names = ["result", "out"].flatMap((stem) => this.encodings.map((_, at) => stem + at));
-    this.loop = new RowLoop(writer, ["held", "passed", ...names], ending.join("\n"));
+    // A turn of several loops could have more parts than there is room for.
+    const mayDivide = gives === "one" && !this.encodings.includes("parts");
+    this.loop = new RowLoop(writer, ["held", "passed", ...names], ending.join("\n"), mayDivide);
   }
 
   get #mayHoldMuch(): boolean {
@@ -326,7 +326,7 @@ export class MapPlan {
       isPrimitive(type) && !counts ? this.#computed.findIndex((it) => it && isSame(it, e)) : -1;
     if (known >= 0) return this.#assemblers[known]!;
     const at = this.#computed.push(e) - 1;
-    if (this.#givesOne) this.#writer.line(SEAM);
+    this.#writer.line(SEAM);
     const misses = this.#varied.filter((it) => it === at).length;
     const encoding = encodingOf(this.#writer, e, type, { misses, mayCopy: this.#mayCopy });
     this.encodings.push(encoding);

@@ -101,7 +101,7 @@ export class RowLoop {
   readonly #counts: Float64Array;
 
   /** The writer's code and the `ending` of each row may use `kept`, `break`, and the `outputs`. */
-  constructor(writer: ColumnWriter, outputs: readonly string[], ending = "") {
+  constructor(writer: ColumnWriter, outputs: readonly string[], ending = "", mayDivide = false) {
     this.#cells = [...writer.cells.values()];
     this.#counters = writer.counters;
     this.#counts = new Float64Array(2 * writer.counters.length);
@@ -113,7 +113,9 @@ export class RowLoop {
     const blames = mayHang || writer.mayBailOut;
     this.keepsEarlierRows = blames && writer.counters.length === 0;
     const parameters = [...PARAMETERS, ...outputs, ...writer.cells.keys()];
-    const bodies = bodiesOf(writer).map((it) => (blames ? `${BLAME};\n${it}` : it));
+    const bodies = (mayDivide ? bodiesOf(writer) : [writer.statements]).map((it) =>
+      blames ? `${BLAME};\n${it}` : it,
+    );
     this.#parts = (bodies.length > 1 ? [...bodies, ending] : [`${bodies[0]}\n${ending}`]).map(
       (body) => partOf(body, writer, parameters, this.#counts),
     );

@@ -72,11 +72,12 @@ test("a shuffle join probes with short chunks together, whatever their types", a
     "right.ndjson": linesOf(6000, (it) => JSON.stringify({ id: it + 1000 })),
   });
   const read = (name: string) => from(ndjson<(typeof left)[0]>(), { path: folder.at(name) });
+  const options = { ...IN_THIS_THREAD, mapTasks: 8, optimize: false };
   const coalesced = counted("coalesced chunks");
   const found = await read("left.ndjson")
     .fullJoin(read("right.ndjson"), "id", "id")
     .map(([one, other]) => JSON.stringify([one, other?.id]))
-    .toArray({ ...IN_THIS_THREAD, mapTasks: 8, optimize: false });
+    .toArray(options);
   const expected = [
     ...left.map((it) => [it, it.id < 1000 ? undefined : it.id]),
     ...Array.from({ length: 2000 }, (_, it) => [undefined, 5000 + it]),

@@ -58,10 +58,11 @@ test("the names of one small file serve the next, also if that has others", asyn
   );
   const packed = files.map((it, at) => [`in/${100 + at}.ndjson.gz`, gzipSync(it.join("\n"))]);
   using folder = new RunFolder(Object.fromEntries(packed));
+  const options = { ...IN_THIS_THREAD, mapTasks: 1 };
   const taken = counted("lines of one shape");
   const found = await from(ndjson<object>(), { path: folder.at("in") })
     .map((it) => ({ text: JSON.stringify(it) }))
-    .toArray({ ...IN_THIS_THREAD, mapTasks: 1 });
+    .toArray(options);
   expect(found).toEqual(files.flat().map((it) => ({ text: JSON.stringify(JSON.parse(it)) })));
   expect(taken.rows).toBeGreaterThan(1000);
 });

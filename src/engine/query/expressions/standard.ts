@@ -99,16 +99,7 @@ define(undefined, "JSON.parse Object.fromEntries parsedQuery", DATA, never);
 define(undefined, "Object.values Array.from", arrayOf(DATA), never);
 define(undefined, "Object.keys", arrayOf(STRING), never);
 define(undefined, "Object.entries", arrayOf({ kind: "tuple", items: [STRING, DATA] }), never);
-for (const name of [
-  "Set",
-  "Map",
-  "URL",
-  "URLSearchParams",
-  "RegExp",
-  "Error",
-  "TypeError",
-  "RangeError",
-])
+for (const name of "Set Map URL URLSearchParams RegExp Error TypeError RangeError".split(" "))
   signatures.set(`new ${name}`, [{ on: undefined, result: DATA, isTotal: never }]);
 signatures.set("new Date", [
   { on: undefined, result: { kind: "date", mayBeInvalid: true }, isTotal: coercible },

@@ -63,7 +63,7 @@ const JOINED_ENTRIES_MAX = 2 ** 20;
 const LAYOUTS_MAX = 32;
 /** Plans are dropped for new ones only after so many rows, which have paid for making them. */
 const PAYING_ROWS = LAYOUTS_MAX * 8192;
-/** Later plans expect nulls anywhere, since in a wide table each batch has them in other columns. */
+/** Later plans expect nulls anywhere: in a wide table, each batch has them in other columns. */
 const EXACT_LAYOUTS_MAX = 8;
 const INDEX = /^(0|[1-9]\d{0,8})$/;
 

@@ -32,7 +32,7 @@ import { asBatch, asColumn } from "../batches/columns.ts";
 import { compiledFilter } from "./compiled-filter.ts";
 import { compiledFlatMap } from "./compiled-flat-map.ts";
 import { compiledMap, filteringMap } from "./compiled-map.ts";
-import { Layout, Plans } from "./layout.ts";
+import { Layout, Plans, type Slot } from "./layout.ts";
 import { withListedFields } from "./listed-fields.ts";
 
 const ROUNDS = Number(process.env.SHEAF_TEST_TABLES ?? 1) * 6;
@@ -135,7 +135,7 @@ function check(f: UserFunction, e: Expression, records: Column, other: Column): 
   const same = (what: string, actual: unknown, expected: unknown) => {
     if (actual !== expected) expect(actual, `${what} of ${f}`).toBe(expected);
   };
-  const { type } = new Layout(asBatch(records, ROWS)).planIn(new Plans(), (root) => root)!;
+  const { type } = new Layout(asBatch(records, ROWS)).planIn(new Plans<Slot>(), (root) => root)!;
   const inference = infer(e, type);
   const isExact = !has(e, "opaque") && !inference.hasHiddenCode && !inference.assumesArray;
   const [uses, isUnchanged] = [fieldUsesOf(e), isReadOnly(e, type)];

@@ -141,7 +141,11 @@ test("a split function is the function", async () => {
   let splits = 0;
   for (const [at, f] of functions.entries()) {
     const e = liftWithCallsOf(expressions[at]!)?.();
-    const split = e && new Layout(BATCH).planIn(new Plans(), (input) => splitCalls(e, input));
+    const split =
+      e &&
+      new Layout(BATCH).planIn(new Plans<ReturnType<typeof splitCalls>>(), (input) =>
+        splitCalls(e, input),
+      );
     if (split === undefined) continue;
     splits++;
     const [operands, rest, scope] = [

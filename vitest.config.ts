@@ -2,10 +2,6 @@
  * The tests that need no Docker, Hadoop or Node for Windows, in two tiers. `npm test` runs the quick
  * one, `npm run test:slow` the other, and `npm run test:all` both. `npm test -- PATH...` runs the
  * tests of these paths, whatever their tier is.
- *
- * `SHEAF_TEST_NODES=24 npm test` runs them on another version of Node, and with several, as in
- * `"20 22 24 24"`, each file runs on one of them: all versions in the time of one. They take turns,
- * so one that is named twice has twice as many.
  */
 
 import { readFileSync } from "node:fs";
@@ -16,7 +12,6 @@ import { globSync } from "tinyglobby";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, parseCLI, type TestSpecification } from "vitest/node";
 import { setAuthoritiesAside } from "./test/support/authorities.ts";
-import { nodeBinaries, poolOn } from "./test/support/other-nodes.ts";
 import { TIMEOUTS } from "./test/support/timeouts.ts";
 
 /** The quick tier has every layer, needs only npm's packages, and takes at most three minutes. */
@@ -66,13 +61,9 @@ const KERNELS = new RegExp(
 );
 
 setAuthoritiesAside();
-/**
- * Tests start thousands of threads, which share a cache, also in tests with another home folder.
- * Each version of Node has its own, because the code of all would soon fill one.
- */
-const cacheOf = (version: string): string =>
-  process.env.SHEAF_CACHE ??
-  join(tmpdir(), `sheaf-tests-cache-${process.getuid?.() ?? ""}-${version}`);
+/** Tests start thousands of threads, which share a cache, also in tests with another home folder. */
+const CACHE =
+  process.env.SHEAF_CACHE ?? join(tmpdir(), `sheaf-tests-cache-${process.getuid?.() ?? ""}`);
 
 const find = (patterns: readonly string[], ignore: readonly string[]): string[] =>
   globSync(patterns, { cwd: import.meta.dirname, ignore }).filter((it) => it.endsWith(".test.ts"));
@@ -88,10 +79,6 @@ const files = {
   quick: [...quick, ...find(SHORTENED, [])],
   slow: all.filter((path) => !quick.includes(path)),
 }[tier];
-const ourVersion = process.versions.node.replace(/\..*/, "");
-const nodes = (process.env.SHEAF_TEST_NODES || ourVersion).split(" ");
-const versions = [...new Set(nodes)];
-const binaries = nodeBinaries(versions);
 
 /**
  * Each project starts processes of its own, which import much of src/ again, so there are few. They
@@ -123,42 +110,35 @@ const SETUP_FILES = ["compile-cache.ts", "equal-bytes.ts", "fixed-seed.ts"].map(
   join(import.meta.dirname, "test/support", name),
 );
 
-/** Some tests: a project for each version of Node. */
-function projectsOf(kind: string, some: readonly string[], settings: Record<string, string> = {}) {
-  const paths = [...some].sort();
-  return versions.map((version, which) => {
-    const binary = binaries[which]!;
-    return {
-      // With `extends`, vitest would load this file again for each project.
-      root: import.meta.dirname,
-      test: {
-        ...TIMEOUTS,
-        setupFiles: SETUP_FILES,
-        name: `${kind}${"SHEAF_KERNELS" in settings ? " without kernels" : ""}, on Node ${version}`,
-        include: paths.filter((_, index) => nodes[index % nodes.length] === version),
-        isolate: kind === "alone",
-        pool: poolOn(binary),
-        // What tests start by the name "node", as users do, is that version, too.
-        // What tests start keeps no history in the folder of whoever runs them.
-        env: {
-          PATH: [dirname(binary), process.env.PATH].join(delimiter),
-          SHEAF_HISTORY: "off",
-          SHEAF_TEST_SHORT: process.env.SHEAF_TEST_SHORT ?? (tier === "quick" ? "1" : ""),
-          SHEAF_CACHE: cacheOf(version),
-          NODE_COMPILE_CACHE: join(import.meta.dirname, "node_modules/.cache/compiled"),
-          ...settings,
-        },
-        experimental: {
-          // Later versions read TypeScript by themselves, `using` included, which is faster.
-          viteModuleRunner: Number(version) < 24,
-          // Each project would transform what all of them import.
-          fsModuleCache: true,
-          // It serves only the mocks of modules.
-          nodeLoader: kind === "alone",
-        },
+function projectOf(kind: string, paths: readonly string[], settings: Record<string, string> = {}) {
+  return {
+    // With `extends`, vitest would load this file again for each project.
+    extends: false,
+    root: import.meta.dirname,
+    test: {
+      ...TIMEOUTS,
+      setupFiles: SETUP_FILES,
+      name: `${kind}${"SHEAF_KERNELS" in settings ? " without kernels" : ""}`,
+      include: paths.toSorted(),
+      isolate: kind === "alone",
+      // What tests start by the name "node", as users do, is this one.
+      // What tests start keeps no history in the folder of whoever runs them.
+      env: {
+        PATH: [dirname(process.execPath), process.env.PATH].join(delimiter),
+        SHEAF_HISTORY: "off",
+        SHEAF_TEST_SHORT: process.env.SHEAF_TEST_SHORT ?? (tier === "quick" ? "1" : ""),
+        SHEAF_CACHE: CACHE,
+        NODE_COMPILE_CACHE: join(import.meta.dirname, "node_modules/.cache/compiled"),
+        ...settings,
       },
-    };
-  });
+      experimental: {
+        // Node reads TypeScript by itself, which is faster.
+        viteModuleRunner: false,
+        // It serves only the mocks of modules.
+        nodeLoader: kind === "alone",
+      },
+    },
+  };
 }
 
 export default defineConfig({
@@ -173,8 +153,8 @@ export default defineConfig({
       const ofKind = (paths: readonly string[]) => paths.filter((path) => kindOf(path) === kind);
       const again = tier === "quick" ? [] : all.filter((path) => KERNELS.test(path));
       return [
-        ...projectsOf(kind, ofKind(files)),
-        ...projectsOf(kind, ofKind(again), { SHEAF_KERNELS: "off" }),
+        projectOf(kind, ofKind(files)),
+        projectOf(kind, ofKind(again), { SHEAF_KERNELS: "off" }),
       ].filter(({ test }) => test.include.length > 0);
     }),
   },

@@ -3,11 +3,9 @@
  * and writes the report after each suite. So an interrupted run keeps its results.
  */
 
-import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { setAuthoritiesAside } from "../test/support/authorities.ts";
-import { nodeBinaries } from "../test/support/other-nodes.ts";
 import { DataFolder } from "./data/data-folder.ts";
 import { isRunning, killRunning } from "./measure/run-process.ts";
 import { type Options, readOptions, USAGE } from "./options.ts";
@@ -56,8 +54,7 @@ async function bench(): Promise<boolean> {
 
   const results: SuiteResult[] = [];
   for (const maker of options.cases.flatMap((name) => CASES[name]!)) {
-    const made = maker.make({ ...options, root: ROOT, data, tools, isPresent });
-    const suite = options.node ? { ...made, title: `${made.title}, Node ${options.node}` } : made;
+    const suite = maker.make({ ...options, root: ROOT, data, tools, isPresent });
     say(`\n${suite.title}: ${suite.input}`);
     const facts = { machine: thisMachine(), startedAt: new Date(), sizeBytes };
     const result = await runSuite(suite, { roster, rounds, scratch: SCRATCH, timeoutMs, say });
@@ -108,18 +105,10 @@ function readOptionsOrExit(args: readonly string[]): Options {
   }
 }
 
-/** Starts the benchmark again with this binary, and returns its exit code. */
-function benchOn(node: string): number {
-  const args = [path.join(ROOT, "scripts", "ts.mjs"), ...process.argv.slice(1)];
-  return spawnSync(node, args, { stdio: "inherit" }).status ?? 1;
-}
-
 process.once("SIGINT", interrupt);
 process.once("SIGTERM", interrupt);
-const node = options.node ? nodeBinaries([String(options.node)])[0]! : process.execPath;
-if (node !== process.execPath) process.exit(benchOn(node));
 // bin/sheaf looks for Node there.
-process.env.PATH = `${path.dirname(node)}${path.delimiter}${process.env.PATH}`;
+process.env.PATH = `${path.dirname(process.execPath)}${path.delimiter}${process.env.PATH}`;
 removeStaleScratch();
 setAuthoritiesAside();
 // Sheaf keeps its history as for any user, but not among the user's own runs.

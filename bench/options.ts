@@ -26,8 +26,6 @@ export const USAGE = `Usage: npm run bench -- [flags]
                   other cases stays
   --data DIR      where the generated inputs and the peers of Python are kept
                   (bench/.data)
-  --node VERSION  runs everything on this major version of Node, which npm installs;
-                  each case then has a part of its own in the report
   --smoke         one round on little data, to prove that all works; installs and
                   runs no package of Python unless --peers names them
   --discard-data  removes the generated inputs at the end, which are kept otherwise
@@ -45,8 +43,6 @@ export interface Options {
   readonly out: string | undefined;
   /** The folder for what is generated or installed; undefined for the default one. */
   readonly data: string | undefined;
-  /** The major version of Node, if one is asked for. */
-  readonly node: number | undefined;
   readonly smoke: boolean;
   readonly keepData: boolean;
   /**
@@ -77,7 +73,6 @@ export function readOptions(args: readonly string[]): Options {
       "leader-kills": { type: "string" },
       out: { type: "string" },
       data: { type: "string" },
-      node: { type: "string" },
       smoke: { type: "boolean", default: false },
       "discard-data": { type: "boolean", default: false },
     },
@@ -95,7 +90,6 @@ export function readOptions(args: readonly string[]): Options {
     workers: smoke ? SMOKE_WORKERS : FULL_WORKERS,
     out: values.out,
     data: values.data,
-    node: values.node === undefined ? undefined : readCount("--node", values.node),
     smoke,
     keepData: !values["discard-data"],
     isFull: !smoke && values.cases === undefined && values.peers === undefined,

@@ -4,7 +4,7 @@
 #   docker build -f deploy/Dockerfile -t sheaf:local .
 #
 # BuildKit is not required. To use another npm registry: --build-arg NPM_CONFIG_REGISTRY=...
-ARG NODE_IMAGE=node:24-bookworm-slim
+ARG NODE_IMAGE=node:26-bookworm-slim
 
 FROM ${NODE_IMAGE} AS build
 ARG NPM_CONFIG_REGISTRY

@@ -197,7 +197,7 @@ async function writeCode() {
       input: entries,
       platform: "node",
       external: (id) => !(id.startsWith(".") || isAbsolute(id) || JOINED.test(id)),
-      transform: { target: "node20.19", define: DEFINES },
+      transform: { target: "node26", define: DEFINES },
       // Unused code of ES modules is left out.
       resolve: { mainFields: ["module", "main"] },
       preserveEntrySignatures: "allow-extension",

@@ -1,4 +1,3 @@
-# Runs .ci/run once for each supported version of Node: all tests of a job run on that version.
 name: CI
 
 on:
@@ -15,19 +14,12 @@ concurrency:
 
 jobs:
   test:
-    name: Node ${{ matrix.node }}
     runs-on: ubuntu-latest
     timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 22, 24, 26]
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: .ci/run
-        env:
-          SHEAF_TEST_NODES: ${{ matrix.node }}

@@ -44,7 +44,7 @@ export function compilePeer(name: string, { root }: PeerFolders): string {
     packages: "external",
     platform: "node",
     format: "esm",
-    target: "node20",
+    target: "node26",
     logLevel: "warning",
   });
   return script;

@@ -65,7 +65,7 @@ export abstract class PythonPackage implements Tool {
 
 /** What `pipeline_functions.py` needs. */
 export const FUNCTION_PACKAGES =
-  "numpy==2.4.6 pyarrow==27.0.0 selectolax==1.0.2 ua-parser[regex]==1.0.2";
+  "numpy==2.6.0 pyarrow==27.0.0 selectolax==1.0.2 ua-parser[regex]==1.0.2";
 
 export class DuckdbPython extends PythonPackage {
   readonly name = "duckdb-python";
@@ -87,7 +87,7 @@ export class DuckdbPython extends PythonPackage {
 
 export class Clickhouse extends PythonPackage {
   readonly name = "clickhouse";
-  protected readonly requirement = "chdb-core==26.9.0";
+  protected readonly requirement = "chdb-core==26.12.0";
   protected readonly printVersion = "import chdb; print('ClickHouse ' + chdb.engine_version)";
 
   /** Writes the rows of a query as lines, with tabs between their fields. */

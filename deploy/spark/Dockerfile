@@ -5,11 +5,12 @@
 #
 # VERSION must be that of your spark-submit.
 ARG SPARK_IMAGE
-ARG NODE_IMAGE=node:24-bookworm-slim
+ARG NODE_IMAGE=node:26-bookworm-slim
 
 FROM ${NODE_IMAGE} AS node
 
 FROM ${SPARK_IMAGE}
 COPY --from=node /usr/local/bin/node /usr/local/bin/node
+COPY --from=node /usr/lib/*-linux-gnu/libatomic.so.1 /usr/lib/
 # The build fails here if the base lacks Python, or a library that Node needs.
 RUN node --version && python3 --version

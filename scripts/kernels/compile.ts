@@ -5,7 +5,21 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import asc from "assemblyscript/asc";
+
+interface Compiler {
+  main(
+    args: string[],
+    files: {
+      readFile(name: string): string | null;
+      writeFile(name: string, contents: unknown): void;
+      listFiles(): string[];
+    },
+  ): Promise<{ error: Error | null; stderr: { toString(): string } }>;
+}
+
+/** The package's own types would replace the global `console` for the whole project. */
+const COMPILER: string = "assemblyscript/asc";
+const asc: Compiler = (await import(COMPILER)).default;
 
 const SOURCE = "src/kernels/assembly";
 /** The folder of the generated modules, relative to the root of the project. */
@@ -57,7 +71,7 @@ async function compile(root: string, file: string): Promise<Uint8Array> {
 /** Whether a module has a data section: https://webassembly.github.io/spec/core/binary/modules.html */
 function hasData(code: Uint8Array): boolean {
   const DATA_SECTION = 11;
-  for (let at = 8; at < code.length; ) {
+  for (let at = 8; at < code.length;) {
     if (code[at++] === DATA_SECTION) return true;
     let size = 0;
     for (let shift = 0, more = true; more; shift += 7) {

@@ -58,8 +58,7 @@ export class MovingPosition implements Position {
     if (lines === undefined) return this.#base + this.at;
     // A batch may go back to one of its lines.
     if (this.#knownUnit > this.at) this.#knownUnit = this.#knownByte = 0;
-    // Text and bytes have the same lines. Moving by one line in both takes 40 ns. Before Node 24,
-    // counting the bytes of the line's text takes ten times as long.
+    // Text and bytes have the same lines. Moving by one line in both takes 40 ns.
     while (this.#knownUnit < this.at) {
       this.#knownUnit = lines.text.indexOf("\n", this.#knownUnit) + 1;
       this.#knownByte = lines.bytes.indexOf(NEWLINE, this.#knownByte) + 1;

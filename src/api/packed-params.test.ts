@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { packParams, unpackParams } from "./packed-params.ts";
 
@@ -6,8 +6,8 @@ const key = fc.oneof(fc.string(), fc.constantFrom("__proto__", "constructor"));
 const texts = fc.dictionary(key, fc.string({ unit: "binary" }), { noNullPrototype: true });
 
 describe("packParams and unpackParams", () => {
-  test("keep the texts of a command line", () => {
-    fc.assert(
+  test("keep the texts of a command line", async () => {
+    await fc.assert(
       fc.property(texts, (params) => {
         expect(unpackParams(packParams(params))).toEqual(params);
       }),

@@ -22,9 +22,7 @@ export interface RangePartitioner {
  * 1. Its result must depend only on the key and R, or equal keys would go to different parts.
  */
 export type Partitioner<K> =
-  | HashPartitioner
-  | RangePartitioner
-  | ((key: K, partitions: number) => number);
+  HashPartitioner | RangePartitioner | ((key: K, partitions: number) => number);
 
 /**
  * Partitions by the hash of the encoded key, modulo R. This is the default. A key goes to the same

@@ -1,15 +1,15 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type RetryPolicy, retrying, waitMs } from "./backoff.ts";
 
 const POLICY: RetryPolicy = { triesMax: 5, firstWaitMs: 100, waitMsMax: 300 };
 
 describe("waitMs", () => {
-  test("has a bound that doubles up to a limit", () => {
+  test("has a bound that doubles up to a limit", async () => {
     expect([1, 2, 3, 4].map((failures) => waitMs(failures, POLICY, 0.999))).toEqual([
       100, 200, 300, 300,
     ]);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 100 }),
         fc.double({ min: 0, max: 0.99 }),

@@ -67,7 +67,7 @@ export async function retrying<T>(
   call: (failures: number) => Promise<T>,
   { policy, retryClock, isTransient, askedMs, signal }: RetryOptions,
 ): Promise<T> {
-  for (let failures = 0; ; ) {
+  for (let failures = 0; ;) {
     try {
       return await call(failures);
     } catch (thrown) {

@@ -137,7 +137,7 @@ describe("sheaf run: a wrong call exits with 2 and one message, and nothing runs
     ],
     [
       ["init", "a", "b"],
-      "Too many arguments for 'init'. Expected 1 argument but got 2. See \"sheaf init --help\".",
+      "Too many arguments for 'init'. Expected 1 argument but got 2: a, b. See \"sheaf init --help\".",
     ],
   ])("sheaf %j", async (words, message) => {
     const { exitCode, asked, stdout, stderr } = await call(words);

@@ -178,7 +178,7 @@ describe("bin/sheaf", () => {
     expect(stderr).not.toContain("npm run build");
   });
 
-  test.each(["18.20.8", "20.18.3", "21.7.3", "22.11.0"])(
+  test.each(["9.11.2", "24.13.0", "25.6.1"])(
     "on Node %s, says which version it needs",
     async (version) => {
       const pretend = join(folder, `pretend-${version}.cjs`);
@@ -187,7 +187,7 @@ describe("bin/sheaf", () => {
       const { exitCode, stderr } = await spawnNode("--require", pretend, sheaf, "--version").ended;
       expect({ exitCode, stderr }).toEqual({
         exitCode: 1,
-        stderr: `error: Sheaf needs Node 20.19 or later, or 22.12 or later; this is Node ${version}.\n`,
+        stderr: `error: Sheaf needs Node 26 or later; this is Node ${version}.\n`,
       });
     },
   );

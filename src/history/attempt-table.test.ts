@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type AttemptRow, endMsOf, packAttempts, unpackAttempts } from "./attempt-table.ts";
 
@@ -21,8 +21,8 @@ const row: fc.Arbitrary<AttemptRow> = fc.record({
 });
 
 describe("packAttempts", () => {
-  it("keeps every attempt, by slot and start time", () => {
-    fc.assert(
+  it("keeps every attempt, by slot and start time", async () => {
+    await fc.assert(
       fc.property(fc.array(row), (rows) => {
         const sorted = [...rows].sort((a, b) => a.slot - b.slot || a.startMs - b.startMs);
         expect(unpackAttempts(packAttempts(rows))).toEqual(sorted);
@@ -30,10 +30,10 @@ describe("packAttempts", () => {
     );
   });
 
-  it("rounds the times of a long step to a hundred-thousandth of it", () => {
+  it("rounds the times of a long step to a hundred-thousandth of it", async () => {
     const hour = 3_600_000;
     const long = {
-      ...fc.sample(row, { seed: 1, numRuns: 1 })[0]!,
+      ...(await fc.sample(row, { seed: 1, numRuns: 1 }))[0]!,
       runMs: 10 * hour,
       startMs: hour,
     };

@@ -99,7 +99,7 @@ function textWithoutRecord(text: string): string {
  */
 function withoutQuotes(text: string, record = "", code = ""): string {
   let shown = "";
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     let end = at + QUOTE_CHARS_MIN;
     if (end <= text.length && record.includes(text.slice(at, end))) {
       while (end < text.length && record.includes(text.slice(at, end + 1))) end++;

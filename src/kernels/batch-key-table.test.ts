@@ -1,5 +1,5 @@
 import { MessageChannel, receiveMessageOnPort } from "node:worker_threads";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { onFastPath } from "../../test/support/fast-paths.ts";
 import { viewOf } from "../base/bytes/byte-views.ts";
@@ -53,7 +53,7 @@ function posted<T>(value: T): T {
   return message;
 }
 
-test("BatchKeyTable numbers keys as a Map does, while it grows, shrinks and is shared", () => {
+test("BatchKeyTable numbers keys as a Map does, while it grows, shrinks and is shared", async () => {
   let byKernel = 0;
   onFastPath("key table", () => byKernel++);
   const before = fc.constantFrom("nothing", "nothing", "clear", "reserve", "add singly");
@@ -81,11 +81,11 @@ test("BatchKeyTable numbers keys as a Map does, while it grows, shrinks and is s
     for (const it of [table, other])
       for (const batch of [wanted, all[0]![1], all.at(-1)![1]]) check(it, "findAll", batch);
   });
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
   expect(byKernel > 100).toBe(!isSwitchedOff());
 });
 
-test("hashAll gives the hashes of hashView, on which a join's buckets depend", () => {
+test("hashAll gives the hashes of hashView, on which a join's buckets depend", async () => {
   let byKernel = 0;
   onFastPath("key hashes", () => byKernel++);
   const property = fc.property(batches, ({ keys, rows }) => {
@@ -94,6 +94,6 @@ test("hashAll gives the hashes of hashView, on which a join's buckets depend", (
     const expected = rows.map((row) => hashView(view, keys.starts[row]!, keys.ends[row]!));
     expect(rows.map((row) => found[row]!).join()).toBe(expected.join());
   });
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
   expect(byKernel > 10).toBe(!isSwitchedOff());
 });

@@ -76,7 +76,7 @@ export class BatchKeyTable extends KeyTable {
     if (rows.length < BATCH_KEYS_MIN) return this.#lookUpEach(keys, rows, to, adds);
     this.#lookupsLeft -= rows.length;
     if (this.#lookupsLeft <= 0) this.#moveIn();
-    for (let rest = rows; rest.length > 0; ) {
+    for (let rest = rows; rest.length > 0;) {
       if (this.#memory === undefined) return this.#lookUpEach(keys, rest, to, adds);
       const staged = this.#memory.stage(keys, rest);
       const some = rest.subarray(0, staged.length || 1);

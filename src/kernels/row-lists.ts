@@ -14,8 +14,7 @@ export const LIST: Readonly<Record<ListName, List>> = {
   ...{ hashes: list(4), entries: list(5), chosen: list(6), partitions: list(7) },
 };
 type ListName =
-  | ("starts" | "groupEnds" | "keyEnds" | "ends")
-  | ("hashes" | "entries" | "chosen" | "partitions");
+  ("starts" | "groupEnds" | "keyEnds" | "ends") | ("hashes" | "entries" | "chosen" | "partitions");
 export type List = number;
 
 /** Four doubles for each row of a slice. */

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, describe, expect, test } from "vitest";
 import { borrowSlotMemory, returnSlotMemory, type SlotMemory } from "./slot-memory.ts";
 import { ByteSearch, TEXTS_MAX, TextSearch } from "./text-search.ts";
@@ -24,13 +24,13 @@ describe.skipIf(process.env.SHEAF_KERNELS === "off")("TextSearch", () => {
   let memory: SlotMemory;
   afterEach(() => returnSlotMemory(memory));
 
-  test("finds a place in each occurrence of a text, and only places where one may end", () => {
+  test("finds a place in each occurrence of a text, and only places where one may end", async () => {
     memory = borrowSlotMemory(16 * MIB);
     const { block } = memory;
     // Another test may have left a wanted text there.
     block.fill(0, 0, START);
     let count = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(some({ maxLength: 300 }), fc.oneof(texts(3), texts(12)), (content, wanted) => {
         const end = START + block.write(`${content}${wanted.join("")}${content}`, START);
         // No text stands across the end.
@@ -65,10 +65,10 @@ describe.skipIf(process.env.SHEAF_KERNELS === "off")("TextSearch", () => {
   });
 });
 
-test("ByteSearch finds the first place of a byte, and none outside its range", () => {
+test("ByteSearch finds the first place of a byte, and none outside its range", async () => {
   const memory = borrowSlotMemory(16 * MIB);
   const places = fc.nat(300);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(places, { maxLength: 4 }), places, places, (marked, from, length) => {
       const block = memory.block.fill(0, 0, 700);
       for (const at of marked) block[at] = 10;

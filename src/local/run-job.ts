@@ -26,7 +26,6 @@ import {
   removeWorkDirectory,
 } from "../engine/plan/work-directory.ts";
 import { Sampler } from "../engine/slot/sampler.ts";
-import { optimiseLater } from "../engine/slot/v8-settings.ts";
 import { OpenResources } from "../engine/task/open-resources.ts";
 import { removeSoon } from "../files/commit/folders.ts";
 import { STANDARD_STREAM } from "../files/commit/one-file/standard-output.ts";
@@ -168,7 +167,6 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
             stepRuns: committer.stepRuns,
             runId: id,
           };
-    if (inputBytes >= muchBytes) optimiseLater();
     const result = await runSteps({
       ...run,
       program,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Split } from "../api/input.ts";
 import { MapShares } from "./map-shares.ts";
@@ -111,9 +111,9 @@ describe("a slow map", () => {
 });
 
 describe("the parts of a map", () => {
-  it("contain each record once, in the order of the input, however often they are divided", () => {
+  it("contain each record once, in the order of the input, however often they are divided", async () => {
     const cut = fc.record({ task: fc.nat(), at: fc.integer({ min: 1, max: 50 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 4 }), fc.array(cut), (count, cuts) => {
         const splits = Array.from({ length: count }, (_, index) => splitOf(50, index));
         const shares = new MapShares(splits);

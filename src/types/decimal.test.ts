@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Decimal, decimalOf } from "./decimal.ts";
 
-test("decimalOf gives a number the digits and the scale of its text", () => {
+test("decimalOf gives a number the digits and the scale of its text", async () => {
   const short = fc
     .tuple(fc.maxSafeInteger(), fc.integer({ min: 2, max: 17 }), fc.nat(20))
     .map(([digits, length, scale]) => Number(`${String(digits).slice(0, length)}e-${scale}`));
-  for (const value of fc.sample(fc.oneof(fc.noBias(short), fc.double()), 5000))
+  for (const value of await fc.sample(fc.oneof(fc.noBias(short), fc.double()), { numRuns: 5000 }))
     expect(decimalOf(value)).toEqual(decimalOf(String(value)));
 });
 

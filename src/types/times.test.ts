@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { clockNanos, clockText, DAY_MS } from "./times.ts";
 
-test("a time of day prints as a Date does, and is read back", () => {
-  fc.assert(
+test("a time of day prints as a Date does, and is read back", async () => {
+  await fc.assert(
     fc.property(fc.nat(DAY_MS - 1), fc.nat(999_999), (ms, rest) => {
       const text = new Date(ms).toISOString().slice(11, -1);
       expect(clockText(ms, "ms")).toBe(text);

@@ -46,9 +46,7 @@ type Clocked<Name extends string> = `${Name}(${TimeUnit}${"" | ",UTC"})`;
 
 /** The name of a column's type, such as `"int"`, `"decimal(18,2)"` or `"timestamp(us,UTC)"`. */
 export type TypeName =
-  | keyof ColumnValues
-  | `decimal(${number},${number})`
-  | Clocked<"time" | "timestamp">;
+  keyof ColumnValues | `decimal(${number},${number})` | Clocked<"time" | "timestamp">;
 
 /** The value of a column that is declared as T. With a question mark, it may be `undefined`. */
 export type ColumnValue<T> = T extends { readonly type: infer Inner }

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { dayIn, monthIn, weekIn } from "../api/calendar.ts";
 import { FineDate } from "../base/fine-date.ts";
@@ -28,9 +28,9 @@ describe("Decimal", () => {
     expect(() => Decimal.from("1,5")).toThrow("not a decimal");
   });
 
-  test("has the same digits as the number that prints like it", () => {
+  test("has the same digits as the number that prints like it", async () => {
     const digits = fc.bigInt(1n - 10n ** 15n, 10n ** 15n - 1n);
-    fc.assert(
+    await fc.assert(
       fc.property(digits, fc.nat(30), (unscaled, scale) => {
         const number = new Decimal(unscaled, scale).toNumber();
         expect(BigInt(unscaler(scale)(number)!)).toBe(unscaled);
@@ -103,14 +103,14 @@ describe("time zones", () => {
   });
 });
 
-test("zeros that pad a fraction change neither the number of a decimal nor its exactness", () => {
+test("zeros that pad a fraction change neither the number of a decimal nor its exactness", async () => {
   const digits = fc.oneof(
     fc.bigInt(-(10n ** 15n), 10n ** 15n),
     fc.bigInt(),
     fc.constant(10n ** 15n - 1n),
   );
   let short = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(digits, fc.nat(25), fc.nat(30), (unscaled, scale, zeros) => {
       const padded = new Decimal(unscaled * 10n ** BigInt(zeros), scale + zeros);
       const number = Number(`${unscaled}e-${scale}`);
@@ -123,9 +123,9 @@ test("zeros that pad a fraction change neither the number of a decimal nor its e
   expect(short).toBeGreaterThan(100);
 });
 
-test("the decimal of any number is that number, and with one more digit none", () => {
+test("the decimal of any number is that number, and with one more digit none", async () => {
   const numbers = fc.double({ noNaN: true, noDefaultInfinity: true });
-  fc.assert(
+  await fc.assert(
     fc.property(numbers, fc.integer({ min: 18, max: 40 }), (number, zeros) => {
       const { unscaled, scale } = Decimal.from(number);
       const padded = unscaled * 10n ** BigInt(zeros);

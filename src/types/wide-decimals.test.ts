@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { haveDigits, readBigEndian, splitBigEndian, writeBigEndian } from "./wide-decimals.ts";
 
@@ -14,8 +14,8 @@ function bytesOf(whole: bigint, width: number): Buffer {
   return Buffer.from(`a5${digits.padStart(2 * width, "0")}5a`, "hex");
 }
 
-test("reads and writes integers of any width", () => {
-  fc.assert(
+test("reads and writes integers of any width", async () => {
+  await fc.assert(
     fc.property(integersOf(70), ({ width, whole }) => {
       const [bytes, written] = [bytesOf(whole, width), bytesOf(-1n, width)];
       writeBigEndian(whole, written, 1, 1 + width);
@@ -27,8 +27,8 @@ test("reads and writes integers of any width", () => {
   expect(readBigEndian(Uint8Array.of(0xff), 0, 0)).toBe(0n);
 });
 
-test("splits an integer into doubles that add up to it", () => {
-  fc.assert(
+test("splits an integer into doubles that add up to it", async () => {
+  await fc.assert(
     fc.property(integersOf(16), ({ width, whole }) => {
       const parts = [0, 1, 2].map(() => new Float64Array(1));
       splitBigEndian(bytesOf(whole, width), 1, 1 + width, parts, 0);

@@ -30,7 +30,7 @@ describe("the image", () => {
   });
 
   test("contains only Node and the files of the build stage", () => {
-    expect(instructions).toContain("ARG NODE_IMAGE=node:24-bookworm-slim");
+    expect(instructions).toContain("ARG NODE_IMAGE=node:26-bookworm-slim");
     const copies = finalStage.filter((line) => /^(COPY|ADD) /.test(line));
     expect(copies).toEqual(["COPY --from=build /sheaf /opt/sheaf"]);
   });

@@ -45,7 +45,7 @@ const NOT_RUN: readonly (readonly [page: string, command: string, why: string])[
     "npm run simulate -- --seeds 300 --seed 5001",
     "npm run simulate -- --seed 42 --trace 100",
     "npm run simulate -- --seed 42 --faults 0,3",
-    "node scripts/ts.mjs test/simulation/mutations/main.ts --only vote",
+    "node test/simulation/mutations/main.ts --only vote",
   ].map((command) => ["docs/internals/simulation.md", command, "test/simulation runs it"] as const),
   ...["npm run check", "npm run format"].map(
     (command) => ["CONTRIBUTING.md", command, ".ci/run runs what it does"] as const,
@@ -54,7 +54,6 @@ const NOT_RUN: readonly (readonly [page: string, command: string, why: string])[
     "npm test",
     "npm run test:all",
     "npm test -- src/api/codec",
-    "SHEAF_TEST_NODES=24 npm test",
     "SHEAF_TEST_SEED=random npm test",
   ].map((command) => ["CONTRIBUTING.md", command, "this is it"] as const),
   ["CONTRIBUTING.md", "SHEAF_KERNELS=off npm test", "the engine's tests run both ways anyway"],

@@ -14,8 +14,8 @@ test("the demo shows the most frequent words, the counters and the output folder
     shell.run("mkdir -p .demo/speeches");
     shell.write(".demo/speeches/1790.txt", `${"the ".repeat(1000)}a b c d e f g h i j k l m n`);
     shell.write(".demo/speeches/1791.txt", `${"the ".repeat(200)}${"Union ".repeat(600)}`);
-    const demo = ["scripts/ts.mjs", "scripts/demo.ts"].map((name) => join(ROOT, name));
-    const { status, stdout, stderr } = shell.run(`node ${demo.join(" ")}`);
+    const demo = join(ROOT, "scripts/demo.ts");
+    const { status, stdout, stderr } = shell.run(`node ${demo}`);
     expect(status, stderr).toBe(0);
     expect(stderr).toMatch(/^ {2}MAP_OUTPUT_RECORDS +1,814\n/m);
     expect(stderr).toMatch(/^ {2}REDUCE_OUTPUT_RECORDS +16\n/m);

@@ -187,7 +187,7 @@ describe("the programs of the pages run", () => {
 
 /** Runs a TypeScript program in a folder of the project. It must succeed. */
 async function runProgram(folder: string, text: string): Promise<void> {
-  const { code } = await transform(text, { loader: "ts", target: "node20" });
+  const { code } = await transform(text, { loader: "ts", target: "node26" });
   project.write(`${folder}/program.mjs`, code);
   const { status, stderr } = spawnSync(process.execPath, ["program.mjs"], {
     cwd: join(project.path, folder),

@@ -13,7 +13,6 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { isBuiltin } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -59,10 +58,6 @@ const followedElsewhere = [
   "spark",
   "ui",
 ];
-if (!isBuiltin("node:sqlite")) {
-  followedElsewhere.push("sinks");
-  console.warn("Skipped: the commands on sinks, because this Node has no node:sqlite.");
-}
 
 test("how-to: the index lists every page", () => {
   const listed = read("docs/how-to/README.md").matchAll(/\(([a-z0-9-]+)\.md\)/g);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { words } from "sheaf";
 import { afterAll, expect, test } from "vitest";
 import { anyWords, plainWords } from "../support/multilingual.ts";
@@ -19,8 +19,8 @@ test("word-count: counts the words of every script, in files of every kind", asy
   }
 });
 
-test("the expected words of the examples follow the documented definition, as words() does", () => {
-  fc.assert(
+test("the expected words of the examples follow the documented definition, as words() does", async () => {
+  await fc.assert(
     fc.property(anyWords, (text) => {
       expect(wordsOf(text)).toEqual(plainWords(text));
       expect([...words(text)]).toEqual(plainWords(text));

@@ -3,7 +3,7 @@
  */
 
 import { readFileSync, writeFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { withoutDifference } from "../../src/history/audit-warning.ts";
 import { sampleOf } from "../../src/local/audit/audit-step.ts";
@@ -51,7 +51,7 @@ describe("an audit", () => {
   test("finds nothing in random jobs, which are deterministic", async () => {
     let audits = 0;
     await fc.assert(
-      fc.asyncProperty(randomJob, randomInput, settings, async ({ source }, input, setting) => {
+      fc.property(randomJob, randomInput, settings, async ({ source }, input, setting) => {
         using folder = new RunFolder({ "job.ts": source, ...input });
         expect(auditWarnings(await folder.run({ ...setting, audit: 1 }))).toEqual([]);
         audits++;
@@ -169,9 +169,9 @@ describe("an audit", () => {
   });
 });
 
-test("sampleOf takes the share of the tasks, at least one, and each once", () => {
+test("sampleOf takes the share of the tasks, at least one, and each once", async () => {
   const share = fc.double({ min: 0.001, max: 1, noNaN: true });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 500 }), share, (count, part) => {
       const sample = sampleOf(count, part);
       expect(sample).toHaveLength(Math.max(1, Math.round(count * part)));

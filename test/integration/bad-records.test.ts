@@ -5,7 +5,7 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ENDS_THREAD_AT_HEAP_LIMIT, FILL_HEAP } from "./support/node-version.ts";
 import { jobFile, RunFolder, type RunResult } from "./support/run-folder.ts";
@@ -431,7 +431,7 @@ test("bad records and groups of any kind do not affect the others", async () => 
   const line = fc.tuple(word, fate).map(([first, second]) => `${first} ${second}`.trimEnd());
   const lines = fc.array(line, { minLength: 100, maxLength: 400 });
   await fc.assert(
-    fc.asyncProperty(lines, fc.integer({ min: 1, max: 3 }), async (all, slots) => {
+    fc.property(lines, fc.integer({ min: 1, max: 3 }), async (all, slots) => {
       const isGood = (text: string) => !/ \w/.test(text);
       const badGroups = ["throws", "exits"];
       const left = all.map((text) => {

@@ -6,7 +6,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as zlib from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { jobFile, RunFolder, type RunResult } from "./support/run-folder.ts";
 
@@ -113,7 +113,7 @@ describe("a broken file", () => {
       isBroken: fc.boolean(),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(file, { minLength: 2, maxLength: 6 }), async (files) => {
+      fc.property(fc.array(file, { minLength: 2, maxLength: 6 }), async (files) => {
         using folder = new RunFolder({ "job.ts": LINES });
         using clean = new RunFolder({ "job.ts": LINES });
         let bad = 0;

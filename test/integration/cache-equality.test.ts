@@ -5,7 +5,7 @@
 
 import { readdirSync } from "node:fs";
 import process from "node:process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { WebServer } from "../support/web-server.ts";
 import { CachedProject, EDITS, type Edit, outcomeOf } from "./support/cached-project.ts";
@@ -39,7 +39,7 @@ test.each([
   async (program, hasBadLines) => {
     const isShort = SEQUENCES === 1 && program === "pipeline";
     const sequences = sequencesOf(EDITS.filter((edit) => !(isShort && ALIKE.test(edit))));
-    const property = fc.asyncProperty(fc.noBias(sequences), async ({ edits, seeds }) => {
+    const property = fc.property(fc.noBias(sequences), async ({ edits, seeds }) => {
       using project = new CachedProject(program, hasBadLines);
       const { folder } = project;
       const cached = () => ({ ...project.options(), cache: "cache" });
@@ -88,7 +88,7 @@ async function outputOf(folder: RunFolder, project: Project, ...more: string[]):
 const versions = fc.subarray([1, 2, 3], { minLength: 2, maxLength: 2 + +(SEQUENCES > 1) });
 
 test.each(Object.entries(KEY_PARTS))("the key has %s", async (_, make) => {
-  const property = fc.asyncProperty(versions, async (numbers) => {
+  const property = fc.property(versions, async (numbers) => {
     using folder = new RunFolder();
     await using server = await WebServer.start();
     const written = new Map<string, string>();

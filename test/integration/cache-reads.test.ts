@@ -1,6 +1,7 @@
 /** The cache and what no key shows: opaque values, the clock, randomness, files and servers. */
 
 import { rmSync, symlinkSync } from "node:fs";
+import { DatabaseSync } from "node:sqlite";
 import { expect, test } from "vitest";
 import { WebServer } from "../support/web-server.ts";
 import { RunFolder } from "./support/run-folder.ts";
@@ -55,16 +56,11 @@ export default ${dataset};`);
   expect(reasons).toContain("rate changed during a run");
 });
 
-/** Node 20 lacks it. */
-const sqlite = process.getBuiltinModule("node:sqlite") as {
-  DatabaseSync: new (path: string) => { exec(sql: string): void; close(): void };
-};
-
-test.skipIf(!sqlite)("keeps a result from a database with a write-ahead log", async () => {
+test("keeps a result from a database with a write-ahead log", async () => {
   using folder = projectOf(`import { DatabaseSync } from "node:sqlite";
 const db = s.resource(() => new DatabaseSync(RATE + ".db"));
 export default lines.using({ db }).map((line, { db }) => line + db.prepare("select n from t").get().n);`);
-  const db = new sqlite.DatabaseSync(folder.at("rate.db"));
+  const db = new DatabaseSync(folder.at("rate.db"));
   db.exec("pragma journal_mode = wal; create table t as select 1 n");
   db.close();
   expect((await cachedRun(folder)).text).toContain("a1");

@@ -7,7 +7,7 @@
 import { execFile } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 import { promisify } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type JobEvent, run, SheafError } from "sheaf";
 import { describe, expect, test } from "vitest";
 import { Command } from "./support/command.ts";
@@ -126,7 +126,7 @@ describe("an AbortSignal", () => {
     // Ten times the text: at a millisecond a line, two slots need at least 500 ms.
     using folder = new RunFolder({ ...jobs, "in/text.txt": TEXT.repeat(10) });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.constantFrom(...Object.keys(jobs)),
         fc.integer({ min: 0, max: 250 }),
         async (job, afterMs) => {

@@ -5,7 +5,7 @@
 
 import process from "node:process";
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Dataset, Decimal, from, type Measure, type Measures } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
@@ -86,7 +86,7 @@ const lines = (rows: readonly unknown[]) => rows.map((it) => inspect(it, { depth
 test("operators give the records of the model while the types of columns change", async () => {
   const measures = fc.subarray([...MEASURES.keys()], { minLength: 1, maxLength: 4 });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.noBias(fc.tuple(tables, fc.nat(QUERIES.length - 1), measures)),
       async ([rows, query, chosen]) => {
         const describe: Describe = (of) =>

@@ -1,7 +1,7 @@
 /** What an opaque function returns becomes columns, also with nulls, lists and optional parts. */
 
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Dataset, Decimal, from, run, text } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
@@ -79,7 +79,7 @@ test.each<[string, (rows: Dataset<Row>) => Dataset<never> | object]>([
       ),
     ) as Dataset<unknown>;
   const shown = (all: readonly unknown[]) => all.map((it) => inspect(it, { depth: 5 })).sort();
-  const property = fc.asyncProperty(kinds, async (all) => {
+  const property = fc.property(kinds, async (all) => {
     const lines = Array.from({ length: 400 }, (_, id) =>
       JSON.stringify({ id, k: id % 3, ...all[id % all.length] }),
     );
@@ -97,7 +97,7 @@ test("NDJSON has the text of each record", async () => {
   onFastPath("collected rows", (rows) => {
     collected += rows;
   });
-  const property = fc.asyncProperty(kinds, fc.double({ noNaN: true }), async (all, n) => {
+  const property = fc.property(kinds, fc.double({ noNaN: true }), async (all, n) => {
     const odd = { n, text: '"\n\ud800', at: new Date(-1e15), big: 2n ** 62n, none: undefined };
     const records = Array.from({ length: 200 }, (_, id) => ({ ...all[id % all.length], ...odd }));
     records[150]!.inner = Object.defineProperty({ ...records[150]!.inner }, "toJSON", {
@@ -143,7 +143,7 @@ test("optional records stay columns through a sort, and up to NDJSON", async () 
   const paths = new Set<string>();
   for (const path of ["decoded optionals", "written optionals"] as const)
     onFastPath(path, () => paths.add(path));
-  const property = fc.asyncProperty(kinds, async (all) => {
+  const property = fc.property(kinds, async (all) => {
     const some = [all[0], undefined, null];
     const records = Array.from({ length: 200 }, (_, id) => ({ id, it: some[id % some.length] }));
     using folder = new RunFolder({});

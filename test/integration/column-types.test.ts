@@ -1,7 +1,7 @@
 /** Columns keep their types and values on their way through a dataset, and keys compare by value. */
 
 import { tableFromIPC } from "@uwdata/flechette";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parquetMetadata } from "hyparquet";
 import { describe, expect, test } from "vitest";
 import { FineDate } from "../../src/base/fine-date.ts";
@@ -34,7 +34,7 @@ test("random tables come out of random pass-through plans byte for byte", async 
   );
   const plans = fc.array(fc.constantFrom(...PASS_THROUGH, OPAQUE), { maxLength: 3 });
   await fc.assert(
-    fc.asyncProperty(tables, plans, async ({ types, rows }, plan) => {
+    fc.property(tables, plans, async ({ types, rows }, plan) => {
       // A map that a function has seen is an object, which reorders keys that are integers.
       fc.pre(
         !plan.includes(OPAQUE) || !types.some((it) => someType(it, ({ kind }) => kind === "map")),
@@ -231,9 +231,9 @@ describe("keys and measures", async () => {
 
 test("microseconds survive batches, sorts, groups and printing, but operators see milliseconds", async () => {
   const moments = fc.tuple(fc.integer({ min: 0, max: 2 ** 42 - 1 }), fc.nat(999));
-  const dates = fc
-    .sample(moments, 2000)
-    .flatMap(([ms, micros]) => [micros, 999 - micros].map((it) => new FineDate(ms, it * 1000)));
+  const dates = (await fc.sample(moments, { numRuns: 2000 })).flatMap(([ms, micros]) =>
+    [micros, 999 - micros].map((it) => new FineDate(ms, it * 1000)),
+  );
   const files = {
     in: await tableOf(
       { at: "date" },

@@ -5,7 +5,7 @@ import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { promisify } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { RunFolder } from "./support/run-folder.ts";
 
@@ -129,7 +129,7 @@ const lines = fc
 
 test("random tables give the same bytes, from CSV, Parquet and NDJSON", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.noBias(lines), fc.constantFrom("\n", "\r\n"), async (all, lineEnd) => {
+    fc.property(fc.noBias(lines), fc.constantFrom("\n", "\r\n"), async (all, lineEnd) => {
       using folder = new RunFolder({ "table.csv": [HEADER, ...all].join(lineEnd) });
       const [fast, plain] = await bothWays(folder, JOB, "table.csv", "-R", "2");
       expect(plain!.parts.length, plain!.printed).toBeGreaterThan(40);
@@ -161,7 +161,7 @@ const JOBS = `import * as s from "sheaf";
 
 test("jobs of defineJob give the same bytes for random tables", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.noBias(lines), async (all) => {
+    fc.property(fc.noBias(lines), async (all) => {
       // A job reads batches only in splits of at least 2 MiB.
       const rows = `${all.join("\n")}\n`;
       const table = `${HEADER}\n${rows.repeat(Math.ceil(2 ** 21 / rows.length))}`;
@@ -239,7 +239,9 @@ long(
     const word = fc.stringMatching(/^[a-cB]{1,3}(a{14,20})?$/);
     const odd = fc.constantFrom("é", "#", "%", "!", "+", "x".repeat(5000), "a b ".repeat(900));
     const line = fc.array(fc.oneof({ arbitrary: word, weight: 150 }, odd), { maxLength: 12 });
-    const text = fc.sample(line, 4000).map((all, n) => all.join([" ", ", ", "-1"][n % 3]));
+    const text = (await fc.sample(line, { numRuns: 4000 })).map((all, n) =>
+      all.join([" ", ", ", "-1"][n % 3]),
+    );
     using folder = new RunFolder({
       "text.txt": text.join("\n"),
       "job.js": `import { from, outputs, text, words } from "sheaf";
@@ -453,7 +455,7 @@ long("decimals, booleans and keys that come in runs give the same bytes", async 
       fc.constant(""),
     ),
   );
-  const rows = fc.sample(fc.noBias(rest), { numRuns: 30_000, seed: 1 });
+  const rows = await fc.sample(fc.noBias(rest), { numRuns: 30_000, seed: 1 });
   const lines = rows.map((row, at) => `${1e9 + (at >> 2)},${row}`);
   // A number cannot hold these digits, so one batch takes another way than the others.
   lines.splice(29_000, 0, "0,n0,1234567890123456.78,true,");

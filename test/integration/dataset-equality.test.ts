@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type JobSource, type RunOptions, run, withParams } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, onTestFinished, test } from "vitest";
@@ -66,60 +66,53 @@ test("the engine gives what the model gives, with the bytes of a run in one thre
   process.on("worker", countThread);
   onTestFinished(() => void process.off("worker", countThread));
   await fc.assert(
-    fc.asyncProperty(
-      fc.noBias(graphs),
-      rows,
-      rows,
-      borders,
-      ways,
-      async (graph, a, b, border, way) => {
-        const lines = (all: readonly Row[]) =>
-          all.map((each) => `${JSON.stringify(each)}\n`).join("");
-        using folder = new RunFolder({ "a.ndjson": lines(a), "b.ndjson": lines(b) });
-        const runWith = async (options: Partial<RunOptions>, job: JobSource = JOB) => {
-          const inputs = { a: folder.at("a.ndjson"), b: folder.at("b.ndjson") };
-          const [output, workDirectory] = [folder.freshOutput(), folder.at("work")];
-          const result = await run(job, {
-            inputs,
-            output,
-            workDirectory,
-            params: { graph },
-            ...border,
-            ...options,
-          });
-          const parts = result.parts.map(
-            ({ name }) => [name, readFileSync(join(result.output, name), "utf8")] as const,
-          );
-          return { parts, counters: result.counters.user, skipped: result.skippedRecords };
-        };
-        threads = 0;
-        const inline = await runWith({ inline: true });
-        expect(threads).toBe(0);
-        const found = await runWith(way);
-        expect(threads).toBeGreaterThan(0);
-        expect(inline).toEqual(found);
-        const { schema, build } = Reflect.get(randomGraph, "node");
-        let [builds, slots] = [0, 0];
-        // It changes a variable, and so runs in this thread.
-        const live = withParams(schema, (params) => ++builds && build(params));
-        const onEvent: RunOptions["onEvent"] = (event) => {
-          if (event.type === "job-started") slots = event.slots;
-        };
-        expect(await runWith({ ...way, slots: 2, onEvent }, live)).toEqual(found);
-        expect([builds, slots]).toEqual([1, 1]);
-        const model = await testDataset(randomGraph, { inputs: { a, b }, params: { graph } });
-        for (const [name, { isOrdered }] of Object.entries(resultsOf(graph))) {
-          const own = found.parts.filter(([part]) => part.startsWith(`${name}/`));
-          const written = own.flatMap(([, text]) => text.split("\n").slice(0, -1));
-          const expected = model.outputs[name] as string[];
-          expect(isOrdered ? written : written.sort()).toEqual(
-            isOrdered ? expected : expected.sort(),
-          );
-        }
-        // A task that has the records for a take() reads no further.
-        expect(found.counters.mapped ?? 0).toBeLessThanOrEqual(model.counters.mapped ?? 0);
-      },
-    ),
+    fc.property(fc.noBias(graphs), rows, rows, borders, ways, async (graph, a, b, border, way) => {
+      const lines = (all: readonly Row[]) =>
+        all.map((each) => `${JSON.stringify(each)}\n`).join("");
+      using folder = new RunFolder({ "a.ndjson": lines(a), "b.ndjson": lines(b) });
+      const runWith = async (options: Partial<RunOptions>, job: JobSource = JOB) => {
+        const inputs = { a: folder.at("a.ndjson"), b: folder.at("b.ndjson") };
+        const [output, workDirectory] = [folder.freshOutput(), folder.at("work")];
+        const result = await run(job, {
+          inputs,
+          output,
+          workDirectory,
+          params: { graph },
+          ...border,
+          ...options,
+        });
+        const parts = result.parts.map(
+          ({ name }) => [name, readFileSync(join(result.output, name), "utf8")] as const,
+        );
+        return { parts, counters: result.counters.user, skipped: result.skippedRecords };
+      };
+      threads = 0;
+      const inline = await runWith({ inline: true });
+      expect(threads).toBe(0);
+      const found = await runWith(way);
+      expect(threads).toBeGreaterThan(0);
+      expect(inline).toEqual(found);
+      const { schema, build } = Reflect.get(randomGraph, "node");
+      let [builds, slots] = [0, 0];
+      // It changes a variable, and so runs in this thread.
+      const live = withParams(schema, (params) => ++builds && build(params));
+      const onEvent: RunOptions["onEvent"] = (event) => {
+        if (event.type === "job-started") slots = event.slots;
+      };
+      expect(await runWith({ ...way, slots: 2, onEvent }, live)).toEqual(found);
+      expect([builds, slots]).toEqual([1, 1]);
+      const model = await testDataset(randomGraph, { inputs: { a, b }, params: { graph } });
+      for (const [name, { isOrdered }] of Object.entries(resultsOf(graph))) {
+        const own = found.parts.filter(([part]) => part.startsWith(`${name}/`));
+        const written = own.flatMap(([, text]) => text.split("\n").slice(0, -1));
+        const expected = model.outputs[name] as string[];
+        expect(isOrdered ? written : written.sort()).toEqual(
+          isOrdered ? expected : expected.sort(),
+        );
+      }
+      // A task that has the records for a take() reads no further.
+      expect(found.counters.mapped ?? 0).toBeLessThanOrEqual(model.counters.mapped ?? 0);
+    }),
     { numRuns: GRAPHS, endOnFailure: true },
   );
 }, 1_200_000);

@@ -1,7 +1,7 @@
 /** Kernels fold, send and merge decimals whose scales differ, and keep the scale of each result. */
 
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { csv, type Dataset, Decimal, from } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
@@ -38,7 +38,7 @@ test("sums, extremes and keys are those of the model", async () => {
   });
   const shown = (all: readonly unknown[]) =>
     all.map((it) => inspect(it, { customInspect: false })).sort();
-  const property = fc.asyncProperty(tables, fc.constantFrom(1, 3), async (rows, partitions) => {
+  const property = fc.property(tables, fc.constantFrom(1, 3), async (rows, partitions) => {
     const lines = rows.map(({ k = "", n, amount }) => `${k},${n},${amount}\n`);
     using folder = new RunFolder({ a: `k,n,amount\n${lines.join("")}` });
     const found = query(from(csv({ columns }), { path: folder.at("a") })).sortBy("k");

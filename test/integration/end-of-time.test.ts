@@ -1,7 +1,7 @@
 /** `9999-12-31 23:59:59.999999`, which marks "no end", stays in a column and keeps its digits. */
 
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { csv, type Dataset, from, ndjson, parquet, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
@@ -26,7 +26,7 @@ const USUAL = [
 ];
 /** No column holds these. */
 const ODD = ["9999-12-31T23:59:59.999250Z", "9999-12-31T23:59:59.999998Z"];
-const times = [...fc.sample(fc.constantFrom(...USUAL), ROWS), ...ODD];
+const times = [...(await fc.sample(fc.constantFrom(...USUAL), { numRuns: ROWS })), ...ODD];
 const textOf = (all: string[]) => `id,at\n${all.map((at, id) => `${id},${at}\n`).join("")}`;
 
 const folder = new RunFolder({ "all.csv": textOf(times), "a.csv": textOf(times.slice(0, ROWS)) });

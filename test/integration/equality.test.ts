@@ -3,7 +3,7 @@
  * of the sequential executor, for any job and any number of slots, size of splits and memory.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { expectEqual, stableCounters } from "./support/equal-runs.ts";
 import { randomInput, randomJob, settings } from "./support/random-job.ts";
@@ -17,7 +17,7 @@ describe("threads have the same output as the sequential executor", () => {
   test("for any job, input, slots and splits", async () => {
     let tried = 0;
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         randomJob,
         randomInput,
         settings,

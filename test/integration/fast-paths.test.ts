@@ -1,7 +1,7 @@
 /** On random tables, each of these fast paths runs, and gives what the array model does. */
 
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { csv, type Dataset, Decimal, dayIn, from, type Measures, parquet, run, text } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
@@ -26,7 +26,7 @@ const drawn = fc.record({
   at: fc.nat(400 * 96).map((quarters) => new Date(17e11 + quarters * 9e5)),
   items: maybe(fc.array(maybe(item, undefined), { maxLength: 3 }), undefined),
 });
-const some = fc.sample(fc.noBias(drawn), 997);
+const some = await fc.sample(fc.noBias(drawn), { numRuns: 997 });
 const sales = Array.from({ length: ROWS }, (_, id) => ({ id, ...some[id % some.length]! }));
 type Sales = Dataset<(typeof sales)[number]>;
 
@@ -740,12 +740,12 @@ test("a loop over the characters of a column makes its string once", async () =>
 
 test("a map of plain values is made on request, whatever its keys are", async () => {
   const key = fc.constantFrom("a", "b", "7", "__proto__", "toString", "");
-  const maps = fc.sample(
+  const maps = await fc.sample(
     maybe(
       fc.array(fc.tuple(key, maybe(fc.constantFrom("x", "y"), null)), { maxLength: 3 }),
       undefined,
     ),
-    500,
+    { numRuns: 500 },
   );
   using folder = new RunFolder({});
   const all = maps.map((pairs) => ({ map: pairs && new Map(pairs) }));
@@ -812,14 +812,19 @@ test("a scan keeps all rows whose keys a join has, whatever the other numbers ar
     2 ** 52,
     Infinity,
   );
-  const keys = fc.sample(fc.oneof(odd, fc.noBias(fc.nat(70_000))), 20_000);
+  const keys = await fc.sample(fc.oneof(odd, fc.noBias(fc.nat(70_000))), { numRuns: 20_000 });
   const all = keys.map((key, id) => ({ key, id, filler: `${Math.sin(id)}${Math.cos(id)}` }));
   using folder = new RunFolder({});
   await run(from(all), { output: folder.at("a.parquet"), slots: 1, partitions: 1, mapTasks: 1 });
   const table = from(parquet({ columns: { key: "number?", id: "int" } }), {
     path: folder.at("a.parquet"),
   });
-  const wanted = new Set([0, 7, 32_767, ...fc.sample(fc.noBias(fc.nat(32_767)), 300)]);
+  const wanted = new Set([
+    0,
+    7,
+    32_767,
+    ...(await fc.sample(fc.noBias(fc.nat(32_767)), { numRuns: 300 })),
+  ]);
   let taken = 0;
   onFastPath("scanned keys", () => taken++);
   const found = await table.semiJoin(from([...wanted]), "key", (it) => it).toArray(OPTIONS);
@@ -870,7 +875,7 @@ test("lines are the same in batches, whatever their letters, lengths and ends", 
     { arbitrary: fc.stringMatching(/^[aé😀 ]{0,9}$/u), weight: 1 },
   );
   const end = fc.constantFrom("\n", "\r\n");
-  const drawn = fc.sample(fc.noBias(fc.tuple(line, end)), 3000);
+  const drawn = await fc.sample(fc.noBias(fc.tuple(line, end)), { numRuns: 3000 });
   const ascii = drawn.filter(([it]) => Buffer.byteLength(it) === it.length);
   const all = [...ascii, ...ascii, ["a ".repeat(3000), "\n"], ...drawn, ...drawn, ["a last", ""]];
   using folder = new RunFolder({ "a.log": all.flat().join("") });

@@ -143,7 +143,7 @@ describe("a query in the caller's thread", () => {
     let calls = 0;
     const slow = table.filter(() => {
       if (calls++ === 0) setImmediate(() => controller.abort());
-      for (const endMs = performance.now() + 1; performance.now() < endMs; );
+      for (const endMs = performance.now() + 1; performance.now() < endMs;);
       return true;
     });
     await expect(slow.toArray({ signal: controller.signal, workDirectory })).rejects.toMatchObject({
@@ -163,7 +163,7 @@ describe("a query in the caller's thread", () => {
       .flatMap((n) => [...digits(n)])
       .flatMap(digits)
       .map((n) => {
-        for (const endMs = performance.now() + 1; performance.now() < endMs; );
+        for (const endMs = performance.now() + 1; performance.now() < endMs;);
         return { n, turns };
       })
       .toArray()

@@ -1,6 +1,6 @@
 /** The lengths, items and fields that are read of nested JSON come from columns. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Dataset, from, ndjson } from "sheaf";
 import { expect, test } from "vitest";
 import { IN_THIS_THREAD, onFastPath } from "../support/fast-paths.ts";
@@ -30,7 +30,7 @@ test.each([{}, { columns: { id: "int", a: "json?", b: "json?", c: "json?" } } as
     for (const path of ["json fields", "json lists"] as const)
       onFastPath(path, () => taken.add(path));
     for (const kind of [...kinds, fc.oneof(...kinds)]) {
-      const values = fc.sample(fc.option(kind), 200);
+      const values = await fc.sample(fc.option(kind), { numRuns: 200 });
       const lines = values.map((it, id) => JSON.stringify({ id, a: it, b: it, c: it }));
       using folder = new RunFolder({ a: `${lines.join("\n")}\n` });
       const rows = from(ndjson(options as object), { path: folder.at("a") }) as Dataset<Row>;

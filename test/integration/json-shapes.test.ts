@@ -2,7 +2,7 @@
 
 import { inspect } from "node:util";
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Dataset, from, ndjson, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
@@ -33,7 +33,9 @@ test("whole records are the same, whichever lines have another shape", async () 
   onFastPath("lines of one shape", (rows) => {
     taken += rows;
   });
-  const others = fc.sample(fc.shuffledSubarray(OTHERS, { minLength: OTHERS.length }), 1)[0]!;
+  const others = (
+    await fc.sample(fc.shuffledSubarray(OTHERS, { minLength: OTHERS.length }), { numRuns: 1 })
+  )[0]!;
   // A piece has about 3,500 lines, and most have no other line.
   const lines = Array.from({ length: 9000 * others.length }, (_, id) =>
     id % 9000 === 8000 ? others[Math.floor(id / 9000)]! : usual(id),
@@ -92,9 +94,11 @@ test.each([
   onFastPath("listed rows", (rows) => {
     taken += rows;
   });
-  const lists = (items: string[]) =>
-    fc.sample(fc.noBias(fc.array(fc.constantFrom(...items), { maxLength: 3 })), 97);
-  const [usual, tags] = [lists(ITEMS), lists(['"a"', '"b\\n"', "null", "1", "true"])];
+  const lists = async (items: string[]) =>
+    await fc.sample(fc.noBias(fc.array(fc.constantFrom(...items), { maxLength: 3 })), {
+      numRuns: 97,
+    });
+  const [usual, tags] = [await lists(ITEMS), await lists(['"a"', '"b\\n"', "null", "1", "true"])];
   const lines = Array.from({ length: 6000 * RARE.length }, (_, id) => {
     const items = id % 6000 === 5000 ? [RARE[Math.floor(id / 6000)]] : usual[id % 97];
     return `{"id":${id},"items":[ ${items!.join(" , ")} ]${id % 5 ? `,"tags":[${tags[id % 89]}]` : ""}}`;
@@ -129,7 +133,7 @@ const drawn = plain({
     fc.option(fc.array(plain({ n: fc.nat(3), off: optional(fc.nat(9)) }), { maxLength: 3 })),
   ),
 });
-const some = fc.sample(fc.noBias(drawn), 499);
+const some = await fc.sample(fc.noBias(drawn), { numRuns: 499 });
 const texts = Array.from({ length: 3000 }, (_, id) => JSON.stringify({ ...some[id % 499], id }));
 type Sale = (typeof some)[number] & { id: number };
 const buyers = () =>

@@ -1,6 +1,6 @@
 /** A top-k of a log, in which each batch beats the one before, gives what the array model does. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Dataset, from, parquet, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -8,7 +8,9 @@ import { IN_THIS_THREAD, onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const [FILES, FILE_ROWS] = [16, 3000];
-const delays = fc.sample(fc.noBias(fc.option(fc.nat(400), { nil: undefined, freq: 50 })), 997);
+const delays = await fc.sample(fc.noBias(fc.option(fc.nat(400), { nil: undefined, freq: 50 })), {
+  numRuns: 997,
+});
 const log = Array.from({ length: FILES * FILE_ROWS }, (_, id) => ({
   id,
   file: 10 + Math.floor(id / FILE_ROWS),
@@ -51,7 +53,10 @@ const QUERIES: Record<string, (rows: Log) => unknown> = {
 
 test.each(Object.entries(QUERIES))("%s", async (_, given) => {
   const sorted = given as (rows: Log) => Log;
-  for (const count of [...fc.sample(fc.integer({ min: 1, max: 2000 }), 2), 9999]) {
+  for (const count of [
+    ...(await fc.sample(fc.integer({ min: 1, max: 2000 }), { numRuns: 2 })),
+    9999,
+  ]) {
     held = 0;
     const found = await sorted(table).take(count).toArray(OPTIONS);
     const { output } = await testDataset(sorted(from(log)).take(count), {});

@@ -1,6 +1,6 @@
 /** Lists of JSON and of `split` stay columns across operators, with the results of the model. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Dataset, from, ndjson, parquet, run, text } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
@@ -14,11 +14,11 @@ const item = fc.record({
   is: fc.boolean(),
   sku: fc.option(fc.constantFrom("a", "é\n")),
 });
-const some = fc.sample(
+const some = await fc.sample(
   fc.noBias(
     fc.record({ items: fc.option(fc.array(item, { maxLength: 4 })), gift: fc.option(item) }),
   ),
-  499,
+  { numRuns: 499 },
 );
 type Order = (typeof some)[number] & { id: number; day: string };
 const lines = Array.from({ length: 8000 }, (_, id) =>
@@ -94,7 +94,7 @@ test.each<(line: string) => string[]>([
   (line) => line.split(",").map((it) => it.trim()),
   (line) => line.split(",").filter(Boolean),
 ])("the parts of %s stay bytes", async (split) => {
-  const usual = fc.sample(fc.noBias(fc.stringMatching(/^[ab, ]{0,24}$/)), 499);
+  const usual = await fc.sample(fc.noBias(fc.stringMatching(/^[ab, ]{0,24}$/)), { numRuns: 499 });
   const rare = ["é,😀 ,", "a,".repeat(3000), "a\rb"];
   const all = Array.from({ length: 30_000 }, (_, at) => rare[at % 7000] ?? usual[at % 499]!);
   using folder = new RunFolder({ a: all.map((it, at) => it + (at % 5 ? "\n" : "\r\n")).join("") });

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parquetMetadata } from "hyparquet";
 import { type Dataset, from, parquet, run } from "sheaf";
 import { afterAll, expect, test } from "vitest";
@@ -23,7 +23,7 @@ const drawn = plain({
   lines: fc.array(line, { maxLength: 12 }),
   tags: fc.option(fc.array(fc.constantFrom("a", "b", "ab"), { maxLength: 3 }), { nil: undefined }),
 });
-const some = fc.sample(fc.noBias(drawn), 499);
+const some = await fc.sample(fc.noBias(drawn), { numRuns: 499 });
 // The items of a batch's rows fill several batches, and those of one row do not fit any.
 const orders = Array.from({ length: 9000 }, (_, id) => ({ id, ...some[id % some.length]! }));
 const first = some.flatMap((it) => it.lines).slice(0, 7);
@@ -259,7 +259,10 @@ test("lists stay columns through a sort and into NDJSON", async () => {
       ),
     ),
   });
-  const all = fc.sample(fc.noBias(lists), 3000).map((it, id) => ({ id, ...it }));
+  const all = (await fc.sample(fc.noBias(lists), { numRuns: 3000 })).map((it, id) => ({
+    id,
+    ...it,
+  }));
   const output = folder.at("lists.parquet");
   await run(from(all), { ...OPTIONS, output });
   const taken = { decoded: 0, written: 0 };
@@ -331,7 +334,7 @@ test("the keys that a function reads of a map are columns", async () => {
     labels: fc.option(mapOf(fc.constantFrom("x", "y")), { nil: undefined }),
     sizes: mapOf(fc.option(fc.double({ noNaN: true, min: 1, max: 2 }))),
   });
-  const all = fc.sample(fc.noBias(maps), 500);
+  const all = await fc.sample(fc.noBias(maps), { numRuns: 500 });
   const output = folder.at("maps.parquet");
   await run(from(all), { ...OPTIONS, output });
   type Maps = Record<"labels" | "sizes", Record<string, unknown> | undefined>;

@@ -1,6 +1,6 @@
 /** The kernels of `countDistinct`, `quantile` and `list` run, and give what the array model does. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Dataset, from, parquet, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -25,7 +25,7 @@ const drawn = fc.record({
     fc.nat(40).map((it) => `${it}`.padStart(230 + it)),
   ),
 });
-const some = fc.sample(fc.noBias(drawn), 4999);
+const some = await fc.sample(fc.noBias(drawn), { numRuns: 4999 });
 // The values of the user 7 take several pieces.
 const visits = Array.from({ length: ROWS }, (_, id) => ({
   ...{ id, user: id % 3 === 0 ? 7 : id % 101 === 1 ? undefined : (id % 4999) % 700 },

@@ -1,7 +1,7 @@
 /** Optional bigints, nanoseconds and padded decimals stay columns, and keep every digit. */
 
 import { readdirSync, readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { csv, type Dataset, Decimal, from, parquet, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
@@ -39,8 +39,7 @@ const apps = fc.stringMatching(/^[1-3]\.\d$/);
 const cells = fc.tuple(apps, maybe(bigs), maybe(fc.bigInt(-9n, 9n)), maybe(times));
 /** The last rows have values that these columns cannot hold. */
 const ODD = `1.0,${-(2n ** 63n)},1,1969-12-31T23:59:59.999999999Z`;
-const lines = fc
-  .sample(fc.noBias(cells), ROWS)
+const lines = (await fc.sample(fc.noBias(cells), { numRuns: ROWS }))
   .map((row, id) => (id < ROWS - 3 ? row.join() : ODD))
   .map((row, id) => `${id},${row},${id % 5 ? `2024-01-01T00:00:00.00000000${id % 7}Z` : ""}\n`);
 
@@ -190,7 +189,9 @@ test.each([
     const digits = fc
       .integer({ min: 1, max: 11 })
       .chain((n) => fc.bigInt(-(10n ** BigInt(n)), 10n ** BigInt(n)));
-    const amounts = fc.sample(fc.noBias(digits), ROWS).map((it) => new Decimal(it, 2));
+    const amounts = (await fc.sample(fc.noBias(digits), { numRuns: ROWS })).map(
+      (it) => new Decimal(it, 2),
+    );
     // The second page has a value with too many digits for the others' zeros.
     const all = amounts
       .with(-1, new Decimal(1n, scale))

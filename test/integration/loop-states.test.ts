@@ -2,7 +2,7 @@
 
 // biome-ignore-all lint/performance/noAccumulatingSpread: users write such functions
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { from, ndjson } from "sheaf";
 import { afterAll, expect, test } from "vitest";
 import { counted, IN_THIS_THREAD } from "../support/fast-paths.ts";
@@ -16,9 +16,9 @@ const item = fc.record(
   { noNullPrototype: true },
 );
 const more = fc.option(fc.array(item, { maxLength: 2 }));
-const orders: Order[] = fc.sample(
+const orders: Order[] = await fc.sample(
   fc.record({ items: fc.array(item, { minLength: 1, maxLength: 4 }), more }),
-  3000,
+  { numRuns: 3000 },
 );
 const folder = new RunFolder({
   "a.ndjson": orders.map((it) => `${JSON.stringify(it)}\n`).join(""),

@@ -1,7 +1,7 @@
 /** NaN and other odd values among numbers keep their values, and the numbers stay a column. */
 
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Dataset, from, ndjson, parquet, run } from "sheaf";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { counted, IN_THIS_THREAD } from "../support/fast-paths.ts";
@@ -27,9 +27,9 @@ const drawn = fc.record({
   ),
   count: mostly(fc.nat(9), NaN),
 });
-const lines = fc
-  .sample(drawn, ROWS)
-  .map((it, id) => `{"id":${id},"rare":${it.rare},"often":${it.often},"count":${it.count}}\n`);
+const lines = (await fc.sample(drawn, { numRuns: ROWS })).map(
+  (it, id) => `{"id":${id},"rare":${it.rare},"often":${it.often},"count":${it.count}}\n`,
+);
 
 const folder = new RunFolder({ "a.ndjson": lines.join("") });
 const columns = { id: "int", rare: "number?", often: "number?", count: "float" } as const;

@@ -1,6 +1,6 @@
 /** The batch forms that depend on the order of rows run, and give what the array model does. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Dataset, Decimal, from, parquet, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -17,7 +17,7 @@ const drawn = fc.record({
   price: maybe(fc.integer({ min: -500, max: 500 }).map((cents) => cents / 100)),
   name: maybe(fc.stringMatching(/^[a-cé]{0,2}$/)),
 });
-const some = fc.sample(fc.noBias(drawn), 997);
+const some = await fc.sample(fc.noBias(drawn), { numRuns: 997 });
 const plays = Array.from({ length: ROWS }, (_, id) => ({
   ...{ id, user: id % 3 === 0 ? 7 : id % 1009 === 1 ? undefined : id % 1009 },
   ...some[id % some.length]!,

@@ -1,6 +1,6 @@
 /** Broadcast as-of and range joins, against the array model. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { csv, type Dataset, Decimal, from } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
@@ -52,7 +52,9 @@ test.each(KEYS)("a broadcast side is searched by %s", async (_, hasBatches, key,
   onFastPath("ordered table", (count) => {
     found += count;
   });
-  const drawn = fc.sample(fc.noBias(fc.tuple(fc.constantFrom(...rows), fc.nat(9))), 30);
+  const drawn = await fc.sample(fc.noBias(fc.tuple(fc.constantFrom(...rows), fc.nat(9))), {
+    numRuns: 30,
+  });
   const nested = drawn.map(([it, span], id) => ({
     ...it,
     id,

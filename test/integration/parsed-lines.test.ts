@@ -1,14 +1,16 @@
 /** Lines that a function parses into a match or a keyed record give what the function gives. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { onFastPath } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const WORDS = ["a=1", "a=x", "b=2", "b", "b=", "a=é=3", "", "=", "c=4", "__proto__=5", "null=6"];
-const lines = fc
-  .sample(fc.noBias(fc.array(fc.constantFrom(...WORDS), { maxLength: 5 })), 500)
-  .map((it) => ["at", ...it].join(" "));
+const lines = (
+  await fc.sample(fc.noBias(fc.array(fc.constantFrom(...WORDS), { maxLength: 5 })), {
+    numRuns: 500,
+  })
+).map((it) => ["at", ...it].join(" "));
 const folder = new RunFolder({ "in/lines.txt": lines.join("\n") });
 afterAll(() => folder[Symbol.dispose]());
 

@@ -1,7 +1,7 @@
 /** `JSON.parse` of a column gives the same values when a kernel finds the properties. */
 
 import { readFileSync, writeFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { csv, type Dataset, from, ndjson, parquet, run, text } from "sheaf";
 import { afterAll, expect, test } from "vitest";
 import { counted, onFastPath } from "../support/fast-paths.ts";
@@ -25,7 +25,7 @@ const property = fc.oneof(
 const object = fc
   .tuple(fc.array(property, { maxLength: 5 }), fc.constantFrom(":", " : "))
   .map(([all, colon]) => `{${all.map(([name, value]) => `"${name}"${colon}${value}`)}}`);
-const some = fc.sample(fc.noBias(object), 997);
+const some = await fc.sample(fc.noBias(object), { numRuns: 997 });
 // Their bytes fill the kernel's room several times.
 const rows = Array.from({ length: 9000 }, (_, id) => ({
   id,

@@ -5,7 +5,7 @@
 
 import process from "node:process";
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Dataset, Decimal, from, ndjson, parquet, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { expect, test } from "vitest";
@@ -37,7 +37,7 @@ const record = fc.record(
   },
   { requiredKeys: ["n", "s", "d", "ns", "os"] },
 );
-const some = fc.sample(fc.noBias(record), 211);
+const some = await fc.sample(fc.noBias(record), { numRuns: 211 });
 const records = Array.from({ length: ROWS }, (_, id) => ({ id, ...some[id % 211] }));
 
 const DECLARED = `{ columns: { id: "int", n: "number", m: "number?", s: "string", c: "string?",
@@ -74,8 +74,10 @@ test.each([
   const read = await from<unknown>(formatOf(ndjson, parquet), { path }).toArray();
   let loops = 0;
   onFastPath("compiled loop", () => loops++);
-  const next = seededNumbers(fc.sample(fc.noBias(fc.integer()), 1)[0]! + format.length);
-  for (let done = 0; done < PROGRAMS; ) {
+  const next = seededNumbers(
+    (await fc.sample(fc.noBias(fc.integer()), { numRuns: 1 }))[0]! + format.length,
+  );
+  for (let done = 0; done < PROGRAMS;) {
     const query = QUERIES[done % QUERIES.length];
     const program = `${MODULE}
       const F = ${randomSource(next)}, G = ${randomSource(next)};

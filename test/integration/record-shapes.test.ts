@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { csv, type Dataset, from, ndjson, run } from "sheaf";
 import { afterAll, expect, test, vi } from "vitest";
 import type { FastPath } from "../../src/base/fast-paths.ts";
@@ -20,7 +20,7 @@ const drawn = fc.record(
   },
   { requiredKeys: ["kind", "at"] },
 );
-const some = fc.sample(fc.noBias(drawn), 997);
+const some = await fc.sample(fc.noBias(drawn), { numRuns: 997 });
 const lines = Array.from({ length: 24_000 }, (_, id) => JSON.stringify({ id, ...some[id % 997] }));
 // Another order, a name twice, a new name, and a first field that is lacking.
 lines[9000] = '{"id":9000,"score":1,"kind":"a","at":{"y":true,"x":1}}';
@@ -221,7 +221,7 @@ test("NDJSON is written from columns, whichever field comes first, and in a few 
   });
   const taken = counted("written shapes");
   const value = (name: string, id: number) => (name === "b" ? { x: id } : name < "d" ? id : name);
-  for (const [index, shapes] of fc.sample(fc.noBias(orders), 8).entries()) {
+  for (const [index, shapes] of (await fc.sample(fc.noBias(orders), { numRuns: 8 })).entries()) {
     const records = Array.from({ length: 12_000 }, (_, id) =>
       Object.fromEntries(shapes[id % shapes.length]!.map((name) => [name, value(name, id)])),
     );

@@ -1,7 +1,7 @@
 /** Texts that are replaced and written as bytes are those that the methods of strings give. */
 
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { csv, from, run, text } from "sheaf";
 import { expect, test } from "vitest";
 import { counted, onFastPath } from "../support/fast-paths.ts";
@@ -28,7 +28,7 @@ const lineOf = (line: string) =>
 
 test("replace and a text output work on bytes", async () => {
   const unit = fc.constantFrom(..."aaaaA11-- \t+]".repeat(6), "é", "\u00a0", "😀", "a".repeat(300));
-  const lines = fc.sample(fc.noBias(fc.string({ unit, minLength: 1 })), 3000);
+  const lines = await fc.sample(fc.noBias(fc.string({ unit, minLength: 1 })), { numRuns: 3000 });
   using folder = new RunFolder({ "a.txt": `${lines.join("\n")}\n` });
   const taken = { read: 0, replaced: 0, written: 0 };
   onFastPath("replaced bytes", () => taken.replaced++);

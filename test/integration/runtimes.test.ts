@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { shopParts, writeShopQuery } from "../optimizer/support/shop-query.ts";
 import { partsIn } from "../spark/support/spark-run.ts";
-import { install } from "../support/other-nodes.ts";
 import { Command, SHEAF_PROGRAM, sheaf } from "./support/command.ts";
+import { install } from "./support/install.ts";
 import { runFromProgram } from "./support/program.ts";
 import { RunFolder } from "./support/run-folder.ts";
 

@@ -1,6 +1,6 @@
 /** A scan skips partitions for a filter after a map, unless a skipped record would have shown. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Dataset, from, parquet, run } from "sheaf";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { IN_THIS_THREAD } from "../support/fast-paths.ts";
@@ -85,7 +85,7 @@ test("random maps and filters give what they give without skipping", async () =>
     tests.map((it) => `.flatMap((r, { count }) => (${it} ? [r] : []))`),
   );
   const programs = fc.tuple(fc.array(calls, { minLength: 1, maxLength: 3 }), tests);
-  const property = fc.asyncProperty(programs, fc.nat(1), async ([all, last], format) => {
+  const property = fc.property(programs, fc.nat(1), async ([all, last], format) => {
     const text = `${all.join("")}.filter((r, { count }) => ${last})`;
     const { shown } = await outcomeOf(text, FORMATS[format]!, false);
     expect((await outcomeOf(text, FORMATS[format]!)).shown).toEqual(shown);

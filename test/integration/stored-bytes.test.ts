@@ -1,7 +1,7 @@
 /** Bytes, wide decimals and integers of any size stay as Parquet has them, and lose nothing. */
 
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { csv, Decimal, from, parquet, run } from "sheaf";
 import { testDataset } from "sheaf/testing";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
@@ -42,7 +42,9 @@ function nearSafe(step: bigint) {
   return fc.constantFrom(2n ** 53n + step, -(2n ** 53n) + step);
 }
 
-const lines = fc.sample(fc.noBias(cells), ROWS).map((row, id) => `${id},${row}\n`);
+const lines = (await fc.sample(fc.noBias(cells), { numRuns: ROWS })).map(
+  (row, id) => `${id},${row}\n`,
+);
 const folder = new RunFolder({ "a.csv": `${Object.keys(columns)}\n${lines.join("")}` });
 const path = folder.at("a.parquet");
 const fromCsv = () => from(csv({ columns }), { path: folder.at("a.csv") });

@@ -1,6 +1,6 @@
 /** Windows, as-of and range joins, samples and failures as records, against the array model. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   csv,
   type Dataset,
@@ -59,7 +59,7 @@ test("each window function over each frame equals the model", async () => {
     ),
   });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       tables,
       fc.nat(6),
       fc.boolean(),
@@ -91,9 +91,9 @@ test.each([1, 3, 40])("groups of about %i rows are computed as columns", async (
     taken += rows;
   });
   const drawn = fc.tuple(fc.nat(Math.floor(1500 / size)), fc.nat(20), maybe(fc.nat(98)));
-  const all = fc
-    .sample(fc.noBias(drawn), 1500)
-    .map(([k, t, v], id): Row => ({ id, k, t, v: v && (v - 50) / 10 }));
+  const all = (await fc.sample(fc.noBias(drawn), { numRuns: 1500 })).map(
+    ([k, t, v], id): Row => ({ id, k, t, v: v && (v - 50) / 10 }),
+  );
   const money = ({ v }: Row) => (v === undefined ? v : new Decimal(BigInt(Math.round(10 * v)), 2));
   const over = (of: FrameMeasures<Row>) => ({
     ...{ rows: of.count(), count: of.count((row) => row.v! > 0), sum: of.sum("v") },
@@ -125,7 +125,7 @@ test.each([1, 3, 40])("groups of about %i rows are computed as columns", async (
 
 test("asOfJoin equals the model, with and without equal parts", async () => {
   await fc.assert(
-    fc.asyncProperty(tables, fc.boolean(), fc.boolean(), (all, isComposite, isComplete) => {
+    fc.property(tables, fc.boolean(), fc.boolean(), (all, isComposite, isComplete) => {
       const key = (row: Row) => (isComposite ? [row.k, row.t] : [row.t]);
       const kept = all.filter((row) => !isComplete || !key(row).includes(undefined));
       return expectModel(kept, (rows) =>
@@ -143,7 +143,7 @@ test("asOfJoin equals the model, with and without equal parts", async () => {
 
 test("rangeJoin equals the model where ranges overlap, are empty or lack a bound", async () => {
   await fc.assert(
-    fc.asyncProperty(tables, fc.boolean(), (all, isComposite) => {
+    fc.property(tables, fc.boolean(), (all, isComposite) => {
       const key = (row: Row) => (isComposite ? [row.k, row.t] : [row.t]);
       const high = ({ t = 0, v }: Row) => v && t + Math.round(v / 2);
       return expectModel(all, (rows) => rows.rangeJoin(rows, key, key, high, { as: "range" }));
@@ -206,7 +206,7 @@ test("frames reach across blocks, and groups that spill follow each other", asyn
   // Some groups end where a block does.
   const sizes = fc.array(fc.constantFrom(1, 3, 8191, 8192, 9000), { minLength: 3, maxLength: 3 });
   await fc.assert(
-    fc.asyncProperty(sizes, fc.constantFrom(1, 8192, 8500), async (some, n) => {
+    fc.property(sizes, fc.constantFrom(1, 8192, 8500), async (some, n) => {
       const all = [8192, ...some, 40_000, 40_001, 2];
       const rows = from(all.map((size, k) => ({ size, k }))).flatMap(({ size, k }) =>
         range(size).map((id) => ({

@@ -1,7 +1,7 @@
 /** An optimized plan means what the written one means, whatever the statistics claim. */
 
 import process from "node:process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { DatasetNode } from "../../src/api/dataset/nodes.ts";
 import { DatasetModel } from "../../src/local/dataset-model.ts";
@@ -74,7 +74,7 @@ function spelt(_: string, value: unknown): unknown {
 }
 
 test("optimized plans give the records, counters and failures of the array model", async () => {
-  const numbers = fc.sample(fc.noBias(fc.nat()), 100_003);
+  const numbers = await fc.sample(fc.noBias(fc.nat()), { numRuns: 100_003 });
   let next = 0;
   const below = (count: number) => numbers[next++ % numbers.length]! % count;
   const queries = Array.from({ length: QUERIES }, () => randomQuery(below));

@@ -4,7 +4,7 @@
  * here (see replication.test.ts).
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { memberId } from "../../src/base/ids.ts";
 import {
@@ -102,8 +102,8 @@ const message = fc
   .map(([type, fields]) => ({ ...fields, to: 1, type }) as unknown as Message);
 
 describe("absurd messages", () => {
-  it("do not make a member of any role fail, nor decrease its term or commit index", () => {
-    fc.assert(
+  it("do not make a member of any role fail, nor decrease its term or commit index", async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom("follower", "candidate", "leader"),
         fc.array(message, { maxLength: 30 }),

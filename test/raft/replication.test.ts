@@ -3,7 +3,7 @@
  * leader may send before its own disk has the entries (dissertation, 10.2.1).
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { memberId } from "../../src/base/ids.ts";
 import { membershipOf } from "../../src/cluster/consensus/raft/membership/membership.ts";
@@ -50,8 +50,8 @@ describe("section 5.3, log repair", () => {
       .array(fc.nat(8), { minLength: terms.length, maxLength: terms.length })
       .map((counts) => terms.flatMap((each, i) => Array<number>(counts[i]!).fill(each)));
 
-  it("makes any two logs equal, with at most one probe for each differing term", () => {
-    fc.assert(
+  it("makes any two logs equal, with at most one probe for each differing term", async () => {
+    await fc.assert(
       // If both logs have an entry with the same index and term, all entries before it are the same
       // too (Log Matching).
       fc.property(

@@ -70,7 +70,7 @@ describe.each<Wiring>(["memory", "gRPC"])("a group of three over %s", (wiring) =
     const group = await groupOfThree(wiring);
     let next = 0;
     const acknowledged: number[] = [];
-    for (let deaths = 0; deaths < 3; ) {
+    for (let deaths = 0; deaths < 3;) {
       const leader = await group.leader();
       const enough = acknowledged.length + 200;
       // Some proposals are always pending, also when the leader dies. Each of them is applied or

@@ -3,7 +3,7 @@
  * attempts, and snapshots that are written meanwhile.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { apply } from "../../src/engine/scheduler/apply.ts";
 import type { Command } from "../../src/engine/scheduler/command.ts";
@@ -43,15 +43,15 @@ function log(drawn: readonly Draw[]): Command[] {
 }
 
 describe("apply, under random commands", () => {
-  it("keeps its invariants after each command", () => {
-    fc.assert(
+  it("keeps its invariants after each command", async () => {
+    await fc.assert(
       fc.property(draws, (drawn) => void play(drawn, checkInvariants)),
       { numRuns: 300 },
     );
   });
 
-  it("makes equal states from equal commands, also if each is repeated", () => {
-    fc.assert(
+  it("makes equal states from equal commands, also if each is repeated", async () => {
+    await fc.assert(
       fc.property(draws, (drawn) => {
         const commands = log(drawn);
         const [once, again, twice] = [emptyState(), emptyState(), emptyState()];
@@ -68,8 +68,8 @@ describe("apply, under random commands", () => {
     );
   });
 
-  it("makes only legal transitions of attempts and tasks, and reports each", () => {
-    fc.assert(
+  it("makes only legal transitions of attempts and tasks, and reports each", async () => {
+    await fc.assert(
       fc.property(draws, (drawn) => {
         const seen = new Map<AttemptState, AttemptState["state"]>();
         const completed = new Set<string>();
@@ -111,8 +111,8 @@ describe("apply, under random commands", () => {
 });
 
 describe("a snapshot", () => {
-  it("has the same state as the original, and continues in the same way", () => {
-    fc.assert(
+  it("has the same state as the original, and continues in the same way", async () => {
+    await fc.assert(
       fc.property(draws, draws, (first, second) => {
         const original = play(first, () => {});
         const copy = decoded(encoded(original));
@@ -132,8 +132,8 @@ describe("a snapshot", () => {
     );
   });
 
-  it("has the state at its start, even if that changes during the write", () => {
-    fc.assert(
+  it("has the state at its start, even if that changes during the write", async () => {
+    await fc.assert(
       fc.property(draws, draws, fc.nat(10), (first, second, every) => {
         const state = play(first, () => {});
         const then = decoded(encoded(state));

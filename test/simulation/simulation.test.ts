@@ -17,7 +17,7 @@ describe("a simulated cluster", () => {
     `keeps its promises in ${SEEDS} runs`,
     async () => {
       const words = ["test/simulation/main.ts", "--seeds", SEEDS, "--jobs", "2"];
-      const run = promisify(execFile)(process.execPath, ["scripts/ts.mjs", ...words]);
+      const run = promisify(execFile)(process.execPath, words);
       const { stdout } = await run.catch((error: { stdout: string; stderr: string }) => {
         throw new Error(`${error.stdout}\n${error.stderr}`);
       });

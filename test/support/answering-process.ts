@@ -4,10 +4,7 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { join } from "node:path";
 import { createInterface } from "node:readline";
-
-const ROOT = join(import.meta.dirname, "../..");
 
 /** A running process that has printed the requested number of lines. */
 export interface AnsweringProcess {
@@ -22,7 +19,7 @@ export async function startAnswering(
   args: readonly string[],
   count: number,
 ): Promise<AnsweringProcess> {
-  const child = spawn(process.execPath, [join(ROOT, "scripts/ts.mjs"), script, ...args], {
+  const child = spawn(process.execPath, [script, ...args], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   const closed = once(child, "close");

@@ -3,7 +3,7 @@
  * values and, for a key codec, with the order that it guarantees.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { array } from "../../src/api/codec/array.ts";
 import { bigint } from "../../src/api/codec/bigint.ts";
 import { boolean } from "../../src/api/codec/boolean.ts";

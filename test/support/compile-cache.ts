@@ -9,5 +9,5 @@ import process from "node:process";
 import { afterAll } from "vitest";
 
 delete process.env.NODE_COMPILE_CACHE;
-// Node would write the cache at the exit, but vitest kills its processes. Node 20 has no cache.
-afterAll(() => (module as { flushCompileCache?: () => void }).flushCompileCache?.());
+// Node would write the cache at the exit, but vitest kills its processes.
+afterAll(() => module.flushCompileCache());

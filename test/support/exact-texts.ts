@@ -1,6 +1,6 @@
 /** Texts for the types that CSV and JSON do not have: most fit them, and some nearly do. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const instant = fc.oneof(
   fc.date({ min: new Date(-6.3e13), max: new Date(2.6e14), noInvalidDate: true }),

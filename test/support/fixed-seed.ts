@@ -5,7 +5,7 @@
  */
 
 import process from "node:process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const { SHEAF_TEST_SEED: seed = "1" } = process.env;
 if (seed !== "random") fc.configureGlobal({ seed: Number(seed) });

@@ -97,7 +97,7 @@ export async function compile(contents: string, outfile: string): Promise<void> 
     bundle: true,
     format: "esm",
     platform: "node",
-    target: "node20",
+    target: "node26",
     external: ["esbuild"],
     logLevel: "silent",
   });

@@ -2,7 +2,7 @@
  * Arbitrary messages of the cluster, within the bounds that are checked, for property tests.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { InputFile, Split } from "../../src/api/input.ts";
 import { type Counters, TASK_COUNTERS } from "../../src/api/results/counters.ts";
 import type { BadRecord, Failure } from "../../src/api/results/failure.ts";

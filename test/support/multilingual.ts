@@ -2,7 +2,7 @@
  * Texts in many scripts and Unicode forms, and their words by the documented definition.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** The words of a text as the documentation defines them. */
 export function plainWords(text: string): string[] {

@@ -3,7 +3,7 @@
  * match random texts of the same characters.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /**
  * Characters with several cases, characters of one to four bytes, and those with a meaning in

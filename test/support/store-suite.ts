@@ -342,7 +342,7 @@ async function read(file: InputFile, start = 0, end = file.sizeBytes): Promise<s
   const source = (await storeOf(file.path)).open(file, start, end);
   const bytes = Buffer.alloc(end - start);
   try {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const count = await source.read(bytes, at, bytes.length);
       expect(count).toBeGreaterThan(0);
       at += count;

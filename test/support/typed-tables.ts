@@ -1,6 +1,6 @@
 /** Random column types with values, and Parquet files of them. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ByteWriter } from "../../src/base/bytes/bytes.ts";
 import { FineDate } from "../../src/base/fine-date.ts";
 import { footerMetadata, parquetEncoder } from "../../src/formats/parquet/write/parquet-records.ts";

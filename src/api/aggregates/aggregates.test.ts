@@ -3,7 +3,7 @@
  * and however often their states are combined.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, test } from "vitest";
 import { ByteReader, ByteWriter } from "../../base/bytes/bytes.ts";
 import {
@@ -102,13 +102,13 @@ const decimal = fc
   .tuple(fc.integer({ min: -1e15 + 1, max: 1e15 - 1 }), fc.integer({ min: 0, max: 12 }))
   .map(([digits, places]) => digits / 10 ** places);
 
-function holds<T>(
+async function holds<T>(
   reduce: unknown,
   codec: AnyCodec,
   value: fc.Arbitrary<T>,
   plain: (values: T[]) => unknown[],
-): void {
-  fc.assert(
+): Promise<void> {
+  await fc.assert(
     fc.property(fc.array(value, { minLength: 1, maxLength: 60 }), cuts, (values, sizes) => {
       expect(resultsOf(reduce, codec, values, sizes)).toEqual(plain(values));
     }),
@@ -159,17 +159,17 @@ function doubleOf(billionths: bigint): number {
 }
 
 describe("aggregates have the result of a simple function, however the values are combined", () => {
-  test("count", () => {
-    holds(count, string(), fc.string(), (values) => [values.length]);
-    holds(count, json(), fc.jsonValue(), (values) => [values.length]);
+  test("count", async () => {
+    await holds(count, string(), fc.string(), (values) => [values.length]);
+    await holds(count, json(), fc.jsonValue(), (values) => [values.length]);
   });
 
-  test("sum of fractions", () => {
+  test("sum of fractions", async () => {
     for (const value of [decimal, double, opposites, fc.oneof(decimal, double, opposites)]) {
-      holds(sum, float(), value, (values) => {
+      await holds(sum, float(), value, (values) => {
         return [values.every((each) => Object.is(each, -0)) ? -0 : exactSum(values)];
       });
-      holds(sum, json(), value, (values) => [exactSum(values) + 0]);
+      await holds(sum, json(), value, (values) => [exactSum(values) + 0]);
     }
     expect(resultsOf(sum, float(), [0.1, 0.2], [])).toEqual([0.3]);
     expect(resultsOf(sum, float(), [14_482.9, 0.03, 0.01], [])).toEqual([14_482.94]);
@@ -183,35 +183,37 @@ describe("aggregates have the result of a simple function, however the values ar
     }
   });
 
-  test("average", () => {
-    holds(average, float(), finite, (values) => [exactSum(values) / values.length + 0]);
-    holds(average, int(), small, (values) => [values.reduce((a, b) => a + b, 0) / values.length]);
+  test("average", async () => {
+    await holds(average, float(), finite, (values) => [exactSum(values) / values.length + 0]);
+    await holds(average, int(), small, (values) => [
+      values.reduce((a, b) => a + b, 0) / values.length,
+    ]);
   });
 
-  test("first and last", () => {
+  test("first and last", async () => {
     for (const [codec, value] of [
       [int(), small],
       [string(), fc.string()],
     ] as const) {
-      holds<unknown>(first, codec, value, (values) => [values[0]]);
-      holds<unknown>(last, codec, value, (values) => [values.at(-1)]);
+      await holds<unknown>(first, codec, value, (values) => [values[0]]);
+      await holds<unknown>(last, codec, value, (values) => [values.at(-1)]);
     }
   });
 
-  test("distinct and countDistinct", () => {
-    holds(distinct, int(), small, (values) => [...new Set(values)]);
-    holds(countDistinct, int(), small, (values) => [new Set(values).size]);
+  test("distinct and countDistinct", async () => {
+    await holds(distinct, int(), small, (values) => [...new Set(values)]);
+    await holds(countDistinct, int(), small, (values) => [new Set(values).size]);
     const pair = fc.tuple(fc.constantFrom("a", "b", "é"), small);
     const textsOf = (values: unknown[]) => [...new Set(values.map((v) => JSON.stringify(v)))];
-    holds(distinct, tuple(string(), int()), pair, (values) =>
+    await holds(distinct, tuple(string(), int()), pair, (values) =>
       textsOf(values).map((v) => JSON.parse(v)),
     );
   });
 
-  test("topN", () => {
-    holds(topN(3), int(), small, (values) => values.toSorted((a, b) => b - a).slice(0, 3));
+  test("topN", async () => {
+    await holds(topN(3), int(), small, (values) => values.toSorted((a, b) => b - a).slice(0, 3));
     const pair = fc.tuple(fc.constantFrom("a", "b", "c"), small);
-    holds(
+    await holds(
       topN(4, ([, n]: [string, number]) => n),
       tuple(string(), int()),
       pair,
@@ -219,7 +221,7 @@ describe("aggregates have the result of a simple function, however the values ar
     );
   });
 
-  test("quantile", () => {
+  test("quantile", async () => {
     const shares = [0, 0.1, 0.5, 0.9, 1];
     const at = (values: number[], share: number): number => {
       const sorted = values.toSorted((a, b) => a - b);
@@ -228,14 +230,14 @@ describe("aggregates have the result of a simple function, however the values ar
       const part = rank - Math.floor(rank);
       return (below === above ? below : below * (1 - part) + above * part) + 0;
     };
-    holds(quantile(shares), float(), finite, (values) => [shares.map((q) => at(values, q))]);
-    holds(quantile(0.5), int(), small, (values) => [at(values, 0.5)]);
+    await holds(quantile(shares), float(), finite, (values) => [shares.map((q) => at(values, q))]);
+    await holds(quantile(0.5), int(), small, (values) => [at(values, 0.5)]);
   });
 
-  test("quantile with an error is the same for every grouping, and within the error", () => {
+  test("quantile with an error is the same for every grouping, and within the error", async () => {
     const positive = fc.double({ min: 1e-300, max: 1e300, noNaN: true });
     for (const error of [0.3, 0.01, 0.0001]) {
-      fc.assert(
+      await fc.assert(
         fc.property(
           fc.array(fc.oneof(positive, fc.double({ min: 1, max: 1.1, noNaN: true })), {
             minLength: 1,
@@ -254,7 +256,7 @@ describe("aggregates have the result of a simple function, however the values ar
     }
   });
 
-  test("a user-defined aggregate", () => {
+  test("a user-defined aggregate", async () => {
     const spread = aggregate({
       state: tuple(int(), int()),
       start: (value: number) => [value, value],
@@ -262,7 +264,7 @@ describe("aggregates have the result of a simple function, however the values ar
       finish: ([lowest, highest]) => `${highest - lowest}`,
       result: string(),
     });
-    holds(spread, int(), small, (values) => [`${Math.max(...values) - Math.min(...values)}`]);
+    await holds(spread, int(), small, (values) => [`${Math.max(...values) - Math.min(...values)}`]);
   });
 });
 

@@ -62,7 +62,7 @@ export class ExactSum {
   /** Calls `add` with a few numbers that add up to the sum exactly. */
   eachPart(add: (value: number) => void): void {
     for (const part of this.parts) add(part);
-    for (let left = this.#large; left !== 0n; ) {
+    for (let left = this.#large; left !== 0n;) {
       const part = Math.max(-Number.MAX_VALUE, Math.min(Number(left), Number.MAX_VALUE));
       left -= BigInt(part);
       add(part);

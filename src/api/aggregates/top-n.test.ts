@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { topN } from "./top-n.ts";
 
@@ -8,14 +8,14 @@ function selected<V>(n: number, values: readonly V[], by: (value: V) => number):
   return found;
 }
 
-test("topN gives the first values of a stable sort", () => {
+test("topN gives the first values of a stable sort", async () => {
   const ranks = fc.array(fc.integer({ min: 0, max: 9 }), { maxLength: 200, size: "max" });
   const property = fc.property(fc.integer({ min: 1, max: 40 }), ranks, (n, all) => {
     const values = all.map((rank, index) => ({ rank, index }));
     const sorted = values.toSorted((a, b) => b.rank - a.rank);
     expect(selected(n, values, ({ rank }) => rank)).toEqual(sorted.slice(0, n));
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test("topN of many rising values ends at once", { timeout: 20_000 }, () => {

@@ -4,7 +4,7 @@
  * damaged bytes are refused.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { keySubjects, leaves, samples, unordered } from "../../../test/support/codec-samples.ts";
 import {
@@ -69,8 +69,8 @@ function readAllWays(codec: Codec<unknown>, damaged: Buffer): void {
 }
 
 describe("every codec", () => {
-  test("reads back every value in both forms, whatever bytes are around it", () => {
-    fc.assert(
+  test("reads back every value in both forms, whatever bytes are around it", async () => {
+    await fc.assert(
       fc.property(cases, ({ codec, value }) => {
         expect(fromInner(codec, innerForm(codec, value))).toStrictEqual(value);
         expect(fromLast(codec, lastForm(codec, value))).toStrictEqual(value);
@@ -79,8 +79,8 @@ describe("every codec", () => {
     );
   });
 
-  test("skips exactly the inner form that it wrote", () => {
-    fc.assert(
+  test("skips exactly the inner form that it wrote", async () => {
+    await fc.assert(
       fc.property(cases, ({ codec, value }) => {
         const reader = amidGarbage(innerForm(codec, value));
         const end = reader.end;
@@ -92,8 +92,8 @@ describe("every codec", () => {
     );
   });
 
-  test("refuses a truncated inner form, even if other bytes follow", () => {
-    fc.assert(
+  test("refuses a truncated inner form, even if other bytes follow", async () => {
+    await fc.assert(
       fc.property(cases, fc.nat(), ({ codec, value }, cut) => {
         const whole = innerForm(codec, value);
         fc.pre(whole.length > 0);
@@ -108,11 +108,11 @@ describe("every codec", () => {
     );
   });
 
-  test("reads damaged bytes as other values, or throws REGION_CORRUPT", () => {
+  test("reads damaged bytes as other values, or throws REGION_CORRUPT", async () => {
     const damages = fc.array(fc.tuple(fc.nat(), fc.integer({ min: 1, max: 255 })), {
       maxLength: 3,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(cases, damages, fc.nat(), ({ codec, value }, flips, cut) => {
         for (const form of [innerForm(codec, value), lastForm(codec, value)]) {
           const damaged = Buffer.from(form);
@@ -125,8 +125,8 @@ describe("every codec", () => {
     );
   });
 
-  test("reads random bytes as values, or throws REGION_CORRUPT", () => {
-    fc.assert(
+  test("reads random bytes as values, or throws REGION_CORRUPT", async () => {
+    await fc.assert(
       fc.property(samples, fc.uint8Array({ maxLength: 40 }), ({ codec }, random) => {
         readAllWays(codec, Buffer.from(random));
       }),
@@ -134,8 +134,8 @@ describe("every codec", () => {
     );
   });
 
-  test("converts every value to text", () => {
-    fc.assert(
+  test("converts every value to text", async () => {
+    await fc.assert(
       fc.property(cases, ({ codec, value }) => {
         expect(textOf(codec, value)).toBeTypeOf("string");
       }),
@@ -145,8 +145,8 @@ describe("every codec", () => {
 });
 
 describe("every key codec", () => {
-  test("sorts its last forms as it sorts values", () => {
-    fc.assert(
+  test("sorts its last forms as it sorts values", async () => {
+    await fc.assert(
       fc.property(pairs, ({ codec, compare, a, b }) => {
         expect(order(lastForm(codec, a), lastForm(codec, b))).toBe(Math.sign(compare(a, b)));
       }),
@@ -154,8 +154,8 @@ describe("every key codec", () => {
     );
   });
 
-  test("sorts its inner forms as it sorts values, and none is a prefix of another", () => {
-    fc.assert(
+  test("sorts its inner forms as it sorts values, and none is a prefix of another", async () => {
+    await fc.assert(
       fc.property(pairs, ({ codec, compare, a, b }) => {
         const left = innerForm(codec, a);
         const right = innerForm(codec, b);
@@ -169,8 +169,8 @@ describe("every key codec", () => {
     );
   });
 
-  test("is marked as ordered at run time, unless it has a part without order", () => {
-    fc.assert(
+  test("is marked as ordered at run time, unless it has a part without order", async () => {
+    await fc.assert(
       fc.property(keySubjects, unordered, (ordered, other) => {
         expect(ordered.codec.ordered).toBe(true);
         expect("ordered" in other.codec).toBe(false);
@@ -180,8 +180,8 @@ describe("every key codec", () => {
 });
 
 describe.each(leaves.map((leaf) => [leaf.codec.name, leaf] as const))("%s", (_name, leaf) => {
-  test("sorts thousands of its values as an array of them sorts", () => {
-    const values = fc.sample(leaf.values, { numRuns: 3000, seed: 7 });
+  test("sorts thousands of its values as an array of them sorts", async () => {
+    const values = await fc.sample(leaf.values, { numRuns: 3000, seed: 7 });
     const byBytes = values.map((value) => lastForm(leaf.codec, value)).sort(Buffer.compare);
     const byValue = values.sort(leaf.compare).map((value) => lastForm(leaf.codec, value));
     expect(Buffer.concat(byBytes).equals(Buffer.concat(byValue))).toBe(true);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { readBare, readFlat, writeFlat } from "./flat-json.ts";
@@ -11,9 +11,9 @@ const field = fc.oneof(
 );
 const objects = fc.array(fc.tuple(text, field), { maxLength: 4 }).map(Object.fromEntries);
 
-test("flat objects are written and read as JSON.stringify and JSON.parse do", () => {
+test("flat objects are written and read as JSON.stringify and JSON.parse do", async () => {
   let [written, read] = [0, 0];
-  fc.assert(
+  await fc.assert(
     fc.property(objects, (object) => {
       const json = JSON.stringify(object);
       const writer = new ByteWriter(4);

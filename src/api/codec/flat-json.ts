@@ -84,7 +84,7 @@ export function readFlat(bytes: Buffer, start: number, end: number): object | un
       at = quotedEnd(bytes, from, last) + 1;
       if (at > 0) value = readAscii(bytes, from + 1, at - 1);
     } else {
-      for (at = from; at < last && bytes[at] !== COMMA; ) at++;
+      for (at = from; at < last && bytes[at] !== COMMA;) at++;
       value = readBare(bytes, from, at);
     }
     if (value === undefined || name === "__proto__") return;

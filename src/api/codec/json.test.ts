@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { fromLast, innerForm, lastForm, textOf } from "../../../test/support/forms.ts";
 import { json } from "./json.ts";
@@ -52,7 +52,7 @@ describe("json()", () => {
     expect(fromLast(codec, lastForm(codec, new Set([value])))).toEqual([arrays]);
   });
 
-  test("writes every JSON value like JSON.stringify", () => {
+  test("writes every JSON value like JSON.stringify", async () => {
     class Point {
       x = 1;
       #y = 2;
@@ -75,7 +75,7 @@ describe("json()", () => {
     for (const value of values) {
       expect(lastForm(codec, value).toString()).toBe(JSON.stringify(value));
     }
-    fc.assert(
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect(lastForm(codec, value).toString()).toBe(JSON.stringify(value));
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { onFastPath } from "../../../test/support/fast-paths.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
@@ -27,13 +27,13 @@ test("a frequent length gets its own reader, which leaves all but ASCII to the d
   expect(lengths.length).toBeGreaterThan(0);
 });
 
-test("a short text is decoded as Node decodes it, also with invalid bytes", () => {
+test("a short text is decoded as Node decodes it, also with invalid bytes", async () => {
   const edges = [0x41, 0x7f, 0x80, 0x9f, 0xa0, 0xbf, 0xc1, 0xc2, 0xdf, 0xe0, 0xe1, 0xef, 0xf0];
   const piece = fc.oneof(
     fc.constantFrom(...edges).map((byte) => [byte]),
     fc.constantFrom(..."é\u07ff\u0800東\ufeff\ufffd😀").map((it) => [...Buffer.from(it)]),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 5 }), (pieces) => {
       const bytes = Buffer.from([0xc2, ...pieces.flat(), 0x80]);
       expect(readWtf8(bytes, 1, bytes.length - 1)).toBe(

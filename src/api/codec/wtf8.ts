@@ -37,18 +37,13 @@ const REPLACEMENT_BYTES = Buffer.from(REPLACEMENT);
 /** The first of the three bytes of a surrogate, and also of the characters U+D000 to U+D7FF. */
 const SURROGATE_LEAD = 0xed;
 
-/** A method of ES2024, which all supported versions of Node have. */
-export const isWellFormed: (this: string) => boolean = (
-  String.prototype as { isWellFormed?(): boolean }
-).isWellFormed!;
-
 /** Appends `text`. */
 export function writeWtf8(writer: ByteWriter, text: string): void {
   const length = text.length;
   writer.reserve(length < EXACT_ROOM_CHARS_MIN ? length * 3 : Buffer.byteLength(text));
   const target = writer.bytes;
   let position = writer.position;
-  if (length >= NATIVE_WRITE_CHARS_MIN && isWellFormed.call(text)) {
+  if (length >= NATIVE_WRITE_CHARS_MIN && text.isWellFormed()) {
     writer.position = position + target.write(text, position, "utf8");
     return;
   }
@@ -212,7 +207,7 @@ const unitLists: number[][] = [];
 /** In a third of a native call's time. Undefined if a character is invalid, or has four bytes. */
 function shortText(bytes: Buffer, start: number, end: number): string | undefined {
   let count = 0;
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     let unit = bytes[at++]!;
     if (unit >= 0x80) {
       const isLong = unit >= 0xe0;

@@ -50,15 +50,7 @@ export interface FoldNode {
  * with equal sort keys. A rank counts its own way.
  */
 export type Frame =
-  | "running"
-  | "peers"
-  | "rows"
-  | "range"
-  | "duration"
-  | "lag"
-  | "lead"
-  | "rank"
-  | "denseRank";
+  "running" | "peers" | "rows" | "range" | "duration" | "lag" | "lead" | "rank" | "denseRank";
 
 export interface MeasureNode {
   readonly name: string;
@@ -95,13 +87,7 @@ export interface GroupKey<Part extends Picker = string> {
 }
 
 export type JoinKind =
-  | "join"
-  | "leftJoin"
-  | "fullJoin"
-  | "semiJoin"
-  | "antiJoin"
-  | "asOfJoin"
-  | "rangeJoin";
+  "join" | "leftJoin" | "fullJoin" | "semiJoin" | "antiJoin" | "asOfJoin" | "rangeJoin";
 
 /** Whether a join compares the last part of its keys by their order. */
 export function isOrderedJoin(how: JoinKind): boolean {

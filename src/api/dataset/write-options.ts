@@ -9,15 +9,7 @@ import type { FieldOf, KeyPart } from "./fields.ts";
  * parts of `"ndjson"` end with `.json`, as Spark's do.
  */
 export type WriteFormat =
-  | "csv"
-  | "tsv"
-  | "ndjson"
-  | "json"
-  | "parquet"
-  | "text"
-  | "xlsx"
-  | "arrow"
-  | "arrows";
+  "csv" | "tsv" | "ndjson" | "json" | "parquet" | "text" | "xlsx" | "arrow" | "arrows";
 
 /**
  * A type of Parquet. `"int"` and `"bigint"` have 64 bits, `"number"` and `"float"` are doubles,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { jsonFault } from "./json-fault.ts";
 
@@ -32,7 +32,7 @@ test.each([
   expect(jsonFault(text)).toEqual({ column, what });
 });
 
-test("jsonFault: has the position at which JSON.parse stops", () => {
+test("jsonFault: has the position at which JSON.parse stops", async () => {
   const damaged = fc
     .tuple(
       fc.json({ maxDepth: 3 }),
@@ -44,7 +44,7 @@ test("jsonFault: has the position at which JSON.parse stops", () => {
       return json.slice(0, place) + put + json.slice(place + 1);
     });
   let compared = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(damaged, (text) => {
       const column = columnOfNode(text);
       if (column === "valid") return;

@@ -99,7 +99,7 @@ class JsonScan {
 
   /** Parses a string with its quotes. */
   #string(): string | undefined {
-    for (this.at++; ; ) {
+    for (this.at++; ;) {
       const next = this.#text[this.at];
       if (next === undefined) return "the line ends within a string";
       if (next === "\\") {

@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { jsonText } from "./json-text.ts";
 
-test("jsonText: a JSON value is written like by JSON.stringify", () => {
-  fc.assert(
+test("jsonText: a JSON value is written like by JSON.stringify", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       expect(jsonText(value)).toBe(JSON.stringify(value));
     }),

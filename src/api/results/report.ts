@@ -22,13 +22,7 @@ import type { Failure, RecordOrigin } from "./failure.ts";
  * ```
  */
 export type JobEvent =
-  | Warning
-  | JobStarted
-  | StepStarted
-  | Progress
-  | AttemptEnded
-  | StepEnded
-  | JobEnded;
+  Warning | JobStarted | StepStarted | Progress | AttemptEnded | StepEnded | JobEnded;
 
 /** A warning that something may not work as the job's author expects. The run continues. */
 export interface Warning {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { anyWords, plainWords } from "../../../test/support/multilingual.ts";
 import { borrowSlotMemory, returnSlotMemory, type SlotMemory } from "../../kernels/slot-memory.ts";
@@ -32,7 +32,7 @@ describe.each(["a map task", "other code"])("distinctWords in %s", (place) => {
     expect(distinctWords("für Été für")).toEqual(["für", "Été"]);
   });
 
-  test("has the words of `words` in any text", () => {
+  test("has the words of `words` in any text", async () => {
     // Few letters, so that words return and longer ones differ in one place only.
     const word = fc.oneof(
       fc.string({ unit: fc.constantFrom("a", "b", "Z"), maxLength: 4 }),
@@ -47,7 +47,7 @@ describe.each(["a map task", "other code"])("distinctWords in %s", (place) => {
       ),
     );
     const any = fc.array(fc.tuple(word, between));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(ascii, any), (parts) => {
         const text = parts.flat().join("");
         expect(distinctWords(text)).toEqual(plainly(text));
@@ -56,8 +56,8 @@ describe.each(["a map task", "other code"])("distinctWords in %s", (place) => {
     );
   });
 
-  test("follows the documented definition of words, in any mix of scripts and forms", () => {
-    fc.assert(
+  test("follows the documented definition of words, in any mix of scripts and forms", async () => {
+    await fc.assert(
       fc.property(anyWords, (text) => {
         expect(distinctWords(text)).toEqual([...new Set(plainWords(text))]);
       }),

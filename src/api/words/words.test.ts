@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import { inputFile, readingOf, splitOf } from "../../../test/support/input-bytes.ts";
 import { anyWords, plainWords } from "../../../test/support/multilingual.ts";
@@ -34,11 +34,11 @@ describe("words", () => {
     expect(wordsOf("a")).toEqual(["a"]);
   });
 
-  test("of bytes are those of their string, in any mix of scripts and forms", () => {
+  test("of bytes are those of their string, in any mix of scripts and forms", async () => {
     const ascii = fc.string({
       unit: fc.integer({ min: 0, max: 127 }).map((code) => String.fromCharCode(code)),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(ascii, anyWords), fc.nat(3), (line, before) => {
         // A line of a larger buffer, whose neighbours are no part of it.
         const bytes = Buffer.from(`${"é".repeat(before)}${line}é`);
@@ -67,12 +67,12 @@ describe("words", () => {
     expect(found).toEqual(["Café", "à", "la", "crème", "für"]);
   });
 
-  test("by the table of letters are the longest runs of these letters and of bytes outside ASCII", () => {
+  test("by the table of letters are the longest runs of these letters and of bytes outside ASCII", async () => {
     const runs = (bytes: Buffer): string[] =>
       bytes.toString("latin1").match(/[a-zA-Z\x80-\xff]+/g) ?? [];
     const near = fc.constantFrom(0x40, 0x41, 0x5a, 0x5b, 0x60, 0x61, 0x7a, 0x7b, 0x7f, 0x80, 0xff);
     const anyBytes = fc.array(fc.oneof(near, fc.integer({ min: 0, max: 255 })), { maxLength: 60 });
-    fc.assert(
+    await fc.assert(
       fc.property(anyBytes, fc.nat(3), (content, skipped) => {
         const line = new ByteView(Buffer.from(content), Math.min(skipped, content.length));
         const found = Array.from(words(line, letters), (word) =>
@@ -141,12 +141,12 @@ describe("words", () => {
   });
 });
 
-test("words of a part of the block do not depend on the bytes around it", () => {
+test("words of a part of the block do not depend on the bytes around it", async () => {
   const { block } = memory;
   const tables = [undefined, letters, nonSpace, wordBytes("ab\r\n")];
   const unit = fc.constantFrom(..."aabbccDD  -.\n\n\r", "é");
   const anyPart = fc.tuple(fc.nat(5), fc.nat(12), fc.constantFrom(0, 0, 0, 1, 2, 3));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.string({ unit, maxLength: 300 }),
       fc.array(anyPart, { maxLength: 60 }),
@@ -189,8 +189,8 @@ describe("words of a string", () => {
     expect(Array.from(words(ByteView.of(line)), String)).toEqual(expected);
   });
 
-  test("follow the documented definition, in any mix of scripts and forms", () => {
-    fc.assert(
+  test("follow the documented definition, in any mix of scripts and forms", async () => {
+    await fc.assert(
       fc.property(anyWords, (line) => {
         expect([...words(line)]).toEqual(plainWords(line));
       }),
@@ -212,7 +212,7 @@ describe("words of a string", () => {
     expect(differing).toEqual([]);
   });
 
-  test("follow the documented definition for any UTF-16 units", () => {
+  test("follow the documented definition for any UTF-16 units", async () => {
     const unit = fc.oneof(
       fc.constantFrom(
         "a",
@@ -232,7 +232,7 @@ describe("words of a string", () => {
       ),
       fc.integer({ min: 0, max: 0xffff }).map((code) => String.fromCharCode(code)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit, maxLength: 40 }), (line) => {
         expect([...words(line)]).toEqual(plainWords(line));
       }),
@@ -279,8 +279,8 @@ describe("words of a line that was read", () => {
     );
   }
 
-  test("are those of the line as a string, also if read twice, nested or stopped early", () => {
-    fc.assert(
+  test("are those of the line as a string, also if read twice, nested or stopped early", async () => {
+    await fc.assert(
       fc.property(anyText, fc.constantFrom(16, 64, 1 << 20), (content, blockBytes) => {
         const reader = readerOf(content, blockBytes);
         while (reader.fill() === true) {
@@ -305,8 +305,8 @@ describe("words of a line that was read", () => {
     );
   });
 
-  test("do not change when the reader continues", () => {
-    fc.assert(
+  test("do not change when the reader continues", async () => {
+    await fc.assert(
       fc.property(anyText, fc.constantFrom(16, 1 << 20), (content, blockBytes) => {
         const reader = readerOf(content, blockBytes);
         const kept: [string[], IterableIterator<string>][] = [];

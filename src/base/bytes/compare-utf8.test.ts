@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { lastForm } from "../../../test/support/forms.ts";
 import { string } from "../../api/codec/string.ts";
@@ -9,8 +9,8 @@ import { compareUtf8 } from "./compare-utf8.ts";
 const units = ["a", "b", "\ud7ff", "\ud800", "\ud801", "\udc00", "\udc01", "\ue000", "\uffff"];
 const text = fc.array(fc.constantFrom(...units), { maxLength: 5 }).map((list) => list.join(""));
 
-test("compareUtf8: strings sort like their bytes as keys", () => {
-  fc.assert(
+test("compareUtf8: strings sort like their bytes as keys", async () => {
+  await fc.assert(
     fc.property(text, text, (a, b) => {
       const expected = Buffer.compare(lastForm(string(), a), lastForm(string(), b));
       expect(Math.sign(compareUtf8(a, b))).toBe(expected);

@@ -1,7 +1,7 @@
 /**
  * Keeps the code that V8 has compiled from Sheaf's own files, so that later processes and threads
- * start without compiling it. Node's compile cache is not used: Node 20 lacks it, and it stores
- * only the top level of a file, not the functions that have run.
+ * start without compiling it. Node's compile cache is not used, since it stores only the top
+ * level of a file, not the functions that have run.
  *
  *     file   [the hashes of the latest uses that its code has seen, padded with zeros][V8's data]
  *

@@ -1,7 +1,7 @@
 /**
  * Finds out whether one of a path's parent folders is in fact a file. The errors of system calls do
  * not show this reliably: Windows reports ENOENT for such a path, and `statSync` with
- * `throwIfNoEntry: false` throws ENOTDIR on Node 20, but returns undefined on Node 24.
+ * `throwIfNoEntry: false` returns undefined.
  */
 
 import { existsSync, statSync } from "node:fs";

@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { pathText, portableName, portablePath, systemPath, textOfBytes } from "./path-bytes.ts";
 
@@ -22,8 +22,8 @@ function bytesOf(path: string): Buffer {
 }
 
 describe("a path whose bytes are not UTF-8", () => {
-  test("converts to both forms and back without a change", () => {
-    fc.assert(
+  test("converts to both forms and back without a change", async () => {
+    await fc.assert(
       fc.property(anyBytes, (bytes) => {
         const text = textOfBytes(bytes);
         const portable = portablePath(text);

@@ -67,7 +67,7 @@ export function mayHaveLostBytes(path: string): boolean {
 export function textOfBytes(bytes: Buffer): string {
   if (isUtf8(bytes)) return bytes.toString();
   let text = "";
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const length = sequenceLength(bytes[at]!);
     const sequence = bytes.subarray(at, at + length);
     const isWhole = sequence.length === length && isUtf8(sequence);

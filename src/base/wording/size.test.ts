@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { exactSizeInWords, parseSizeBytes, sizeInWords } from "./size.ts";
 
@@ -54,8 +54,8 @@ describe("sizeInWords", () => {
     expect(sizeInWords(bytes)).toBe(words);
   });
 
-  test("parseSizeBytes reads its text back with an error of at most 6 per cent", () => {
-    fc.assert(
+  test("parseSizeBytes reads its text back with an error of at most 6 per cent", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 2 ** 50 }), (bytes) => {
         const read = parseSizeBytes(sizeInWords(bytes))!;
         expect(Math.abs(read - bytes)).toBeLessThanOrEqual(bytes * 0.06);
@@ -78,8 +78,8 @@ describe("exactSizeInWords", () => {
     expect(exactSizeInWords(bytes)).toBe(words);
   });
 
-  test("tells any two sizes apart", () => {
-    fc.assert(
+  test("tells any two sizes apart", async () => {
+    await fc.assert(
       fc.property(fc.nat(2 ** 30), fc.integer({ min: 1, max: 2000 }), (bytes, more) => {
         expect(exactSizeInWords(bytes)).not.toBe(exactSizeInWords(bytes + more));
       }),

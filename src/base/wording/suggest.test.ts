@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { editDistance, nearest } from "./suggest.ts";
 
@@ -31,9 +31,9 @@ describe("editDistance", () => {
     expect(editDistance("abcd", "abdc")).toBe(1);
   });
 
-  test("it is symmetric, zero only for equals, and no more than the longer length", () => {
+  test("it is symmetric, zero only for equals, and no more than the longer length", async () => {
     const name = fc.string({ maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(name, name, (a, b) => {
         const distance = editDistance(a, b);
         expect(editDistance(b, a)).toBe(distance);

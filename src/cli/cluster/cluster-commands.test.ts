@@ -161,11 +161,11 @@ describe("a wrong call exits with 2", () => {
     ],
     [
       "jobs extra",
-      "Too many arguments for 'jobs'. Expected 0 arguments but got 1. See \"sheaf jobs --help\".",
+      "Too many arguments for 'jobs'. Expected 0 arguments but got 1: extra. See \"sheaf jobs --help\".",
     ],
     [
       "cluster stauts",
-      "Too many arguments for 'status'. Expected 0 arguments but got 1. See \"sheaf cluster --help\".",
+      "Too many arguments for 'status'. Expected 0 arguments but got 1: stauts. See \"sheaf cluster --help\".",
     ],
   ])("sheaf %s", async (words, message) => {
     expect(await call(words)).toEqual({ exitCode: 2, stdout: "", stderr: `error: ${message}\n` });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { spellControls, spellOneLine } from "../../base/wording/controls.ts";
 import { cellWidth, cutToCells } from "./cell-width.ts";
@@ -38,9 +38,9 @@ describe("cutToCells", () => {
     expect(cutToCells(text, cells)).toBe(expected);
   });
 
-  test("never returns more cells than allowed, and does not change a text that fits", () => {
+  test("never returns more cells than allowed, and does not change a text that fits", async () => {
     const text = fc.string({ unit: "grapheme", maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(text, fc.nat(25), (whole, cells) => {
         const cut = cutToCells(whole, cells);
         expect(cellWidth(cut)).toBeLessThanOrEqual(cells);

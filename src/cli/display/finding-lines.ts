@@ -56,7 +56,7 @@ function wordsOf(text: string, style: Style): Span[] {
 function wrap(spans: readonly Span[], room: number): Line[] {
   const lines: Span[][] = [[]];
   let used = 0;
-  for (let at = 0; at < spans.length; ) {
+  for (let at = 0; at < spans.length;) {
     // Pieces without a space between them stay together, such as `_bad/` and the full stop after
     // it.
     let end = at + 1;

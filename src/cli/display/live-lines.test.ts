@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   attemptFailed,
@@ -199,14 +199,14 @@ reduce    0%`,
     expect(painted.replace(/\x1b\[[\d;]*m/g, "")).toBe(render(viewAfter(midReduce), 80));
   });
 
-  test("no line is ever wider than the terminal", () => {
+  test("no line is ever wider than the terminal", async () => {
     const event = fc.constantFrom(
       ...midReduce,
       attemptFailed(12_345, "Error: 間違い ".repeat(9)),
       stepStarted(1, 1_000_000),
       progress(mapPhase(77, { spills: 1e9, retries: 1e9, skippedRecords: 1e9 }), reducePhase(0)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(event, { maxLength: 8 }),
         fc.integer({ min: 1, max: 130 }),

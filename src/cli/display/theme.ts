@@ -5,15 +5,7 @@
 
 /** The role of a piece of text, which decides its colour. */
 export type Style =
-  | "plain"
-  | "strong"
-  | "faint"
-  | "good"
-  | "busy"
-  | "warning"
-  | "bad"
-  | "strongBad"
-  | "strongGood";
+  "plain" | "strong" | "faint" | "good" | "busy" | "warning" | "bad" | "strongBad" | "strongGood";
 
 export interface Theme {
   readonly colours: boolean;

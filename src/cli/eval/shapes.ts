@@ -4,11 +4,7 @@ import type { ValueShape } from "./value-mistakes.ts";
 
 /** What is known about a value. Undefined if nothing is. */
 export type Shape =
-  | RecordShape
-  | { readonly items: readonly Shape[] }
-  | DatasetShape
-  | ValueShape
-  | undefined;
+  RecordShape | { readonly items: readonly Shape[] } | DatasetShape | ValueShape | undefined;
 
 export interface RecordShape {
   readonly fields: Map<string, Shape>;

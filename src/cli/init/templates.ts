@@ -107,8 +107,8 @@ Next steps:
 
 const TSCONFIG = `{
   "compilerOptions": {
-    "target": "es2023",
-    "lib": ["es2023"],
+    "target": "esnext",
+    "lib": ["esnext"],
     "module": "nodenext",
     "types": ["node"],
     "strict": true,

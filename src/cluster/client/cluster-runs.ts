@@ -108,7 +108,7 @@ class ClusterRuns {
 
   async #laterRuns(firstToken: string, signal: AbortSignal): Promise<RunSummary[]> {
     const runs: RunSummary[] = [];
-    for (let token = firstToken; token !== "" && runs.length < RUNS_MAX; ) {
+    for (let token = firstToken; token !== "" && runs.length < RUNS_MAX;) {
       const page = await this.#page(token, signal);
       runs.push(...page.runs);
       token = page.nextPageToken;

@@ -3,7 +3,7 @@
  * on loopback send the events.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import {
   attemptFailed,
@@ -96,7 +96,7 @@ describe("followJob", () => {
     // checks that.
     const faults = fc.array(fault, { maxLength: 20 }).filter((it) => it.filter(breaks).length < 10);
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(kind, { maxLength: 12 }),
         fc.nat({ max: 12 }),
         faults,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { type Fault, NO_WAITS, ScriptedCluster } from "../../../test/support/scripted-cluster.ts";
 import { attemptNumber, type JobId, taskIndex, workerName } from "../../base/ids.ts";
@@ -48,7 +48,7 @@ describe("readLogs", () => {
     });
     const fault = fc.constantFrom<Fault | undefined>(undefined, undefined, "cut", "fail", "depose");
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(texts, { maxLength: 5 }),
         // A client gives up after ten streams that bring nothing new.
         fc.array(fault, { maxLength: 20 }).filter((all) => all.filter(Boolean).length < 10),

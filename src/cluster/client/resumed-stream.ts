@@ -60,7 +60,7 @@ export async function* resumedStream<T>(
 ): AsyncGenerator<T> {
   const { answerMs, failoverMs } = cluster.timeouts;
   let lost: Omit<LeaderChange, "following"> | undefined;
-  for (let emptyStreams = 0; ; ) {
+  for (let emptyStreams = 0; ;) {
     const leader = await cluster.leader((jobs, bounds) => jobs.getJob(job, bounds), {
       signal,
       answerMs: lost === undefined ? answerMs : failoverMs,

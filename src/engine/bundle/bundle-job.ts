@@ -199,7 +199,7 @@ async function build(
     bundle: true,
     format: "esm",
     platform: "node",
-    target: "node20",
+    target: "node26",
     // esbuild assumes that Node lacks these features, and would replace a regular expression
     // literal by `new RegExp(...)`, which would be compiled for every record.
     supported: Object.fromEntries(REGEXP_FEATURES.map((name) => [`regexp-${name}`, true])),

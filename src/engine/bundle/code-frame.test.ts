@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { codeFrame } from "./code-frame.ts";
 
@@ -72,13 +72,13 @@ test("codeFrame: a long line is cut around the column, and its neighbours at the
   expect(neighbour!.slice(6)).toBe(line!.slice(6));
 });
 
-test("codeFrame: the caret is under its character wherever a line is cut", () => {
+test("codeFrame: the caret is under its character wherever a line is cut", async () => {
   const line = fc.string({
     unit: fc.constantFrom("a", "b", "\t", " ", "é"),
     minLength: 1,
     maxLength: 400,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(line, fc.nat(), (text, at) => {
       const index = at % text.length;
       const marked = `${text.slice(0, index)}#${text.slice(index + 1)}`;

@@ -1,13 +1,13 @@
 import { encode, type SourceMapSegment } from "@jridgewell/sourcemap-codec";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Mappings, withCheckpoints } from "./mappings.ts";
 
-test("Mappings finds what was encoded, in any order of questions", () => {
+test("Mappings finds what was encoded, in any order of questions", async () => {
   const segment = fc.tuple(fc.nat(40), fc.nat(3), fc.nat(100_000), fc.nat(300));
   const line = fc.array(segment).map((all) => all.sort(([a], [b]) => a - b) as SourceMapSegment[]);
   const questions = fc.array(fc.tuple(fc.nat(12), fc.nat(50)), { minLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line), questions, (lines, asked) => {
       const mappings = new Mappings({ mappings: encode(lines) });
       for (const [at, column] of asked)

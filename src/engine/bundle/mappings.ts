@@ -29,7 +29,7 @@ export interface MappedLines {
 export function withCheckpoints<Payload extends MappedLines>(map: Payload): Payload {
   const mappings = new Mappings(map);
   const starts: Start[] = [];
-  for (let start = mappings.startOf(0); start; ) {
+  for (let start = mappings.startOf(0); start;) {
     starts.push(start);
     start = mappings.startOf(starts.length * CHECKPOINT_LINES);
   }

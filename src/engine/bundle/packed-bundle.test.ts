@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { JobFolder, jobSource } from "../../../test/support/job-folder.ts";
 import { bundleJob } from "./bundle-job.ts";
@@ -43,13 +43,13 @@ describe("packBundle", () => {
 describe("unpackBundle refuses", () => {
   const invalid = expect.objectContaining({ name: "SheafError", code: "JOB_INVALID" });
 
-  test("anything that is not a bundle", () => {
-    fc.assert(
+  test("anything that is not a bundle", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         expect(() => unpackBundle(bytes)).toThrow(invalid);
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.json(), (json) => {
         expect(() => unpackBundle(Buffer.from(json))).toThrow(invalid);
       }),

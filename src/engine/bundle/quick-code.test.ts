@@ -1,6 +1,6 @@
 import { SourceMap } from "node:module";
 import { transformSync } from "esbuild";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { quickCode } from "./quick-code.ts";
 
@@ -20,7 +20,7 @@ const SOURCE = `const f = { filter: (it) => it }.filter((a, b, log) => [
   Number((a, b)) < parseFloat(a), Number(a < b ? a : b), { ...a, x: b <= a }, { ...a, ...b },
 ]);`;
 
-test("gives the same results and calls the same functions, for any operands", () => {
+test("gives the same results and calls the same functions, for any operands", async () => {
   const { before, after } = rewritten(SOURCE);
   expect(after.match(/__sheaf\w+\(.*, /g)?.length).toBeGreaterThan(4);
   expect(after).toContain("...null, ...a");
@@ -35,8 +35,8 @@ test("gives the same results and calls the same functions, for any operands", ()
   ];
   const operand = fc.tuple(fc.nat(11), fc.nat(9));
   const [plain, quick] = [before, after].map((code) => new Function(`${code}; return f;`)());
-  fc.assert(
-    fc.property(operand, operand, (...operands) => {
+  await fc.assert(
+    fc.property(fc.tuple(operand, operand), (operands) => {
       const [expected, found] = [plain, quick].map((f) => {
         const calls: string[] = [];
         const log = (text: string, result: unknown) => calls.push(text) && result;
@@ -53,7 +53,7 @@ test("gives the same results and calls the same functions, for any operands", ()
   );
 });
 
-test("reads each text as the number that V8 reads", () => {
+test("reads each text as the number that V8 reads", async () => {
   const { after } = rewritten(
     "const f = { map: (it) => it }.map((text) => [Number(text), parseFloat(text)]);",
   );
@@ -63,7 +63,7 @@ test("reads each text as the number that V8 reads", () => {
     fc.stringMatching(/^-?\d{0,9}\.?\d{0,9}$/),
     fc.stringMatching(/^[-0.1e /:]{0,5}$/),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       expect(quick(text)).toEqual([Number(text), Number.parseFloat(text)]);
     }),
@@ -76,7 +76,7 @@ test("of a job's functions, only map gets other comparisons", () => {
   expect([after.includes("p < q"), after.includes("c < d")]).toEqual([false, true]);
 });
 
-test("a job's map splits as `split` does", () => {
+test("a job's map splits as `split` does", async () => {
   const { before, after } = rewritten(`const f = defineJob({
     map: (it) => [it.split(","), it.split(",,", 2), it.split("\\t", 0), it.split('"') < it] });`);
   expect(after.match(/__sheafSplit\(it/g)).toHaveLength(4);
@@ -84,7 +84,7 @@ test("a job's map splits as `split` does", () => {
     new Function("defineJob", `${code}; return f;`)((it: { map: unknown }) => it.map),
   );
   const values = fc.oneof(fc.stringMatching(/^[a,"\t]{0,9}$/), fc.constant({ split: String }));
-  fc.assert(fc.property(values, (it) => void expect(quick(it)).toEqual(plain(it))));
+  await fc.assert(fc.property(values, (it) => void expect(quick(it)).toEqual(plain(it))));
   expect(() => quick(1)).toThrow("it.split is not a function");
 });
 

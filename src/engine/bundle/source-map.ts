@@ -34,8 +34,8 @@ export class BundleSources {
     if (bundle.isLive) return;
     const payload = JSON.parse(bundle.map) as SourceMapPayload;
     this.#map = new Mappings(payload);
-    this.#files = payload.sources;
-    for (const [index, file] of payload.sources.entries()) {
+    this.#files = payload.sources.map((it) => it ?? "");
+    for (const [index, file] of this.#files.entries()) {
       this.#texts.set(file, payload.sourcesContent?.[index] ?? null);
     }
   }

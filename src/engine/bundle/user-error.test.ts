@@ -1,5 +1,5 @@
 import { transform } from "esbuild";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import {
   buildRuntime,
@@ -370,7 +370,7 @@ test("describeUserError: the result is a text of bounded length, whatever is thr
       cause: fc.anything(),
     })
     .map((fields) => Object.assign(new Error(), fields));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.anything(), error), (thrown) => {
       const description = describeUserError(thrown, bundle);
       expect(description.message.length).toBeLessThan(4100);
@@ -399,7 +399,7 @@ test("describeUserError: finds the line and column of every throw in a file", as
     .tuple(fc.constantFrom("", "  ", "\t", "/* 😀 */ "), fc.boolean())
     .map(([indent, long]) => ({ indent, long }));
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.tuple(fc.uniqueArray(piece, { maxLength: 4 }), thrower), {
         minLength: 1,
         maxLength: 8,

@@ -1,5 +1,5 @@
 import { runInThisContext } from "node:vm";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as sheaf from "sheaf";
 import { expect, test } from "vitest";
 import { exportNames, recipes } from "../../api/recipes.ts";
@@ -19,7 +19,7 @@ async function copyOf<T extends object>(value: T): Promise<T> {
 }
 
 test("a copy has equal values, as data and beside functions", async () => {
-  const values = fc.sample(
+  const values = await fc.sample(
     fc.anything({
       withBigInt: true,
       withDate: true,
@@ -28,7 +28,7 @@ test("a copy has equal values, as data and beside functions", async () => {
       withNullPrototype: true,
       withSparseArray: true,
       withTypedArray: true,
-      withUnicodeString: true,
+      stringUnit: "binary",
     }),
     { seed: 1, numRuns: 400 },
   );

@@ -9,6 +9,7 @@ import { pathToFileURL } from "node:url";
 import { types } from "node:util";
 import threads from "node:worker_threads";
 import type { ClassExpression, Identifier, Node } from "@babel/types";
+import { isMember } from "../../base/syntax.ts";
 import { importedBy, parseProgram } from "../bundle/program/syntax.ts";
 import { sourcesOf } from "../bundle/source-map.ts";
 import { isCall, isWritten, memberName } from "../query/expressions/syntax/function-code.ts";
@@ -144,7 +145,7 @@ export class FunctionCopier {
 
   /** The two calls with which a subclass of `Error` passes on its class. They change only `this`. */
   #setsUpError(call: Node): boolean {
-    if (!isCall(call) || !("object" in call.callee)) return false;
+    if (!isCall(call) || !isMember(call.callee)) return false;
     const { object } = call.callee;
     if (call.arguments[0]?.type !== "ThisExpression" || !this.source.isFree(object)) return false;
     const { scopes } = this.#context.internals.of(this.#f);

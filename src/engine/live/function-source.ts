@@ -6,6 +6,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { parseExpression } from "@babel/parser";
 import type { Identifier, Node } from "@babel/types";
 import MagicString from "magic-string";
+import { IMPORTS_AS_CALLS } from "../../base/syntax.ts";
 import type { SourceLocation } from "../bundle/source-map.ts";
 import type { FunctionPlace, Script } from "../cache/code/internals.ts";
 import { nameOf, treeOf } from "../query/expressions/syntax/function-code.ts";
@@ -146,7 +147,7 @@ export class FunctionSource {
 
 /** Offsets and columns are those in `text`, also for a method. */
 function parsed(text: string): Node {
-  const options = { sourceType: "module", attachComment: false } as const;
+  const options = { sourceType: "module", attachComment: false, ...IMPORTS_AS_CALLS } as const;
   const attempts = [
     (): Node => parseExpression(text, options),
     (): Node | undefined => {

@@ -8,6 +8,7 @@
 import { types } from "node:util";
 import type { Node } from "@babel/types";
 import { contentsOf } from "../../base/contents.ts";
+import { isMember } from "../../base/syntax.ts";
 import {
   isCall,
   isWritten,
@@ -47,7 +48,7 @@ export class ReadOnly {
     if (++this.#steps > STEPS_MAX || isWritten(node, parents)) return false;
     if (!values.some(isObject)) return true;
     const mutable = this.#mutable(values);
-    if ("object" in parent && parent.object === node) {
+    if (isMember(parent) && parent.object === node) {
       const [call, name] = [parents.get(parent)!, memberName(parent, node)];
       if (isCall(call) && call.callee === parent) return this.#method(call, name, mutable);
       const fields = this.#fields(values, name);
@@ -70,7 +71,7 @@ export class ReadOnly {
   }
 
   #argument(callee: Node, mutable: readonly object[]): boolean {
-    if (!("object" in callee)) return false;
+    if (!isMember(callee)) return false;
     const { object } = callee;
     const name = memberName(callee, object) ?? "";
     if (TAKES_PATTERN.test(name)) return mutable.every((it) => types.isRegExp(it) && !it.sticky);

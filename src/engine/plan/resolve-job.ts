@@ -18,9 +18,7 @@ import type { JobFiles } from "./job-files.ts";
 
 /** The job argument of `run()`. */
 export type JobSource =
-  | string
-  | FileUrl
-  | { readonly kind: "job" | "pipeline" | "dataset" | "output" };
+  string | FileUrl | { readonly kind: "job" | "pipeline" | "dataset" | "output" };
 
 /**
  * Calls `load`, which evaluates a job's module in this thread. This may take long, and until it

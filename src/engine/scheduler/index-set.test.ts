@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { IndexSet } from "./index-set.ts";
 
@@ -9,12 +9,12 @@ const capacity = fc.oneof(
 );
 
 describe("an IndexSet", () => {
-  it("has the same members as a Set, in increasing order", () => {
+  it("has the same members as a Set, in increasing order", async () => {
     const change = fc.record({
       add: fc.boolean(),
       place: fc.double({ min: 0, max: 1, noNaN: true }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(capacity, fc.boolean(), fc.array(change), (count, isFull, changes) => {
         const set = isFull ? IndexSet.full(count) : new IndexSet(count);
         const model = new Set(isFull ? Array(count).keys() : []);
@@ -36,8 +36,8 @@ describe("an IndexSet", () => {
     );
   });
 
-  it("keeps its members when it grows", () => {
-    fc.assert(
+  it("keeps its members when it grows", async () => {
+    await fc.assert(
       fc.property(capacity, fc.nat(2000), fc.array(fc.nat(5000)), (count, more, indices) => {
         const set = new IndexSet(count);
         const larger = new IndexSet(count + more);

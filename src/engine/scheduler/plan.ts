@@ -109,7 +109,7 @@ class TurnQueue {
 
   #sink(from: number): void {
     const heap = this.#heap;
-    for (let at = from; ; ) {
+    for (let at = from; ;) {
       let child = 2 * at + 1;
       if (child >= heap.length) return;
       if (child + 1 < heap.length && isBefore(heap[child + 1]!, heap[child]!)) child++;

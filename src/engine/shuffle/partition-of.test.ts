@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { anyKey } from "../../../test/support/shuffle-model.ts";
 import { rangePartitionOf } from "./partition-of.ts";
 
 describe("partitioning by range", () => {
-  it("counts the boundaries at or below the key", () => {
-    fc.assert(
+  it("counts the boundaries at or below the key", async () => {
+    await fc.assert(
       fc.property(fc.array(anyKey, { maxLength: 30 }), anyKey, (unsorted, key) => {
         const boundaries = [...unsorted].sort(Buffer.compare);
         const below = boundaries.filter((boundary) => Buffer.compare(boundary, key) <= 0);

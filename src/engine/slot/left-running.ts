@@ -32,7 +32,7 @@ export class LeftRunning {
       await setImmediate();
       kinds = this.#added();
     }
-    for (let waitedMs = 0; kinds.length > 0 && waitedMs < WAIT_MS_MAX; ) {
+    for (let waitedMs = 0; kinds.length > 0 && waitedMs < WAIT_MS_MAX;) {
       await setTimeout(LOOK_INTERVAL_MS);
       waitedMs += LOOK_INTERVAL_MS;
       kinds = this.#added();

@@ -3,7 +3,6 @@
  * of its threads. The figures below were measured on two cores.
  */
 
-import process from "node:process";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { thisMachine } from "../../base/machine.ts";
@@ -17,27 +16,6 @@ import { thisMachine } from "../../base/machine.ts";
 export function compileInPlace(): void {
   setFlagsFromString("--no-concurrent-recompilation");
   setFlagsFromString("--no-parallel-scavenge");
-  ownsProcess = true;
-}
-
-/** False within the program of a user, whose flags stay as they are. */
-let ownsProcess = false;
-
-/**
- * For Node 20. Each module of Node that is loaded later must be compiled, so call it late, and only
- * for much work.
- *
- * - It has no middle tier, and would optimise code that runs once for each batch, which never
- *   pays. With seven times its usual budget, grouping 500 MB of CSV takes a fifth less CPU time.
- * - It would compile the first turn of each loop twice, to move checks out of the loop, and then
- *   moves none, since any turn may be interrupted.
- * - It would collect each thread's whole heap at about 20 MB, find nothing but code, and take a
- *   twentieth of a short query. Past the soft trigger the heap may grow, and without the task no
- *   marking begins before the hard one, at three times the limit. Later limits are closer, so the
- *   heap grows to about 2.5 times its live objects, where V8 allows up to 4.
- */
-export function optimiseLater(): void {
-  if (ownsProcess && IS_NODE_20) change(LATE);
 }
 
 /**
@@ -74,20 +52,6 @@ const PRETENURING: Flag = {
   usual: "--allocation-site-pretenuring",
   ours: "--no-allocation-site-pretenuring",
 };
-const IS_NODE_20 = process.versions.v8.startsWith("11.3.");
-const LATE = flagOf({
-  "--interrupt-budget=500000": "--interrupt-budget=67584",
-  "--no-turbo-loop-peeling": "--turbo-loop-peeling",
-  "--incremental-marking-soft-trigger=1": "--incremental-marking-soft-trigger=0",
-  "--incremental-marking-hard-trigger=300": "--incremental-marking-hard-trigger=0",
-  "--no-incremental-marking-task": "--incremental-marking-task",
-  "--heap-growing-percent=50": "--heap-growing-percent=0",
-});
-
-/** Each key is one of ours, and its value the usual one. */
-function flagOf(flags: Readonly<Record<string, string>>): Flag {
-  return { ours: Object.keys(flags).join(" "), usual: Object.values(flags).join(" ") };
-}
 
 const changed = new Set<Flag>();
 let startingThreads = 0;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
 import { KeyFields } from "./key-fields.ts";
@@ -22,7 +22,7 @@ function compare(order: KeyRange[], a: string, b: string): number {
   return Buffer.compare(first!, second!);
 }
 
-test("writeOrder: sorts a field of text, and then one of numbers in reverse", () => {
+test("writeOrder: sorts a field of text, and then one of numbers in reverse", async () => {
   const text = fc.string({
     unit: fc.constantFrom("a", "\0", "\x01", "\xff"),
     minLength: 1,
@@ -30,7 +30,7 @@ test("writeOrder: sorts a field of text, and then one of numbers in reverse", ()
   });
   const key = fc.tuple(text, fc.stringMatching(/^-?[0-9]{1,3}(\.[0-9]{0,2})?$/));
   const order = [field(1), field(2, { isNumeric: true, isReverse: true })];
-  fc.assert(
+  await fc.assert(
     fc.property(key, key, fc.boolean(), ([a, x], [other, y], isSame) => {
       const b = isSame ? a : other;
       const expected = a === b ? Math.sign(Number(y) - Number(x)) + 0 : a < b ? -1 : 1;

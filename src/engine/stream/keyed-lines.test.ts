@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { borrowSlotMemory, returnSlotMemory } from "../../kernels/slot-memory.ts";
 import { countLines, KeyedLines } from "./keyed-lines.ts";
 
-test("KeyedLines: finds the keys that split() finds, with the kernel and without", () => {
+test("KeyedLines: finds the keys that split() finds, with the kernel and without", async () => {
   const memory = borrowSlotMemory(1024 * 1024);
   onTestFinished(() => returnSlotMemory(memory));
   // The kernel looks at 64 bytes at a time, so keys and values must also be longer than that.
@@ -12,7 +12,7 @@ test("KeyedLines: finds the keys that split() finds, with the kernel and without
     separator: fc.constantFrom("\t", "\t", "::"),
     fields: fc.constantFrom(1, 1, 2, 3),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line), key, fc.boolean(), (texts, { separator, fields }, hasMemory) => {
       const lines = new KeyedLines({ separator, fields }, hasMemory ? memory : undefined);
       const block = Buffer.from(texts.map((text) => `${text}\n`).join(""), "latin1");
@@ -29,10 +29,10 @@ test("KeyedLines: finds the keys that split() finds, with the kernel and without
   );
 });
 
-test("KeyedLines.hash: is the same with the kernel and without", () => {
+test("KeyedLines.hash: is the same with the kernel and without", async () => {
   const memory = borrowSlotMemory(1024 * 1024);
   onTestFinished(() => returnSlotMemory(memory));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100, size: "max" }), fc.integer(), (bytes, seed) => {
       const [one, other] = [memory, undefined].map((where) => {
         const lines = new KeyedLines({ separator: "\t", fields: 1 }, where);

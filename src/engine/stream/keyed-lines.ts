@@ -144,7 +144,7 @@ export class KeyedLines {
     const ends: number[] = [];
     // The next separator is remembered, so that lines without one are searched once.
     let found = -1;
-    for (let start = 0; start < text.length; ) {
+    for (let start = 0; start < text.length;) {
       const end = text.indexOf("\n", start);
       let from = start;
       for (let left = this.#fields; left > 0 && from <= end; left--) {

@@ -73,7 +73,7 @@ export class RecordLines {
       this.records += count;
       this.groups += batches.keys;
       const end = 4 * first + count * PLACE_BYTES;
-      for (let place = 4 * first; place < end; ) {
+      for (let place = 4 * first; place < end;) {
         place = kernel.write(place, end, at, full, area.end);
         at = kernel.written.value;
         if (at < full && place === end) break;

@@ -199,7 +199,7 @@ class Script {
     }
     await this.#child.kill();
     // A process that has left the session may write for ever. A pipe holds at most 1 MB.
-    for (let left = 16; left > 0 && this.#readErrors(); ) left--;
+    for (let left = 16; left > 0 && this.#readErrors();) left--;
     this.#errors.end();
     if (hasFailed) throw this.#failure(`${exitInWords(code)}.`);
     if (this.#isOutputOpen) {

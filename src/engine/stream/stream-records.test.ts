@@ -1,21 +1,21 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { borrowSlotMemory, returnSlotMemory } from "../../kernels/slot-memory.ts";
 import type { MapTaskSpec } from "../task/task-spec.ts";
 import type { StreamJob } from "./stream-job.ts";
 import { PartLines, ShuffledLines } from "./stream-records.ts";
 
-test("ShuffledLines: collects whole blocks as it does single lines, across spills", () => {
+test("ShuffledLines: collects whole blocks as it does single lines, across spills", async () => {
   const directory = mkdtempSync(join(tmpdir(), "sheaf-shuffled-lines-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const line = fc.string({ unit: fc.constantFrom("a", "\t", "\xff", "b".repeat(63)) });
   const block = fc.array(line, { minLength: 1 }).map((lines) => `${lines.join("\n")}\n`);
   const blocks = fc.array(block, { minLength: 1, maxLength: 100, size: "max" });
   let spills = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(blocks, fc.constantFrom(1, 2, 7), (texts, partitions) => {
       // With a separator of two bytes, no kernel takes the lines.
       const [one, other] = ["\t", "\t:"].map((separator) => {
@@ -42,7 +42,7 @@ test("ShuffledLines: collects whole blocks as it does single lines, across spill
   expect(spills).toBeGreaterThan(0);
 });
 
-test("PartLines: writes the same file with the kernel and without", () => {
+test("PartLines: writes the same file with the kernel and without", async () => {
   const memory = borrowSlotMemory(1024 * 1024);
   const folder = mkdtempSync(join(tmpdir(), "sheaf-part-lines-"));
   onTestFinished(() => {
@@ -67,7 +67,7 @@ test("PartLines: writes the same file with the kernel and without", () => {
     outputSeparator: fc.constantFrom("\t", ",", "::"),
     compression: fc.constantFrom("none", "gzip"),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(block, { minLength: 6 }), job, (blocks, settings) => {
       const [one, other] = [memory, undefined].map((where) => {
         const [path, key] = [join(folder, "part"), { separator: "\t", fields: 1 }];

@@ -60,7 +60,7 @@ export class WriteBehind {
   }
 
   async #write(bytes: Uint8Array): Promise<void> {
-    for (let start = 0; start < bytes.length; ) {
+    for (let start = 0; start < bytes.length;) {
       const { bytesWritten } = await promisify(write)(this.#file, bytes, start);
       if (bytesWritten === 0) throw new Error("the operating system wrote no bytes");
       start += bytesWritten;

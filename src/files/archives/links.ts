@@ -133,7 +133,7 @@ export class Links {
   #follow(path: string): string | undefined {
     const left = path.split("/").reverse();
     let real = "";
-    for (let steps = 0; left.length > 0; ) {
+    for (let steps = 0; left.length > 0;) {
       const part = left.pop()!;
       if (part === "" || part === ".") continue;
       if (part === ".." && real === "") return undefined;
@@ -161,7 +161,7 @@ function folderOf(name: string): string {
 function* below(sorted: readonly string[], folder: string): Generator<string, void> {
   const prefix = `${folder}/`;
   let low = 0;
-  for (let high = sorted.length; low < high; ) {
+  for (let high = sorted.length; low < high;) {
     const middle = (low + high) >> 1;
     if (sorted[middle]! < prefix) low = middle + 1;
     else high = middle;

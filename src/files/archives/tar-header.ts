@@ -60,7 +60,7 @@ export function numberAt(bytes: Buffer, start: number, length: number): number {
 /** Parses the "LENGTH NAME=VALUE\n" lines of a pax extended header. */
 export function readAttributes(bytes: Buffer): TarExtension {
   const found: TarExtension = {};
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const length = Number.parseInt(bytes.toString("latin1", at, at + 20), 10);
     if (!(length > 0)) break;
     const line = bytes.subarray(bytes.indexOf(0x20, at) + 1, at + length - 1);

@@ -64,7 +64,7 @@ export class StoredEntry implements ByteSource {
 
   async #take(bytes: number): Promise<Buffer> {
     const taken = offHeapBuffer(bytes);
-    for (let at = 0; at < bytes; ) {
+    for (let at = 0; at < bytes;) {
       const count = await this.#source.read(taken, at, bytes);
       if (count === 0) throw corrupt(this.#file, "unexpected end of file");
       at += count;

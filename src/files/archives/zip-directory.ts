@@ -173,7 +173,7 @@ function parseEntry(bytes: Buffer): ZipEntry {
 /** Some programs pad the extra fields, so the last one may be incomplete. */
 function extraFields(bytes: Buffer): { id: number; data: Buffer }[] {
   const fields: { id: number; data: Buffer }[] = [];
-  for (let at = 0; at + 4 <= bytes.length; ) {
+  for (let at = 0; at + 4 <= bytes.length;) {
     const end = at + 4 + bytes.readUInt16LE(at + 2);
     fields.push({ id: bytes.readUInt16LE(at), data: bytes.subarray(at + 4, end) });
     at = end;

@@ -44,7 +44,7 @@ export async function* readOwn(
   const remote = openRemote && openOwn(path, start, end, openRemote, sizeBytes);
   const file = remote === undefined ? await open(path) : undefined;
   try {
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const wanted = Math.min(block.length, end - at);
       const count =
         (await remote?.read(block, 0, wanted)) ??
@@ -102,7 +102,7 @@ export async function download(
 }
 
 function writeFully(fd: number, block: Buffer, length: number): void {
-  for (let done = 0; done < length; ) done += writeSync(fd, block, done, length - done);
+  for (let done = 0; done < length;) done += writeSync(fd, block, done, length - done);
 }
 
 function withWriteError<T>(path: string, call: () => T): T {

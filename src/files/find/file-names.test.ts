@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { InputFolder } from "../../../test/support/input-folder.ts";
 import { nameFiles } from "./file-names.ts";
@@ -75,8 +75,8 @@ test("files of disks and of S3 have different names", () => {
 const part = fc.constantFrom("a", "b", "c");
 const path = fc.array(part, { minLength: 2, maxLength: 4 }).map((parts) => `/${parts.join("/")}`);
 
-test("two files never have the same name, whatever folders and files are given", () => {
-  fc.assert(
+test("two files never have the same name, whatever folders and files are given", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.uniqueArray(path, { minLength: 1, maxLength: 4 }), fc.nat(3)), {
         maxLength: 5,

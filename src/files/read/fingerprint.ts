@@ -43,7 +43,7 @@ function endsOf(descriptor: number, sizeBytes: number): { ends: Buffer; hasEnded
 
 /** Reads bytes at `position`. Bytes that a shortened file lacks become zeros; then it is false. */
 function fill(descriptor: number, target: Buffer, position: number): boolean {
-  for (let at = 0; at < target.length; ) {
+  for (let at = 0; at < target.length;) {
     const count = readSync(descriptor, target, at, target.length - at, position + at);
     if (count === 0) {
       target.fill(0, at);

@@ -9,7 +9,7 @@ import {
   utimesSync,
   writeFileSync,
 } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { splitOf } from "../../../test/support/input-bytes.ts";
 import { InputFolder } from "../../../test/support/input-folder.ts";
@@ -187,7 +187,7 @@ describe("an input file that grows", () => {
     const lines = fc.array(fc.stringMatching(/^[a-z]{0,9}$/), { minLength: 1, maxLength: 30 });
     const sizes = fc.integer({ min: 1, max: 50 });
     await fc.assert(
-      fc.asyncProperty(lines, sizes, fc.string(), async (all, splitBytes, more) => {
+      fc.property(lines, sizes, fc.string(), async (all, splitBytes, more) => {
         const content = all.join("\n");
         using folder = new InputFolder({ a: content });
         const planned = await planInput(["a"], folder.path);

@@ -34,7 +34,7 @@ export function readUnsized(file: InputFile): Buffer {
   try {
     descriptor = openWithoutWaiting(file);
     const piece = Buffer.allocUnsafe(PIECE_BYTES);
-    for (let bytes = 0; bytes <= FILE_BYTES_MAX; ) {
+    for (let bytes = 0; bytes <= FILE_BYTES_MAX;) {
       const count = readSync(descriptor, piece, 0, PIECE_BYTES, null);
       if (count === 0) return Buffer.concat(pieces);
       pieces.push(Buffer.from(piece.subarray(0, count)));

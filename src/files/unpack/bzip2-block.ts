@@ -165,7 +165,7 @@ export class Bzip2Block {
     for (let at = 0, link = this.#link; at < bytes.length; at++, link = links[link]! >>> 8) {
       bytes[at] = links[link]!;
     }
-    for (let flip = 0, at = FLIP_DISTANCES[0]! - 2; at < bytes.length; ) {
+    for (let flip = 0, at = FLIP_DISTANCES[0]! - 2; at < bytes.length;) {
       bytes[at]! ^= 1;
       at += FLIP_DISTANCES[++flip % FLIP_DISTANCES.length]!;
     }

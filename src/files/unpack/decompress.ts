@@ -5,7 +5,7 @@
 
 import type { InputFile, Packing } from "../../api/input.ts";
 import type { ByteSource } from "../read/byte-source.ts";
-import { DecompressedSource, HAS_ZSTD } from "./decompressed-source.ts";
+import { DecompressedSource } from "./decompressed-source.ts";
 import { type Unpack, UnpackedSource } from "./unpacked-source.ts";
 
 const UNPACKERS: Readonly<Partial<Record<Packing, () => Promise<Unpack>>>> = {
@@ -15,7 +15,6 @@ const UNPACKERS: Readonly<Partial<Record<Packing, () => Promise<Unpack>>>> = {
   snappy: async () => (await import("./snappy.ts")).unpackSnappy,
   "hadoop-lz4": async () => (await import("./hadoop-blocks.ts")).unpackHadoopLz4,
   "hadoop-snappy": async () => (await import("./hadoop-blocks.ts")).unpackHadoopSnappy,
-  ...(HAS_ZSTD ? {} : { zstd: async () => (await import("./zstd-wasm.ts")).unpackZstd }),
 };
 
 /** Decompresses the stored bytes of a file as its `compression` says. */

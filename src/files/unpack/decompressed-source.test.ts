@@ -9,7 +9,6 @@ import type { ByteSource } from "../read/byte-source.ts";
 import { openSource } from "../read/open-source.ts";
 import { DecompressedSource } from "./decompressed-source.ts";
 
-const hasZstd = "createZstdDecompress" in zlib;
 const { gzipSync } = zlib;
 
 /** Everything in a source, or the error that ends it. */
@@ -123,7 +122,7 @@ describe("a gzip file", () => {
     const dripping = new Dripping(manyMembers, 1_000_000);
     const source = new DecompressedSource(folder.file("a.gz"), dripping);
     const target = Buffer.alloc(100_000);
-    for (let read = 0; read < 1_000_000; ) read += await source.read(target, 0, target.length);
+    for (let read = 0; read < 1_000_000;) read += await source.read(target, 0, target.length);
     // A megabyte of zeros is a thousand bytes here; blocks of 64 KiB are taken in.
     expect(dripping.position).toBeLessThan(200_000);
     expect(manyMembers.length).toBeGreaterThan(900_000);
@@ -165,10 +164,8 @@ describe("a gzip file", () => {
   });
 });
 
-describe.runIf(hasZstd)("a zstd file", () => {
-  const { zstdCompressSync } = zlib as unknown as {
-    zstdCompressSync(content: string | Buffer): Buffer;
-  };
+describe("a zstd file", () => {
+  const { zstdCompressSync } = zlib;
 
   test("is read with all its frames, in blocks of any size", async () => {
     const skipped = Buffer.from("502a4d1803000000ffffff", "hex");

@@ -24,18 +24,8 @@ const SIZES = {
 };
 const LARGE_FILE_BYTES_MIN = 4 * 1024 * 1024;
 
-/** Node has zstd from version 22.15 on; the type definitions in use are older. */
-const { createZstdDecompress: createUnzstd } = zlib as {
-  createZstdDecompress?: (options: {
-    readonly chunkSize: number;
-    readonly params: Readonly<Record<number, number>>;
-  }) => Engine;
-};
-/** `ZSTD_d_windowLogMax`: windows of up to 2 GB, the most that any zstd writes. */
-const ZSTD_PARAMS = { 100: 31 };
-
-/** Whether this Node decompresses zstd itself. */
-export const HAS_ZSTD = createUnzstd !== undefined;
+/** Windows of up to 2 GB, the most that any zstd writes. */
+const ZSTD_PARAMS = { [zlib.constants.ZSTD_d_windowLogMax]: 31 };
 
 /**
  * The *engine* is a Node decompression stream; `bytesWritten` counts the stored bytes that it has
@@ -201,7 +191,7 @@ export class DecompressedSource implements ByteSource {
 
 function engineOf({ compression }: InputFile, chunkSize: number): Engine {
   const options = { chunkSize };
-  if (compression === "zstd") return createUnzstd!({ ...options, params: ZSTD_PARAMS });
+  if (compression === "zstd") return zlib.createZstdDecompress({ ...options, params: ZSTD_PARAMS });
   if (compression === "brotli") return zlib.createBrotliDecompress(options);
   if (compression === "deflate") return zlib.createInflate(options);
   return compression === "deflate-raw"

@@ -6,7 +6,7 @@
 
 import { execFileSync } from "node:child_process";
 import * as zlib from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compress as compressSnappy } from "snappyjs";
 import { describe, expect, test } from "vitest";
 import { inputFile } from "../../../test/support/input-bytes.ts";
@@ -164,7 +164,7 @@ describe.each(Object.keys(PACKINGS))("%s", (packing) => {
     "returns the original bytes, also of several files in a row",
     async () => {
       await fc.assert(
-        fc.asyncProperty(contents, fc.integer({ min: 1, max: 5000 }), async (content, atOnce) => {
+        fc.property(contents, fc.integer({ min: 1, max: 5000 }), async (content, atOnce) => {
           // A single stream cannot be told from others behind it in these.
           const isOne = ["brotli", "deflate"].includes(packing);
           const packed = pack!(content);

@@ -40,7 +40,7 @@ describe("ZstdFrames", () => {
     for (let piece = 1; piece <= whole.length; piece++) {
       const frames = new ZstdFrames();
       const seen: number[] = [];
-      for (let at = 0; at < whole.length; ) {
+      for (let at = 0; at < whole.length;) {
         at = frames.advance(whole, at, Math.min(at + piece, whole.length));
         if (frames.atFrameEnd) seen.push(at);
       }

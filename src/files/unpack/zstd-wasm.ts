@@ -1,13 +1,11 @@
 /**
- * Decompresses zstd files on versions of Node that cannot do it themselves, and the pages of a
- * crawl on all versions, because these differ on cut data and on several frames. The
- * package zstddec has the official decoder as WebAssembly. The class of the package does not notice
- * damaged data, so this file calls the WebAssembly itself.
+ * Decompresses the pages of a crawl, which may be cut or have several frames. Node's zstd does not
+ * handle these reliably. The package zstddec has the official decoder as WebAssembly. Its class
+ * does not notice damaged data, so this file calls the WebAssembly itself.
  */
 
 import { ZSTDDecoder } from "zstddec/stream";
 import { copyBytes } from "../../base/bytes/copy-bytes.ts";
-import type { StoredBytes } from "./stored-bytes.ts";
 import { Unsupported } from "./unsupported.ts";
 
 interface ZstdExports {
@@ -26,14 +24,6 @@ const OUTPUT_BYTES = 128 * 1024;
 const BUFFER_FIELDS = 3;
 const STRUCTS_BYTES = 2 * BUFFER_FIELDS * 4;
 const WINDOW_TOO_LARGE = -16;
-const MAGIC = 0xfd2fb528;
-const MAGIC_BYTES = 4;
-/** A flag in the byte after the magic number. If it is set, the header has no window size. */
-const SINGLE_SEGMENT = 0x20;
-/** The largest window that the decoder supports. */
-const WINDOW_BYTES_MAX = 128 * 1024 * 1024;
-/** That window size, encoded as in a frame header. */
-const WINDOW_BYTE_MAX = (27 - 10) << 3;
 
 let library: Promise<ZstdExports> | undefined;
 
@@ -98,39 +88,13 @@ class ZstdStream {
   }
 }
 
-export async function* unpackZstd(stored: StoredBytes): AsyncGenerator<Uint8Array, void> {
-  library ??= load();
-  const stream = new ZstdStream(await library);
-  let bytesLeft = Number.POSITIVE_INFINITY;
-  try {
-    while (stream.isFull || (await stored.have(1))) {
-      if (stream.atFrameEnd) bytesLeft = await limitWindow(stored);
-      const piece = stream.next(stored.buffer.subarray(stored.start, stored.end));
-      stored.start += stream.usedBytes;
-      bytesLeft -= piece.length;
-      if (bytesLeft < 0) throw windowTooLarge();
-      yield piece.slice();
-    }
-    if (!stream.atFrameEnd) throw new Error("unexpected end of file");
-  } finally {
-    stream.close();
-  }
-}
-
-/**
- * Decompresses bytes in memory, as far as they go, perhaps into `to`. Throws a `RangeError` beyond
- * `bytesMax`.
- */
-export type Unzstd = (
-  packed: Buffer,
-  bytesMax: number,
-  to?: Buffer,
-) => { bytes: Buffer; isCut: boolean };
+/** Decompresses bytes in memory, as far as they go. Throws a `RangeError` beyond `bytesMax`. */
+export type Unzstd = (packed: Buffer, bytesMax: number) => { bytes: Buffer; isCut: boolean };
 
 export async function loadUnzstd(): Promise<Unzstd> {
   library ??= load();
   const zstd = await library;
-  return (packed, bytesMax, to) => {
+  return (packed, bytesMax) => {
     const stream = new ZstdStream(zstd);
     try {
       const pieces: Uint8Array[] = [];
@@ -139,36 +103,18 @@ export async function loadUnzstd(): Promise<Unzstd> {
         const piece = stream.next(packed.subarray(at));
         length += piece.length;
         if (length > bytesMax) throw new RangeError("it is too long");
-        if (to) copyBytes(piece, 0, piece.length, to, length - piece.length);
-        else pieces.push(piece.slice());
+        pieces.push(piece.slice());
       }
-      return { bytes: to?.subarray(0, length) ?? Buffer.concat(pieces), isCut: !stream.atFrameEnd };
+      return { bytes: Buffer.concat(pieces), isCut: !stream.atFrameEnd };
     } finally {
       stream.close();
     }
   };
 }
 
-/**
- * Lets the decoder read a frame whose header asks for a larger window than the decoder supports:
- * lowers the window in the header. A program that compresses a stream asks for the largest window
- * that it might need. Returns the maximum size of the frame's content. Up to this size, no back
- * reference can reach outside the window.
- */
-async function limitWindow(stored: StoredBytes): Promise<number> {
-  const hasHeader = await stored.have(MAGIC_BYTES + 2);
-  const { buffer, start } = stored;
-  const hasWindow = hasHeader && (buffer[start + MAGIC_BYTES]! & SINGLE_SEGMENT) === 0;
-  const isFrame = hasWindow && buffer.readUInt32LE(start) === MAGIC;
-  const place = start + MAGIC_BYTES + 1;
-  if (!isFrame || buffer[place]! <= WINDOW_BYTE_MAX) return Number.POSITIVE_INFINITY;
-  buffer[place] = WINDOW_BYTE_MAX;
-  return WINDOW_BYTES_MAX;
-}
-
 function windowTooLarge(): Unsupported {
   return new Unsupported(
     "packed with zstd and a window of more than 128 MB",
-    "Use Node 22.15 or later, or compress it again with --long=27 at the most",
+    "Compress it again with --long=27 at the most",
   );
 }

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import * as A from "@uwdata/flechette";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { onFastPath } from "../../../test/support/fast-paths.ts";
 import { readFormat } from "../../../test/support/read-format.ts";
@@ -52,7 +52,7 @@ test.each<[string, A.DataType, fc.Arbitrary<unknown>]>([
     ...[values, fc.option(values)].map((it) => fc.array(it, { minLength: 1 })),
   );
   let taken = 0;
-  for (const v of fc.sample(columns, { numRuns: 10, seed: 1 })) {
+  for (const v of await fc.sample(columns, { numRuns: 10, seed: 1 })) {
     const table = A.tableFromArrays({ v }, { types: { v: type }, maxBatchRows: 9 });
     for (const options of [{}, { columns: { v: declared, absent: "int?" } }])
       if (await expectSameRecords(A.tableToIPC(table, {})!, options))

@@ -227,7 +227,7 @@ async function unpacked(
       sizes[index]! < 0 ? packed : decompress({ ...file, compression: packing }, packed);
     try {
       const region = regions[index]!;
-      for (let [at, last] = [region.offset, region.offset + region.length]; at < last; ) {
+      for (let [at, last] = [region.offset, region.offset + region.length]; at < last;) {
         const count = await source.read(plain, at, last);
         if (count === 0) throw new Error("a buffer is shorter than it says");
         at += count;

@@ -1,7 +1,7 @@
 /** Batches and records give the same Arrow file, which holds the values of its input. */
 
 import { fixedSizeList, float32, tableFromIPC } from "@uwdata/flechette";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { readFormat } from "../../../test/support/read-format.ts";
 import { rewritten } from "../../../test/support/rewritten-table.ts";
@@ -16,7 +16,7 @@ test("arrowEncoder writes columns of any scalar type", async () => {
     .filter(([type]) => !/^(interval|encoded)$/.test(type.kind) && !("isInt96" in type))
     .chain(([type, values]) => fc.tuple(fc.constant(type), fc.array(values, { minLength: 1 })));
   await fc.assert(
-    fc.asyncProperty(tables, async ([type, values]) => {
+    fc.property(tables, async ([type, values]) => {
       const table = await tableOf(
         { v: type },
         values.map((v) => ({ v })),

@@ -1,6 +1,6 @@
 /** Tests the rows of `csv()`: the values of all kinds, and the messages of bad rows. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import * as v from "valibot";
 import { describe, expect, test } from "vitest";
 import { readCsv } from "../../../test/support/csv-rows.ts";
@@ -135,7 +135,7 @@ describe("csv() reads the files of common programs", () => {
 
   test.each(Object.entries(writers))("%s", async (_name, write) => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.tuple(cell, cell, cell), { maxLength: 6 }),
         fc.constantFrom(",", ";", "\t"),
         fc.constantFrom("\n", "\r\n"),

@@ -1,6 +1,6 @@
 /** Tests that a CSV file may be cut anywhere, and is read in blocks of any size. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import {
   cutAt,
@@ -70,7 +70,7 @@ describe("a CSV file has the same rows, wherever it is split", () => {
   ] as const)("any bytes, with %s", async (_name, how) => {
     const options = { separator: ",", header: false, ...how } as const;
     await fc.assert(
-      fc.asyncProperty(noise, ways, fc.integer({ min: 1, max: 30 }), async (text, way, most) => {
+      fc.property(noise, ways, fc.integer({ min: 1, max: 30 }), async (text, way, most) => {
         await expectSameRows(`x,y\n${text}`, { ...options, rowBytesMax: most }, way);
       }),
       { numRuns: 400 },
@@ -81,7 +81,7 @@ describe("a CSV file has the same rows, wherever it is split", () => {
     const cell = fc.constantFrom("x", "yy", "zzz", '"q,q"', "1");
     const row = fc.array(cell, { minLength: 2, maxLength: 4 }).map((cells) => cells.join(","));
     await fc.assert(
-      fc.asyncProperty(fc.array(row, { minLength: 1, maxLength: 40 }), ways, async (rows, way) => {
+      fc.property(fc.array(row, { minLength: 1, maxLength: 40 }), ways, async (rows, way) => {
         // The last two columns have no names, so rows may lack them.
         const text = `n,text,,\nx,yy,zzz,x\n${rows.join("\n")}\n`;
         expect(await expectSameRows(text, { header: 1 }, way)).toBe(rows.length + 1);
@@ -93,7 +93,7 @@ describe("a CSV file has the same rows, wherever it is split", () => {
   test("a file in UTF-16, which its first split reads", async () => {
     const row = fc.tuple(fc.nat(99), fc.constantFrom("a", '"b\nc"', "ü", '"漢,字"', ""));
     await fc.assert(
-      fc.asyncProperty(fc.array(row, { minLength: 1, maxLength: 9 }), ways, async (rows, way) => {
+      fc.property(fc.array(row, { minLength: 1, maxLength: 9 }), ways, async (rows, way) => {
         const text = `\uFEFFn,text\r\n${rows.map((cells) => cells.join(",")).join("\r\n")}`;
         expect(await expectSameRows(text, {}, way, "utf16le")).toBe(rows.length);
       }),

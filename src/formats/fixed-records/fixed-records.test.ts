@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   cutAt,
@@ -37,7 +37,7 @@ describe("fixedRecords", () => {
       waits: fc.boolean(),
     });
     await fc.assert(
-      fc.asyncProperty(content, sizes, async (content, { record, block, waits }) => {
+      fc.property(content, sizes, async (content, { record, block, waits }) => {
         const reading = readingOf(Buffer.from(content), block, waits);
         const open = (split: Split) => new FixedRecordReader(split, record, reading);
         const file = inputFile(content.length);

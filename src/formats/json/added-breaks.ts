@@ -46,7 +46,7 @@ export class AddedBreaks {
   before(offset: number): number {
     const offsets = this.#offsets;
     let low = 0;
-    for (let high = offsets.length; low < high; ) {
+    for (let high = offsets.length; low < high;) {
       const middle = (low + high) >> 1;
       if (offsets[middle]! < offset) low = middle + 1;
       else high = middle;

@@ -19,7 +19,7 @@ const CLOSE = 0x7d;
  */
 export function joinedStarts(text: string): number[] | undefined {
   const starts: number[] = [];
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const unit = text.charCodeAt(at);
     if (unit <= SPACE) at++;
     else if ((unit | CURLY) !== OPEN) return undefined;

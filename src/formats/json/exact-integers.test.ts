@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { mayHoldBigIntegers, parseExactly } from "./exact-integers.ts";
 
@@ -41,7 +41,7 @@ describe("parseExactly", () => {
     expect(mayHoldBigIntegers(Buffer.from(text)) || !/n\b/.test(show(parsed))).toBe(true);
   });
 
-  test("returns the same as JSON.parse, apart from integers beyond 2^53", () => {
+  test("returns the same as JSON.parse, apart from integers beyond 2^53", async () => {
     const integer = fc.bigInt({ min: -(2n ** 70n), max: 2n ** 70n });
     const key = fc.oneof(
       fc.string(),
@@ -58,7 +58,7 @@ describe("parseExactly", () => {
         fc.dictionary(key, tie("document"), { maxKeys: 4, noNullPrototype: true }),
       ),
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(document, fc.constantFrom("", " ", "\n"), (value, space) => {
         const text = write(value, space);
         expect(parse(text)).toStrictEqual(rounded(value));

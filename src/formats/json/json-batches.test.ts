@@ -1,6 +1,6 @@
 /** Holds the kernel that reads properties to `JSON.parse`. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { EXACT_TEXTS, misspelt } from "../../../test/support/exact-texts.ts";
 import { onFastPath } from "../../../test/support/fast-paths.ts";
@@ -188,9 +188,9 @@ const line = fc
   });
 
 describe("ndjson({ columns }) in a slot", () => {
-  test("returns the same as JSON.parse, and refuses the same lines", () => {
+  test("returns the same as JSON.parse, and refuses the same lines", async () => {
     let values = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line, { maxLength: 8 }), space, (lines, blank) => {
         const content = lines.join(`${blank}\n`);
         const expected = read(content);
@@ -202,26 +202,29 @@ describe("ndjson({ columns }) in a slot", () => {
     expect(values).toBeGreaterThan(1000);
   });
 
-  test("judges a line that differs in one byte from the line before as JSON.parse does", () => {
+  test("judges a line that differs in one byte from the line before as JSON.parse does", async () => {
     const properties = fc.array(fc.oneof(wanted, others), { maxLength: 5 });
     const change = fc.tuple(fc.nat(), fc.nat(1), fc.constantFrom("", ...'{}[]",:\\ \t\r\n1a-.'));
     const columns = fc.constantFrom<NdjsonColumns>(COLUMNS, { a: "string", "": "int" });
     const limits = fc.constantFrom(MIB, MIB, 60);
-    fc.assert(
-      fc.property(properties, fc.array(change, { minLength: 8 }), columns, limits, (...given) => {
-        const [more, changes, ...how] = given;
-        const text = `{"a": "x", "":7${more.map((each) => `,${each}`).join("")}}`;
-        const lines = changes.map(([place, removed, added]) => {
-          const at = place % (text.length + 1);
-          return `${text}\n${text.slice(0, at)}${added}${text.slice(at + removed)}\n`;
-        });
-        expect(readInSlot(lines.join(""), ...how)).toEqual(read(lines.join(""), ...how));
-      }),
+    await fc.assert(
+      fc.property(
+        fc.tuple(properties, fc.array(change, { minLength: 8 }), columns, limits),
+        (given) => {
+          const [more, changes, ...how] = given;
+          const text = `{"a": "x", "":7${more.map((each) => `,${each}`).join("")}}`;
+          const lines = changes.map(([place, removed, added]) => {
+            const at = place % (text.length + 1);
+            return `${text}\n${text.slice(0, at)}${added}${text.slice(at + removed)}\n`;
+          });
+          expect(readInSlot(lines.join(""), ...how)).toEqual(read(lines.join(""), ...how));
+        },
+      ),
       { numRuns: 250, seed: 22 },
     );
   });
 
-  test("gives batches whose columns and written lines are those of the parsed records", () => {
+  test("gives batches whose columns and written lines are those of the parsed records", async () => {
     const isValid = (text: string): boolean => {
       try {
         return JSON.parse(text) !== undefined && !text.includes("\r");
@@ -272,7 +275,7 @@ describe("ndjson({ columns }) in a slot", () => {
       }
       return records.map(([record]) => record);
     };
-    fc.assert(
+    await fc.assert(
       fc.property(tables, (table) => {
         const content = table
           .map(([ü, b, a]) => `{"ü":${ü}, ${b ? `"b":${b},` : ""}"o":{"a":${a}}}\n`)
@@ -295,34 +298,37 @@ describe("ndjson({ columns }) in a slot", () => {
     if (process.env.SHEAF_KERNELS !== "off") expect(rows).toBeGreaterThan(400);
   });
 
-  test.each(EXACT_TEXTS)("gives a column of %s the values of its lines", (type, text, usual) => {
-    let byKernel = 0;
-    const take = ({ rows, columns: [a] }: Batch) => {
-      if (a!.kind !== "values" || a!.decimals) byKernel++;
-      return Array.from(rows, (row) => ({ a: valueAt(a!, row) }));
-    };
-    const texts = fc.array(fc.option(misspelt(text), { freq: 20 }), { maxLength: 4 });
-    const zone = rarely(fc.constant("Europe/Oslo"));
-    fc.assert(
-      fc.property(texts, fc.constantFrom(0, 9, 20), zone, (some, quoted, timeZone) => {
-        const content = [...Array(9).fill(usual), ...some]
-          .map((it, line) => (line < quoted || !/^[\d.]+$/.test(usual) ? JSON.stringify(it) : it))
-          .map((it) => `{"a":${it}}\n`)
-          .join("");
-        const columns = new JsonColumns({ a: type }, undefined, { timeZone });
-        const expected = recordsOf(open(content, { columns }));
-        const memory = borrowSlotMemory(16 * MIB);
-        const found = [take, undefined].map((it) => recordsOf(open(content, { columns }), it));
-        returnSlotMemory(memory);
-        expect(found).toEqual([expected, expected]);
-        // `toEqual` does not see the digits after a millisecond.
-        expect(recordJson(found)).toBe(recordJson([expected, expected]));
-      }),
-      { numRuns: 120 },
-    );
-    if (process.env.SHEAF_KERNELS !== "off" && !/38,18|uint64/.test(type))
-      expect(byKernel).toBeGreaterThan(10);
-  });
+  test.each(EXACT_TEXTS)(
+    "gives a column of %s the values of its lines",
+    async (type, text, usual) => {
+      let byKernel = 0;
+      const take = ({ rows, columns: [a] }: Batch) => {
+        if (a!.kind !== "values" || a!.decimals) byKernel++;
+        return Array.from(rows, (row) => ({ a: valueAt(a!, row) }));
+      };
+      const texts = fc.array(fc.option(misspelt(text), { freq: 20 }), { maxLength: 4 });
+      const zone = rarely(fc.constant("Europe/Oslo"));
+      await fc.assert(
+        fc.property(texts, fc.constantFrom(0, 9, 20), zone, (some, quoted, timeZone) => {
+          const content = [...Array(9).fill(usual), ...some]
+            .map((it, line) => (line < quoted || !/^[\d.]+$/.test(usual) ? JSON.stringify(it) : it))
+            .map((it) => `{"a":${it}}\n`)
+            .join("");
+          const columns = new JsonColumns({ a: type }, undefined, { timeZone });
+          const expected = recordsOf(open(content, { columns }));
+          const memory = borrowSlotMemory(16 * MIB);
+          const found = [take, undefined].map((it) => recordsOf(open(content, { columns }), it));
+          returnSlotMemory(memory);
+          expect(found).toEqual([expected, expected]);
+          // `toEqual` does not see the digits after a millisecond.
+          expect(recordJson(found)).toBe(recordJson([expected, expected]));
+        }),
+        { numRuns: 120 },
+      );
+      if (process.env.SHEAF_KERNELS !== "off" && !/38,18|uint64/.test(type))
+        expect(byKernel).toBeGreaterThan(10);
+    },
+  );
 
   test.each([
     ["string", "oid", ["65f1a2", "a\\n", "NaN", 'a","b":"c']],
@@ -335,12 +341,12 @@ describe("ndjson({ columns }) in a slot", () => {
       "date",
       ["2024-02-29T12:00:00Z", "2024-02-30T24:00:00.5Z", "2024-03-01T01:00:00.1234Z"],
     ],
-  ] as const)("reads a column of %s within $%s", (a, name, texts) => {
+  ] as const)("reads a column of %s within $%s", async (a, name, texts) => {
     let unwrapped = 0;
     onFastPath("unwrapped cells", (rows) => {
       unwrapped += rows;
     });
-    const some = fc.sample(misspelt(fc.constantFrom(...texts)), 300);
+    const some = await fc.sample(misspelt(fc.constantFrom(...texts)), { numRuns: 300 });
     const content = some
       .flatMap((it) => [...Array(9).fill(texts[0]), it])
       .map(

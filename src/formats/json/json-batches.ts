@@ -248,7 +248,7 @@ export class JsonBatches {
     const masks = this.#accepted.map((mask) => (inFolder ? mask & ~(1 << ABSENT) : mask));
     this.#inFolders.clear();
     if (masks.length === 0) masks.push(~(1 << UNSURE) & (WHOLE - 1));
-    for (let end = first; ; ) {
+    for (let end = first; ;) {
       const cells = words.byteOffset + CELL_BYTES * this.#width * end;
       end += this.#batched!.countKnown(cells, limit - end, masks);
       if (end === limit || words[4 * end * this.#width] === UNSURE) return end;

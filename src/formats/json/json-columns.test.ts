@@ -13,7 +13,7 @@ async function read(lines: string[], columns: NdjsonColumns, name = "a.json"): P
     const reader = ndjson({ columns, each: "line" }).open(folder.split(name));
     const seen: unknown[] = [];
     while (await reader.fill()) {
-      for (let hasMore = true; hasMore; ) {
+      for (let hasMore = true; hasMore;) {
         try {
           hasMore = reader.next();
           if (hasMore) seen.push(Object.values(reader.value));

@@ -161,7 +161,7 @@ function firstValue(
   const closing: string[] = [];
   // Up to here, the text becomes valid JSON if all open brackets are closed.
   let validTo = start;
-  for (let at = start; ; ) {
+  for (let at = start; ;) {
     SPACES.lastIndex = at;
     SPACES.exec(text);
     TOKEN.lastIndex = SPACES.lastIndex;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { cutAt, inputFile, readingOf, splitOf } from "../../../test/support/input-bytes.ts";
 import { SheafError } from "../../base/error.ts";
@@ -277,7 +277,7 @@ describe("JsonReader: a document in any splits and blocks has the records of JSO
 
   test("at every cut", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.record({
           records,
           layout,
@@ -285,7 +285,7 @@ describe("JsonReader: a document in any splits and blocks has the records of JSO
           block: fc.integer({ min: 1, max: 40 }),
           waits: fc.boolean(),
         }),
-        fc.infiniteStream(fc.nat()),
+        fc.iterator(fc.nat(), { minLength: Infinity }),
         async ({ records: values, layout: kind, indent: space, block, waits }, places) => {
           const content = write(kind, values, space);
           const each = { lines: undefined, values: "value", array: "element", object: "element" }[
@@ -319,7 +319,7 @@ describe("JsonReader: records that touch each other", () => {
     });
     const how = fc.record({ block: fc.integer({ min: 8, max: 300 }), cuts: fc.array(fc.nat(200)) });
     await fc.assert(
-      fc.asyncProperty(records, how, async (all, { block, cuts }) => {
+      fc.property(records, how, async (all, { block, cuts }) => {
         let content = "";
         const expected = all.map(([value, after]) => {
           const offset = Buffer.byteLength(content);

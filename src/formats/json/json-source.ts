@@ -132,7 +132,7 @@ export class JsonSource implements ByteSource {
    */
   async #passFirstLine(): Promise<AfterFirstLine> {
     const line = this.#finder.firstLine();
-    for (let seen = 0; ; ) {
+    for (let seen = 0; ;) {
       const after = line.read(this.#piece, seen, this.#pieceEnd);
       if (after !== undefined) return after;
       if (this.#pieceEnd < this.#piece.length) return "nothing";

@@ -1,6 +1,6 @@
 /** Numbers with exponents and times with nanoseconds stay in columns, with their exact values. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { borrowSlotMemory, returnSlotMemory } from "../../kernels/slot-memory.ts";
 import { epochNanos } from "../../types/times.ts";
@@ -36,8 +36,8 @@ const numbers = {
 };
 
 describe.skipIf(process.env.SHEAF_KERNELS === "off")("the kernel", () => {
-  test.each(Object.entries(numbers))("reads the nearest doubles of %s", (_, number) => {
-    const texts = fc.sample(fc.noBias(number), 16_000);
+  test.each(Object.entries(numbers))("reads the nearest doubles of %s", async (_, number) => {
+    const texts = await fc.sample(fc.noBias(number), { numRuns: 16_000 });
     withCells(texts, ({ words, doubles }) => {
       const read = [...texts.keys()].filter((row) => words[4 * row] === NUMBER);
       const valueAt = (row: number) => doubles[words.byteOffset / 8 + 2 * row + 1];

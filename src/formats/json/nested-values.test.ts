@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { NestedValues } from "./nested-values.ts";
 
@@ -49,9 +49,9 @@ function readAll(texts: readonly string[]): unknown[] {
   });
 }
 
-test("NestedValues gives what JSON.parse gives, with the same order of properties", () => {
+test("NestedValues gives what JSON.parse gives, with the same order of properties", async () => {
   let [all, made] = [0, 0];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(json, { minLength: 4 }), (some) => {
       const texts = [...some, ...some];
       for (const [index, value] of readAll(texts).entries()) {

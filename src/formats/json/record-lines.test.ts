@@ -1,6 +1,6 @@
 /** Holds the kernel that turns documents into lines to the plain code. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { onFastPath } from "../../../test/support/fast-paths.ts";
 import { borrowSlotMemory, returnSlotMemory } from "../../kernels/slot-memory.ts";
@@ -14,7 +14,7 @@ const gap = fc.constantFrom(",", ",", ",\r\n\t", "", " 1,", "\x1e");
 const damage = fc.array(fc.tuple(fc.nat(), fc.constantFrom(...'\\"\n\r[}\0')), { maxLength: 2 });
 const place = fc.constantFrom<RecordPlace>({ each: "value" }, { each: "element", array: [] });
 
-test("the kernel rewrites any document as the plain code does", () => {
+test("the kernel rewrites any document as the plain code does", async () => {
   let byKernel = 0;
   onFastPath("document bytes", (bytes) => {
     byKernel += bytes;
@@ -39,7 +39,7 @@ test("the kernel rewrites any document as the plain code does", () => {
     returnSlotMemory(memory);
     expect(found).toEqual(expected);
   });
-  fc.assert(property, { numRuns: 400 });
+  await fc.assert(property, { numRuns: 400 });
   if (process.env.SHEAF_KERNELS !== "off") expect(byKernel).toBeGreaterThan(50_000);
 });
 

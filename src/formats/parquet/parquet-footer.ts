@@ -31,7 +31,7 @@ export function storedBytesOf(file: InputFile, { open }: Reading): FileBytes {
       const close = () => source.close();
       signal?.addEventListener("abort", close);
       try {
-        for (let at = 0; at < target.length; ) {
+        for (let at = 0; at < target.length;) {
           const count = await source.read(target, at, target.length);
           if (count === 0) throw new Error(`the file ends before byte ${end}`);
           at += count;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parquetWriteBuffer } from "hyparquet-writer";
 import { afterEach, expect, test, vi } from "vitest";
 import { ThriftCursor } from "./pages/thrift-cursor.ts";
@@ -39,8 +39,8 @@ test("the kernel reads the chunks of a large footer", () => {
   expect(groups).toEqual(groupsOf(FOOTER, "off"));
 });
 
-test("the kernel and the cursor agree on a footer with a wrong byte", () => {
-  fc.assert(
+test("the kernel and the cursor agree on a footer with a wrong byte", async () => {
+  await fc.assert(
     fc.property(fc.noBias(fc.nat(FOOTER.length - TAIL_BYTES)), fc.nat(255), (at, byte) => {
       const footer = Buffer.from(FOOTER).fill(byte, at, at + 1);
       expect(groupsOf(footer, "on")).toEqual(groupsOf(footer, "off"));

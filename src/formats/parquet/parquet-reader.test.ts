@@ -4,7 +4,7 @@
  */
 
 import { deepStrictEqual } from "node:assert";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Encoding, SchemaElement } from "hyparquet";
 import { ByteWriter, ParquetWriter } from "hyparquet-writer";
 import { afterEach, expect, test, vi } from "vitest";
@@ -224,7 +224,7 @@ async function read(table: Table, file: InputFile, kernels: string, rowsMax = 0)
 
 test("batches have the records of next(), with and without kernels", async () => {
   await fc.assert(
-    fc.asyncProperty(tables, fc.constantFrom(7, 4096), async (table, rowsMax) => {
+    fc.property(tables, fc.constantFrom(7, 4096), async (table, rowsMax) => {
       using folder = new InputFolder({ "a.parquet": bytesOf(table) });
       const file = folder.file("a.parquet");
       const plain = await read(table, file, "off");
@@ -243,7 +243,7 @@ test("batches have the records of next(), with and without kernels", async () =>
 test("a damaged page gives the same records or the same message, with and without kernels", async () => {
   const damage = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 3 });
   await fc.assert(
-    fc.asyncProperty(tables, damage, async (whole, changes) => {
+    fc.property(tables, damage, async (whole, changes) => {
       // The library decodes the other encodings.
       const columns = whole.columns.filter(({ encoding }) => !encoding.startsWith("DELTA"));
       fc.pre(columns.length > 0);

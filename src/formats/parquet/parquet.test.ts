@@ -1,6 +1,6 @@
 /** Tests `parquet()` on files with several row groups, pages and kinds of columns. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { SchemaElement } from "hyparquet";
 import { type ColumnSource, parquetWriteBuffer } from "hyparquet-writer";
 import { describe, expect, test } from "vitest";
@@ -50,7 +50,7 @@ describe("parquet()", () => {
       group: fc.integer({ min: 20, max: 300 }),
     });
     await fc.assert(
-      fc.asyncProperty(sizes, cuts, async ({ rows, group }, shares) => {
+      fc.property(sizes, cuts, async ({ rows, group }, shares) => {
         const ids = Array.from({ length: rows }, (_, id) => id);
         const columns: ColumnSource[] = [
           { name: "id", data: ids, type: "INT32" },

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { PageMemory, Room } from "../../kernels/page-memory.ts";
 import { FixedValues } from "./pages/decode-values.ts";
@@ -12,7 +12,7 @@ test.each([
   ["MILLIS", "INT32", 1n],
   ["MICROS", "INT64", 1000n],
   ["NANOS", "INT64", 1_000_000n],
-] as const)("times of day in %s are spelt as they are converted", (unit, type, perMs) => {
+] as const)("times of day in %s are spelt as they are converted", async (unit, type, perMs) => {
   const logical_type = { type: "TIME", unit, isAdjustedToUTC: false } as const;
   const element = { name: "at", type, logical_type };
   const day = 86_400_000n * perMs;
@@ -21,7 +21,7 @@ test.each([
     .map(([count, step]) => count - (count % step));
   const room = new Room(new PageMemory());
   let spelt = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...KINDS), fc.tuple(ticks, ticks, ticks), (kind, all) => {
       const words = type === "INT32" ? Int32Array.from(all, Number) : BigInt64Array.from(all);
       const stored = new FixedValues(words, all.length, { type });

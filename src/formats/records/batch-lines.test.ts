@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { placedColumns } from "../../../test/support/placed-columns.ts";
 import { type Batch, type Column, valueAt } from "../../api/batch.ts";
@@ -84,9 +84,9 @@ function encodersOf(names: readonly string[]): RecordEncoder<unknown>[] {
   return [ndjsonEncoder([]), ...styles.map((style) => csvEncoder(names, style))];
 }
 
-test("a batch gives the lines of its records, in the same blocks", () => {
+test("a batch gives the lines of its records, in the same blocks", async () => {
   const columns = fc.array(column, { minLength: 1, maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(columns, each(fc.boolean()), fc.nat(500), (columns, isLeftOut, blockBytes) => {
       const names = ['a "name" of more than 16 bytes', "é", "7", "b"].slice(0, columns.length);
       const rows = Int32Array.from(isLeftOut.keys()).filter((row) => row === 9 || !isLeftOut[row]);

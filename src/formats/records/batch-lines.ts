@@ -110,7 +110,7 @@ export class BatchLines {
     const limit = SCRATCH.offset + SCRATCH.bytes;
     lines.bytes = scratch;
     lines.position = 0;
-    for (let row = placed.rows, cell = plan; row < rowsEnd; ) {
+    for (let row = placed.rows, cell = plan; row < rowsEnd;) {
       const full = Math.min(MOVED_BYTES, blocks.blockBytes - part.position);
       const [out, stop] = [SCRATCH.offset + lines.position, SCRATCH.offset + full];
       const end = kernel.write(

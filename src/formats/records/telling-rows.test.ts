@@ -1,6 +1,6 @@
 /** The types that `Shapes` finds in a batch are those that it finds in its records. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Column, columnOfDecimals, FLAGS, rowRange, valueAt } from "../../api/batch.ts";
 import { structOf, tentative, UNKNOWN } from "../../types/data-type.ts";
@@ -55,7 +55,7 @@ const TYPES = [
   ..."timestamp(ms) timestamp(us) timestamp(ns) decimal(5,2) decimal(9,1)".split(" "),
 ];
 
-test("a few rows of a column tell as much as all of them", () => {
+test("a few rows of a column tell as much as all of them", async () => {
   const check = (column: Column, name: string, isRequired: boolean) => {
     const type = { ...typeNamed(parseColumnType(name)!.kind).type, isRequired };
     const schema = tentative(structOf([{ name: "v", type }]));
@@ -66,12 +66,12 @@ test("a few rows of a column tell as much as all of them", () => {
     for (const row of rows) byRow.add({ v: valueAt(column, row) });
     expect(byColumn.summary()).toEqual(byRow.summary());
   };
-  fc.assert(fc.property(columns, fc.constantFrom(...TYPES), fc.boolean(), check), {
+  await fc.assert(fc.property(columns, fc.constantFrom(...TYPES), fc.boolean(), check), {
     numRuns: 3000,
   });
 });
 
-test("so do a few of its records", () => {
+test("so do a few of its records", async () => {
   const destination = {
     format: "parquet",
     partitionBy: [],
@@ -87,5 +87,5 @@ test("so do a few of its records", () => {
     for (const row of rows) byRow.add({ v: valueAt(column, row) });
     expect(byColumn.summary()).toEqual(byRow.summary());
   };
-  fc.assert(fc.property(records, check), { numRuns: 1000 });
+  await fc.assert(fc.property(records, check), { numRuns: 1000 });
 });

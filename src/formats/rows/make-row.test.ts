@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { rowMaker, rowOfColumnsMaker, rowValues } from "./make-row.ts";
 
@@ -17,10 +17,10 @@ test("a row has each name as an own property, even special ones", () => {
   }
 });
 
-test("the values of sparse and of dense rows are their own, in the order of the names", () => {
+test("the values of sparse and of dense rows are their own, in the order of the names", async () => {
   const names = ["constructor", "7", ...Array.from({ length: 40 }, (_, index) => `c${index}`)];
   const valuesOf = rowValues(names);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray([...names, "other"], { maxLength: 25 }), (own) => {
       const row = Object.fromEntries(own.map((name) => [name, name]));
       expect(valuesOf(row)).toEqual(names.map((name) => (own.includes(name) ? name : undefined)));

@@ -82,7 +82,7 @@ function joinChunks(body: Buffer): Decoded | undefined {
   const joined = Buffer.allocUnsafe(body.length);
   let length = 0;
   const result = (isCut: boolean) => ({ bytes: joined.subarray(0, length), isCut });
-  for (let at = 0; at < body.length; ) {
+  for (let at = 0; at < body.length;) {
     const lineEnd = body.indexOf(LINE_FEED, at);
     if (lineEnd === -1)
       return at === 0 ? undefined : result(body.toString("latin1", at, at + 2).trim() !== "0");

@@ -45,7 +45,7 @@ export function beginsResponse(bytes: Buffer): boolean {
 
 /** Whether a header of the message may name the coding zstd. It takes less time than parsing. */
 export function namesZstd(bytes: Buffer): boolean {
-  for (let start = afterLineEnds(bytes, 0, bytes.length); ; ) {
+  for (let start = afterLineEnds(bytes, 0, bytes.length); ;) {
     const end = endOfHeader(bytes, start, bytes.length);
     if (end === -1) return false;
     const header = bytes.toString("latin1", start, end);

@@ -1,7 +1,7 @@
 /** Tests `warc()` on archives with nested archives, compressed pages, and damaged records. */
 
 import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { InputFolder } from "../../../test/support/input-folder.ts";
 import { only, readAll, record, response } from "../../../test/support/warc-file.ts";
@@ -72,7 +72,7 @@ describe("warc()", () => {
     );
     const cuts = fc.array(fc.nat(800), { maxLength: 5 });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(content, { maxLength: 8 }),
         cuts,
         fc.integer({ min: 8, max: 99 }),

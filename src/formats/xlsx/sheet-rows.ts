@@ -71,7 +71,7 @@ async function mergedRanges(book: Workbook, sheet: Sheet): Promise<MergedRanges>
   const block = Buffer.allocUnsafe(SEARCH_BYTES);
   let ranges = 0;
   try {
-    for (let kept = 0; ; ) {
+    for (let kept = 0; ;) {
       const count = await source.read(block, kept, block.length);
       if (count === 0) return found;
       const bytes = block.subarray(0, kept + count);
@@ -129,7 +129,7 @@ class RowsHandler implements XmlHandler {
   readonly shortcut = {
     after: ROW_END,
     read: (text: string, start: number): number => {
-      for (let at = start; ; ) {
+      for (let at = start; ;) {
         const end = this.#isInData ? this.#readPlainRow(text, at) : at;
         if (end === at) return at;
         at = end;

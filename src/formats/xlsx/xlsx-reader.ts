@@ -77,14 +77,7 @@ export async function* readSheets(
 }
 
 type RowKind =
-  | "data"
-  | "empty"
-  | "doubt"
-  | "header"
-  | "other header"
-  | "title"
-  | "totals"
-  | "other";
+  "data" | "empty" | "doubt" | "header" | "other header" | "title" | "totals" | "other";
 
 const NOTES: Partial<Record<RowKind, (rows: string) => string>> = {
   title: (rows) => `skipped ${rows} above the table; xlsx({ header }) says where it begins`,

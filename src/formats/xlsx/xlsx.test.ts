@@ -1,6 +1,6 @@
 /** Workbooks as spreadsheets and libraries save them, and those that Sheaf writes. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Parser } from "htmlparser2";
 import { describe, expect, test, vi } from "vitest";
 import { readFormat } from "../../../test/support/read-format.ts";
@@ -190,7 +190,7 @@ describe("a written workbook", () => {
       fc.boolean(),
       fc.date({ min: new Date("1900-03-01"), max: new Date("9999-12-31"), noInvalidDate: true }),
     );
-    const values = fc.sample(value, { numRuns: 5000, seed: 1 });
+    const values = await fc.sample(value, { numRuns: 5000, seed: 1 });
     expect(await again(values)).toEqual(values);
   });
 

@@ -57,7 +57,7 @@ export async function* readXml(
   );
   const write = (text: string): void => {
     const { shortcut } = handler;
-    for (let at = 0; at < text.length; ) {
+    for (let at = 0; at < text.length;) {
       const found = shortcut ? text.indexOf(shortcut.after, at) : -1;
       const end = found === -1 ? text.length : found + shortcut!.after.length;
       parser.write(text.slice(at, end));

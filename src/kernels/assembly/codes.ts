@@ -171,7 +171,7 @@ export function listRuns(count: usize, rows: usize, marks: usize, firstRows: usi
 
 /** `entries` has one for each run. Gives each row that of its run. */
 export function spreadEntries(count: usize, runs: usize, marks: usize, entries: usize): void {
-  for (let i = count << 2; i > 0; ) {
+  for (let i = count << 2; i > 0;) {
     i -= 4;
     store<u32>(entries + i, load<u32>(entries + ((runs - 1) << 2)));
     runs -= load<u32>(marks + i);

@@ -68,7 +68,7 @@ export function findDistinct(
 ): usize {
   const foundMax = found + wordsMax * EDGES_BYTES;
   let out = found;
-  for (let piece = from; piece < to; ) {
+  for (let piece = from; piece < to;) {
     let pieceEnd = min(to, piece + PIECE_BYTES);
     while (pieceEnd < to && isLetter(load<u8>(pieceEnd))) pieceEnd++;
     const edgesEnd = findWords(piece, pieceEnd, letters, edges);

@@ -90,7 +90,7 @@ function writeDigits(to: usize, value: i64): usize {
   let digits = 1;
   for (let limit: i64 = 10; rest >= limit; limit *= 10) digits++;
   const end = at + digits;
-  for (let digit = end; digit > at; ) {
+  for (let digit = end; digit > at;) {
     store<u8>(--digit, 0x30 + ((rest % 10) as i32));
     rest /= 10;
   }

@@ -235,7 +235,7 @@ function writeCsvText(at: usize, from: usize, length: usize, separator: i32): us
   const end = from + length;
   let needsQuotes = length === 0 || isSpace(load<u8>(from)) || isSpace(load<u8>(end - 1));
   let to = at + 1;
-  for (let next = from; next < end; ) {
+  for (let next = from; next < end;) {
     const bytes = v128.load(next);
     v128.store(to, bytes);
     const quotes = i8x16.bitmask(i8x16.eq(bytes, i8x16.splat(QUOTE as i8)));

@@ -167,7 +167,7 @@ function lookUp(
   const shorts = work;
   const longs = work + BATCH_KEYS * SHORT_BYTES;
   let out = found;
-  for (let edge = edges; edge < end; ) {
+  for (let edge = edges; edge < end;) {
     const batchEnd = min(end, edge + BATCH_KEYS * 8);
     let short = shorts;
     let long = longs;

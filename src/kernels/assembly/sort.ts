@@ -112,7 +112,7 @@ export function enterRecords(
   partitions: u32,
 ): usize {
   let entry = entries;
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     let partition: u32 = 0;
     if (storesPartitions) {
       partition = load<u32>(at);
@@ -248,7 +248,7 @@ function distribute(
   }
   // Each step swaps an entry into its bucket. The loop goes through all positions of a bucket
   // instead of following a chain of swaps, so the processor can overlap the steps.
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     isDone = true;
     for (let bucket: usize = 0; bucket < size; bucket += 4) {
       const end = load<u32>(ends + bucket) as usize;
@@ -327,7 +327,7 @@ function sortFew(from: usize, to: usize, depth: u32): void {
     }
     v128.store(at, entry);
   }
-  for (let start = from; start < to; ) {
+  for (let start = from; start < to;) {
     const window = load<u64>(start);
     let end = start + ENTRY_BYTES;
     while (end < to && load<u64>(end) === window) end += ENTRY_BYTES;

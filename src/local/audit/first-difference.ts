@@ -72,7 +72,7 @@ async function haveSameBytes(first: RunRegion, second: RunRegion): Promise<boole
   const size = Math.min(BLOCK_BYTES, lengthBytes);
   const [a, b] = [Buffer.allocUnsafeSlow(size), Buffer.allocUnsafeSlow(size)];
   try {
-    for (let done = 0; done < lengthBytes; ) {
+    for (let done = 0; done < lengthBytes;) {
       const wanted = Math.min(size, lengthBytes - done);
       const count = readSync(files[0], a, 0, wanted, first.offset + done);
       const other = readSync(files[1], b, 0, count, second.offset + done);

@@ -68,7 +68,7 @@ export function copyRuns(
 function copyBytes({ path, offset, lengthBytes }: RunRegion, target: Buffer, start: number): void {
   const descriptor = openSync(path, "r");
   try {
-    for (let done = 0; done < lengthBytes; ) {
+    for (let done = 0; done < lengthBytes;) {
       const count = readSync(descriptor, target, start + done, lengthBytes - done, offset + done);
       if (count === 0) throw new Error(`${path} is shorter than its regions`);
       done += count;

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough, Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { type Frame, readFrames, writeFrame } from "./frames.ts";
 import { failurePieces, PIECE_BYTES, piecesOf, ReceivedRegions } from "./pieces.ts";
@@ -22,12 +22,12 @@ function mapOutput(task: number, lengthBytes: number) {
   return { bytes, pieces: pieces.filter(({ tag }) => tag === 1).map(({ body }) => body) };
 }
 
-test("ReceivedRegions has the regions in the order of their map tasks, however pieces arrive", () => {
+test("ReceivedRegions has the regions in the order of their map tasks, however pieces arrive", async () => {
   const length = fc.constantFrom(0, 1, PIECE_BYTES - 1, PIECE_BYTES, 2 * PIECE_BYTES + 1);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(length, { maxLength: 4 }),
-      fc.infiniteStream(fc.nat()),
+      fc.iterator(fc.nat(), { minLength: Infinity }),
       (lengths, dice) => {
         const outputs = lengths.map((lengthBytes, task) => ({
           task,
@@ -36,7 +36,7 @@ test("ReceivedRegions has the regions in the order of their map tasks, however p
         const pieces = outputs.flatMap((output) => output.pieces);
         const received = new ReceivedRegions(join(folder, "regions"));
         while (pieces.length > 0)
-          received.add(pieces.splice(dice.next().value % pieces.length, 1)[0]!);
+          received.add(pieces.splice(dice.next().value! % pieces.length, 1)[0]!);
         const regions = received.finish();
         const expected = outputs.filter(({ bytes }) => bytes.length > 0);
         expect(regions).toMatchObject(
@@ -77,9 +77,9 @@ test("readFrames gives the whole frames that were written, wherever the stream i
     tag: fc.integer({ min: -6, max: 100_000 }),
     body: fc.uint8Array({ maxLength: 40 }).map((bytes) => Buffer.from(bytes)),
   });
-  const sizes = fc.infiniteStream(fc.integer({ min: 1, max: 60 }));
+  const sizes = fc.iterator(fc.integer({ min: 1, max: 60 }), { minLength: Infinity });
   await fc.assert(
-    fc.asyncProperty(fc.array(frame), sizes, async (frames, chunkSizes) => {
+    fc.property(fc.array(frame), sizes, async (frames, chunkSizes) => {
       const stream = new PassThrough();
       for (const each of [...frames, { tag: 0, body: Buffer.from("cut") }])
         await writeFrame(stream, each);

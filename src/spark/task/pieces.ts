@@ -27,7 +27,7 @@ export function* piecesOf(task: number, { path, regions }: MapOutput): Generator
   const descriptor = openSync(path, "r");
   try {
     for (const [partition, { offset, lengthBytes, records, blockBytesMax }] of regions.entries()) {
-      for (let at = 0; at < lengthBytes; ) {
+      for (let at = 0; at < lengthBytes;) {
         const body = Buffer.allocUnsafe(HEAD_BYTES + Math.min(PIECE_BYTES, lengthBytes - at));
         body.writeUInt32BE(task, 0);
         body.writeUInt32BE(blockBytesMax, 4);
@@ -73,7 +73,7 @@ export class ReceivedRegions {
     const start = this.#regionOf(piece).offset + piece.readDoubleBE(24) - HEAD_BYTES;
     try {
       this.#descriptor ??= openSync(this.#path, "w");
-      for (let at = HEAD_BYTES; at < piece.length; ) {
+      for (let at = HEAD_BYTES; at < piece.length;) {
         at += writeSync(this.#descriptor, piece, at, piece.length - at, start + at);
       }
     } catch (error) {

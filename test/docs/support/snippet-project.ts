@@ -59,8 +59,8 @@ const TRANSFORMERS_TYPES = `declare module "@huggingface/transformers" {
 `;
 
 const COMPILER_OPTIONS = {
-  target: "es2023",
-  lib: ["es2023"],
+  target: "esnext",
+  lib: ["esnext"],
   module: "nodenext",
   types: ["node"],
   strict: true,

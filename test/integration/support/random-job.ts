@@ -5,7 +5,7 @@
  */
 
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { jobFile } from "./run-folder.ts";
 
 /**

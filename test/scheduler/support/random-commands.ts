@@ -4,7 +4,7 @@
  * failing sequence.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { jobId, type WorkerId } from "../../../src/base/ids.ts";
 import type { AttemptRef, Command } from "../../../src/engine/scheduler/command.ts";
 import {

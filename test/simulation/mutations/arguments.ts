@@ -1,5 +1,5 @@
 /**
- * The arguments of `node scripts/ts.mjs test/simulation/mutations/main.ts ...`.
+ * The arguments of `node test/simulation/mutations/main.ts ...`.
  */
 
 export interface HuntArguments {
@@ -12,7 +12,7 @@ export interface HuntArguments {
 }
 
 const USAGE =
-  "Usage: node scripts/ts.mjs test/simulation/mutations/main.ts [--seeds N] [--seed S] [--jobs J] [--only TEXT]";
+  "Usage: node test/simulation/mutations/main.ts [--seeds N] [--seed S] [--jobs J] [--only TEXT]";
 const NAMES = ["--seeds", "--seed", "--jobs", "--only"];
 
 /** Throws for unknown arguments. */

@@ -1,5 +1,5 @@
 /**
- * `node scripts/ts.mjs test/simulation/mutations/main.ts [--seeds N] [--seed S] [--jobs J] [--only
+ * `node test/simulation/mutations/main.ts [--seeds N] [--seed S] [--jobs J] [--only
  * TEXT]`: builds the simulator with each mutation in turn, and prints a table of how many seeds it
  * takes to find it.
  */

@@ -42,7 +42,7 @@ export async function buildMutant(
     bundle: true,
     platform: "node",
     format: "esm",
-    target: "node20",
+    target: "node26",
     packages: "external",
     plugins: [applied(mutation)],
   });

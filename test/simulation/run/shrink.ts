@@ -15,7 +15,7 @@ export async function shrink(
 ): Promise<readonly number[]> {
   let left = Array.from({ length: count }, (_, i) => i);
   let parts = 2;
-  for (let runs = 0; left.length > 0 && runs < RUNS_MAX; ) {
+  for (let runs = 0; left.length > 0 && runs < RUNS_MAX;) {
     const size = Math.ceil(left.length / parts);
     let isShorter = false;
     for (let from = 0; from < left.length && runs < RUNS_MAX; from += size) {

@@ -28,7 +28,7 @@ async function enter(): Promise<number> {
   const spaces = [...user, "--net", "--pid", "--fork", "--mount-proc", "--kill-child"];
   // The shell stays as the first process, because it collects orphans.
   const shell = ["sh", "-c", 'ip link set lo up && "$@"; exit', "sh"];
-  const again = [process.execPath, "scripts/ts.mjs", "test/spark/hadoop/main.ts", INSIDE];
+  const again = [process.execPath, "test/spark/hadoop/main.ts", INSIDE];
   return await run(["unshare", ...spaces, ...shell, ...again, ...words]);
 }
 

@@ -1,6 +1,6 @@
 /**
  * PySpark for the tests. pip installs it into a cache once, which takes half a minute and 370 MB.
- * `SHEAF_TEST_PYSPARK=4.3.0` chooses another version.
+ * `SHEAF_TEST_PYSPARK=4.2.0` chooses another version.
  */
 
 import { spawnSync } from "node:child_process";
@@ -10,7 +10,7 @@ import { dirname, join } from "node:path";
 import process from "node:process";
 import { childEnvironment } from "../../support/child-environment.ts";
 
-const VERSION = process.env.SHEAF_TEST_PYSPARK || "3.5.10";
+const VERSION = process.env.SHEAF_TEST_PYSPARK || "4.3.0";
 const CACHE = process.env.XDG_CACHE_HOME || join(homedir(), ".cache");
 const FOLDER = join(CACHE, "sheaf-tests", `pyspark-${VERSION}`);
 const SMALL_JOB = join(import.meta.dirname, "small-job.py");

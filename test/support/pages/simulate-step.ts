@@ -77,7 +77,7 @@ export function simulateStep(plan: StepPlan): AttemptRow[] {
     freeMs[row.slot] = endMsOf(whole) + random.between(5, 60);
     return whole;
   };
-  for (let next = 0; next < maps || retries.length > 0; ) {
+  for (let next = 0; next < maps || retries.length > 0;) {
     const slot = firstFree();
     const startMs = freeMs[slot]!;
     if (startMs >= stopMs) break;

@@ -15,8 +15,7 @@ export interface Account {
 
 /** The result of a check: valid, or the error code of S3. */
 export type SignatureCheck =
-  | { readonly ok: true }
-  | { readonly ok: false; readonly status: number; readonly code: string };
+  { readonly ok: true } | { readonly ok: false; readonly status: number; readonly code: string };
 
 const refuse = (status: number, code: string): SignatureCheck => ({ ok: false, status, code });
 const AUTHORIZATION =

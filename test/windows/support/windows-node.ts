@@ -27,10 +27,10 @@ export async function onWindows(
   try {
     const [asked, told] = [join(folder, "steps.json"), join(folder, "outcomes.json")];
     writeFileSync(asked, JSON.stringify({ cwd, steps }));
-    const program = ["scripts/ts.mjs", "test/windows/support/take-steps.ts"];
+    const program = "test/windows/support/take-steps.ts";
     // The program that starts Node may have to install it.
     const own = { ...env, ...authorities() };
-    const { code, printed } = await runNode([...program, asked, told], own);
+    const { code, printed } = await runNode([program, asked, told], own);
     if (code !== 0) throw new Error(`Node for Windows ended with ${code}:\n${printed}`);
     return JSON.parse(readFileSync(told, "utf8")) as Outcomes;
   } finally {

@@ -38,8 +38,7 @@ export interface Refusal {
  * term.
  */
 export type Proposal =
-  | { readonly accepted: true; readonly index: LogIndex; readonly term: Term }
-  | Refusal;
+  { readonly accepted: true; readonly index: LogIndex; readonly term: Term } | Refusal;
 
 export function refuse(state: RaftState, reason: RefusalReason): Refusal {
   return { accepted: false, reason, leader: state.leader };

@@ -176,7 +176,7 @@ function* joined(pieces: Uint8Array[]): Generator<Uint8Array> {
   pieces.reverse();
   while (pieces.length > 0) {
     const batch: Uint8Array[] = [];
-    for (let bytes = 0; bytes < WRITE_BYTES_MIN && pieces.length > 0; ) {
+    for (let bytes = 0; bytes < WRITE_BYTES_MIN && pieces.length > 0;) {
       const piece = pieces.pop()!;
       batch.push(piece);
       bytes += piece.length;

@@ -3,13 +3,11 @@
  * job's file, which may load any amount of data. If that exhausted the memory of a master, the next
  * leader would drive the same job and run out of memory too.
  *
- * V8's own heap limit does not prevent this: from Node 24 on, reaching it often ends the whole
- * process. So that limit is set high, and each thread is asked how much memory it uses. Threads
- * answer even while they are busy. Older versions of Node cannot ask, and there V8 ends only the
- * thread.
+ * V8's own heap limit does not prevent this, since reaching it often ends the whole process. So
+ * that limit is set high, and each thread is asked how much memory it uses. Threads answer even
+ * while they are busy.
  */
 
-import { Worker } from "node:worker_threads";
 import { thisMachine } from "../../../base/machine.ts";
 import { sizeInWords } from "../../../base/wording/size.ts";
 import { v8LimitMiB } from "../../../engine/slot/v8-settings.ts";
@@ -45,8 +43,8 @@ const LARGE_ANSWERS_MAX = 5;
 /** The members of a `Worker` thread that this file uses. */
 export interface WatchedThread {
   readonly threadId: number;
-  /** Since Node 22.16 and 24. Rejects when the thread does not run. */
-  getHeapStatistics?(): Promise<{
+  /** Rejects when the thread does not run. */
+  getHeapStatistics(): Promise<{
     readonly used_heap_size: number;
     readonly external_memory: number;
   }>;
@@ -90,10 +88,7 @@ export class DriverMemory {
 
   /** The heap limit at which V8 itself ends a driver. */
   get v8LimitMiB(): number {
-    const limitMiB = Math.floor(this.#driverBytesMax / MIB);
-    return "getHeapStatistics" in Worker.prototype
-      ? v8LimitMiB(limitMiB, this.#machineBytes)
-      : limitMiB;
+    return v8LimitMiB(Math.floor(this.#driverBytesMax / MIB), this.#machineBytes);
   }
 
   /** The reason that is given when a driver is ended. */
@@ -125,9 +120,9 @@ export class DriverMemory {
 
   async #ask(watched: Watched): Promise<void> {
     watched.isAsked = true;
-    let heap: Awaited<ReturnType<NonNullable<WatchedThread["getHeapStatistics"]>>> | undefined;
+    let heap: Awaited<ReturnType<WatchedThread["getHeapStatistics"]>> | undefined;
     try {
-      heap = await watched.thread.getHeapStatistics?.();
+      heap = await watched.thread.getHeapStatistics();
     } catch {
       // The thread has not started yet, or has ended.
     }

@@ -10,7 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Worker } from "node:worker_threads";
 import { type Clock, REAL_CLOCK } from "../../../base/clock.ts";
-import { systemCodeOf } from "../../../base/error.ts";
+import { messageOf, systemCodeOf } from "../../../base/error.ts";
 import { jobEnvironment } from "../../../engine/slot/job-environment.ts";
 import { startJobThread } from "../../../engine/slot/job-thread.ts";
 import { WarmThreads } from "../../../engine/slot/warm-threads.ts";
@@ -82,7 +82,7 @@ export class DriverThread {
     worker.on("message", (message: FromDriver) => this.#on?.onMessage(message));
     worker.on("error", (error) => {
       const isFull = systemCodeOf(error) === "ERR_WORKER_OUT_OF_MEMORY";
-      this.#on?.onDeath(isFull ? memory.exceededWords : `its driver died: ${error.message}.`);
+      this.#on?.onDeath(isFull ? memory.exceededWords : `its driver died: ${messageOf(error)}.`);
     });
     worker.on("exit", (code) => {
       this.hasEnded = true;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { InputFile } from "../../../api/input.ts";
 import { packInput, unpackInput } from "./planned-input.ts";
@@ -18,19 +18,19 @@ const file: fc.Arbitrary<InputFile> = fc.record(
   { requiredKeys: ["path", "name", "index", "sizeBytes", "modifiedMs", "compression"] },
 );
 
-test("the next leader's driver gets each file as in the plan", () => {
-  fc.assert(
+test("the next leader's driver gets each file as in the plan", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.array(file)), (files) => {
       const input = { files };
       expect(unpackInput(packInput(input).toString())).toEqual(input);
     }),
   );
-  const files = Array.from({ length: 2500 }, (_, index) => ({ ...fc.sample(file, 1)[0]!, index }));
+  const files = (await fc.sample(file, { numRuns: 2500 })).map((it, index) => ({ ...it, index }));
   expect(unpackInput(packInput({ files: [files] }).toString())?.files).toEqual([files]);
 });
 
-test("an incomplete plan, or one in another format, is ignored", () => {
-  const files = Array.from({ length: 2500 }, (_, index) => ({ ...fc.sample(file, 1)[0]!, index }));
+test("an incomplete plan, or one in another format, is ignored", async () => {
+  const files = (await fc.sample(file, { numRuns: 2500 })).map((it, index) => ({ ...it, index }));
   const text = packInput({ files: [files] }).toString();
   for (const cut of [0, 10, text.indexOf("\n"), text.indexOf("\n") + 40, text.lastIndexOf("\n")]) {
     expect(unpackInput(text.slice(0, cut))).toBeUndefined();

@@ -17,7 +17,7 @@ const BYTES_MAX = REPLICA_LIMITS.waitingBytesMax / 2;
 export function replicatedLog(replica: Pick<Replica, "proposeAll">): CommandLog {
   return {
     async append(commands) {
-      for (let from = 0; from < commands.length; ) {
+      for (let from = 0; from < commands.length;) {
         const end = endOfProposal(commands, from);
         await replica.proposeAll(commands.slice(from, end));
         from = end;

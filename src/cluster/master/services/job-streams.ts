@@ -79,7 +79,7 @@ export async function* readLogs(
   const job = jobOf(leader, request.job);
   const changes = new LeaderChanges(leader, signal);
   try {
-    for (let from = 0; !signal.aborted; ) {
+    for (let from = 0; !signal.aborted;) {
       const isLast = !request.follow || job.ended !== undefined;
       const { pieces, next } = leader.logs.read(from, request);
       from = next;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { zeroTaskCounters } from "../../../api/results/counters.ts";
 import { attemptNumber, jobId, taskIndex, workerId, workerName } from "../../../base/ids.ts";
@@ -89,8 +89,8 @@ describe("a journal of attempts", () => {
     ]);
   });
 
-  it("never goes back in time, even if the next leader's clock is behind", () => {
-    fc.assert(
+  it("never goes back in time, even if the next leader's clock is behind", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(10_000), { minLength: 1 }), (times) => {
         const journal = emptyJournal(5000);
         for (const [task, timeMs] of times.entries())

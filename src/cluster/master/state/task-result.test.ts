@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TASK_COUNTERS, type TaskCounter } from "../../../api/results/counters.ts";
 import { columnsOf } from "../../rpc/wire/region.ts";
@@ -38,9 +38,9 @@ function answer(facts: {
 }
 
 describe("a packed result", () => {
-  it("has the counters of an attempt, and each region of a map's output", () => {
+  it("has the counters of an attempt, and each region of a map's output", async () => {
     const facts = fc.record({ counters: COUNTERS, spills: fc.nat(), skipped: fc.nat() });
-    fc.assert(
+    await fc.assert(
       fc.property(facts, fc.array(REGION, { maxLength: 40 }), (counted, regions) => {
         const output = { kind: "map", regions: columnsOf(regions) } as const;
         const packed = keepResult(packResult(answer({ ...counted, output })));
@@ -53,8 +53,8 @@ describe("a packed result", () => {
     );
   });
 
-  it("is unchanged after encoding and decoding", () => {
-    fc.assert(
+  it("is unchanged after encoding and decoding", async () => {
+    await fc.assert(
       fc.property(fc.array(REGION, { maxLength: 5 }), (regions) => {
         const counters = { task: {}, user: { wörter: 3 } };
         const output = { kind: "map", regions: columnsOf(regions) } as const;

@@ -86,7 +86,7 @@ export class RegionReader {
 
   async #fill(buffer: Buffer, chunk: RegionChunk): Promise<RegionChunk | undefined> {
     const pieces: Piece[] = [];
-    for (let done = 0; done < chunk.data.length; ) {
+    for (let done = 0; done < chunk.data.length;) {
       const piece = this.#nextPiece(chunk.data.subarray(done));
       pieces.push(piece);
       done += piece.into.length;

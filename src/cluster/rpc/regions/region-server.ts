@@ -102,7 +102,7 @@ export class RegionServer {
 
 /** While one chunk is sent, the next is read. */
 async function* sendAll(reader: RegionReader, signal?: AbortSignal): AsyncGenerator<RegionChunk> {
-  for (let reading = reader.read(); reading !== undefined; ) {
+  for (let reading = reader.read(); reading !== undefined;) {
     const chunk = await reading;
     signal?.throwIfAborted();
     reading = reader.read();

@@ -2,7 +2,7 @@
  * Messages arrive as they were sent, and any other bytes are refused with `MESSAGE_INVALID`.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import * as sample from "../../../../test/support/message-samples.ts";
 import { zeroTaskCounters } from "../../../api/results/counters.ts";
@@ -48,20 +48,20 @@ const CASES: readonly (readonly [string, Case])[] = [
 ];
 
 describe.each(CASES)("%s", (_name, { form, messages }) => {
-  test("arrives as it was sent", () => {
-    fc.assert(
+  test("arrives as it was sent", async () => {
+    await fc.assert(
       fc.property(messages, (message) => {
         expect(form.decode(form.encode(message))).toEqual(message);
       }),
     );
   });
 
-  test("is accepted or refused as invalid if its bytes are damaged", () => {
+  test("is accepted or refused as invalid if its bytes are damaged", async () => {
     const damage = fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), {
       minLength: 1,
       maxLength: 4,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(messages, damage, fc.nat({ max: 40 }), (message, changes, cut) => {
         const bytes = Buffer.from(form.encode(message));
         if (bytes.length === 0) return;
@@ -71,8 +71,10 @@ describe.each(CASES)("%s", (_name, { form, messages }) => {
     );
   });
 
-  test("is accepted or refused as invalid for any bytes", () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => takeOrRefuse(form, bytes)));
+  test("is accepted or refused as invalid for any bytes", async () => {
+    await fc.assert(
+      fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => takeOrRefuse(form, bytes)),
+    );
   });
 });
 

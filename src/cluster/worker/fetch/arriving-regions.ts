@@ -47,7 +47,7 @@ export class ArrivingRegions {
    */
   add(bytes: Uint8Array): Promise<void> | undefined {
     if (this.#writeError !== undefined) throw this.#writeError;
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       this.#buffer ??= freeBuffers.pop() ?? Buffer.allocUnsafeSlow(WRITE_BYTES);
       const piece = bytes.subarray(at, at + WRITE_BYTES - this.#bufferedBytes);
       this.#buffer.set(piece, this.#bufferedBytes);
@@ -86,7 +86,7 @@ export class ArrivingRegions {
   }
 
   #verify(bytes: Uint8Array): void {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const wanted = this.#wanted[this.#complete.length]!;
       const { lengthBytes, records, blockBytesMax } = wanted.size;
       this.#check ??= new BlockCheck(blockBytesMax);

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { anyRecords, sorted, temporaryFolder } from "../../../../test/support/shuffle-model.ts";
 import { RunWriter } from "../../../engine/shuffle/run-file/run-writer.ts";
@@ -38,7 +38,7 @@ function check(bytes: Buffer, blockBytesMax: number, at: readonly number[]) {
 
 function blockEnds(bytes: Buffer): Set<number> {
   const ends = new Set([0]);
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     at += 8 + bytes.readUInt32LE(at);
     ends.add(at);
   }
@@ -46,16 +46,16 @@ function blockEnds(bytes: Buffer): Set<number> {
 }
 
 describe("a check of blocks", () => {
-  test("accepts every region in pieces of any size", () => {
-    fc.assert(
+  test("accepts every region in pieces of any size", async () => {
+    await fc.assert(
       fc.property(region, cuts, ({ bytes, blockBytesMax }, at) => {
         expect(check(bytes, blockBytesMax, at)).toBe(true);
       }),
     );
   });
 
-  test("finds any changed byte", () => {
-    fc.assert(
+  test("finds any changed byte", async () => {
+    await fc.assert(
       fc.property(
         region,
         cuts,
@@ -71,8 +71,8 @@ describe("a check of blocks", () => {
     );
   });
 
-  test("recognizes the end of a block", () => {
-    fc.assert(
+  test("recognizes the end of a block", async () => {
+    await fc.assert(
       fc.property(region, cuts, fc.nat(), ({ bytes, blockBytesMax }, at, place) => {
         const length = place % (bytes.length + 1);
         const cut = bytes.subarray(0, length);

@@ -28,7 +28,7 @@ export class BlockCheck {
 
   /** Takes the next piece. Returns what is wrong with the region so far, or undefined. */
   add(piece: Uint8Array): string | undefined {
-    for (let at = 0; at < piece.length; ) {
+    for (let at = 0; at < piece.length;) {
       if (this.#payloadLeft === 0) {
         at = this.#addHeader(piece, at);
         if (this.#headerBytes < BLOCK_HEADER_BYTES) break;

@@ -31,7 +31,7 @@ export class RegionFile {
     try {
       this.#opening ??= open(this.path, "w");
       const file = await this.#opening;
-      for (let done = 0; done < data.length; ) {
+      for (let done = 0; done < data.length;) {
         const { bytesWritten } = await file.write(data, done, data.length - done, position + done);
         done += bytesWritten;
       }

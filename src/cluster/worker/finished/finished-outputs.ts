@@ -262,7 +262,7 @@ async function hasValidRegions(
   let piece = buffer.subarray(0, 0);
   for (const [partition, length] of lengthBytes.entries()) {
     const check = new BlockCheck(blockBytesMax[partition]!);
-    for (let left = length; left > 0; ) {
+    for (let left = length; left > 0;) {
       if (piece.length === 0) {
         const { bytesRead } = await file.read(buffer, 0, PIECE_BYTES);
         if (bytesRead === 0) return false;

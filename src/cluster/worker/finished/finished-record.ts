@@ -34,7 +34,7 @@ export function encodeFinished(incarnation: Incarnation, message: SuccessReport)
 
 /** Yields the records up to the first one that is incomplete or damaged. */
 export function* recordsIn(bytes: Buffer): Generator<Buffer> {
-  for (let at = 0; at + HEADER_BYTES <= bytes.length; ) {
+  for (let at = 0; at + HEADER_BYTES <= bytes.length;) {
     const end = at + HEADER_BYTES + bytes.readUInt32LE(at);
     const isWhole =
       end <= bytes.length &&

@@ -17,7 +17,7 @@ export function outlineOf(code: string): Outline {
     if (node.type === "ExportDefaultDeclaration") return [`default: ${textOf(node.declaration)}`];
     if (node.type !== "ExportNamedDeclaration" || node.source) return [];
     return node.specifiers.flatMap((each) =>
-      each.type === "ExportSpecifier" ? [`${keyOf(each.exported)}: ${each.local.name}`] : [],
+      each.type === "ExportSpecifier" ? [`${keyOf(each.exported)}: ${textOf(each.local)}`] : [],
     );
   });
   const nodes: Node[] = [program];

@@ -5,18 +5,16 @@
 
 import { type ParserPlugin, parse } from "@babel/parser";
 import type { Function as FunctionNode, Node, Program } from "@babel/types";
+import { IMPORTS_AS_CALLS } from "../../../base/syntax.ts";
 
 /** @throws SyntaxError of the parser. */
 export function parseProgram(source: string, path: string): Program {
-  const plugins: ParserPlugin[] = [
-    "decorators-legacy",
-    "decoratorAutoAccessors",
-    "explicitResourceManagement",
-  ];
+  const plugins: ParserPlugin[] = ["decorators-legacy", "decoratorAutoAccessors"];
   if (/\.[cm]?tsx?$/.test(path)) plugins.push("typescript");
   if (/x$/.test(path)) plugins.push("jsx");
   const lenient = { allowAwaitOutsideFunction: true, allowReturnOutsideFunction: true };
-  return parse(source, { sourceType: "unambiguous", plugins, ...lenient }).program;
+  return parse(source, { sourceType: "unambiguous", plugins, ...lenient, ...IMPORTS_AS_CALLS })
+    .program;
 }
 
 export function isFunction(node: Node): node is FunctionNode {

@@ -248,7 +248,7 @@ function annotationOf(node: object | undefined): TSType | undefined {
 /** `T` of `T[]` and of `Array<T>`. */
 function elementOf(type: TSType | undefined): TSType | undefined {
   if (type?.type === "TSArrayType") return type.elementType;
-  return type?.type === "TSTypeReference" ? type.typeParameters?.params[0] : undefined;
+  return type?.type === "TSTypeReference" ? type.typeArguments?.params[0] : undefined;
 }
 
 function parametersOf(node: ClassDeclaration | ClassMethod): Parameters<typeof withParameters>[1] {

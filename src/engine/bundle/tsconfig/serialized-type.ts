@@ -52,8 +52,6 @@ const LITERALS: Readonly<Record<string, string>> = {
 /** The expression for a type; `Object` if the type is undefined. */
 export function serializedType(type: TSType | undefined, scope: TypeScope): string {
   switch (type?.type) {
-    case "TSParenthesizedType":
-      return serializedType(type.typeAnnotation, scope);
     case "TSTypeOperator":
       return type.operator === "readonly" ? serializedType(type.typeAnnotation, scope) : "Object";
     case "TSLiteralType":
@@ -78,14 +76,14 @@ export function withParameters(
   scope: TypeScope,
   parameters: TSTypeParameterDeclaration | null | undefined,
 ): TypeScope {
-  const names = parameters?.params.map(({ name }) => name as unknown as string) ?? [];
+  const names = parameters?.params.map(({ name }) => name.name) ?? [];
   return names.length === 0 ? scope : { ...scope, erased: new Set([...scope.erased, ...names]) };
 }
 
 /** The common expression of several types; `Object` if they differ. */
 function common(types: readonly TSType[], scope: TypeScope, isIntersection: boolean): string {
   let found: string | undefined;
-  for (const type of types.map(withoutParentheses)) {
+  for (const type of types) {
     if (type.type === "TSAnyKeyword") return "Object";
     if (type.type === "TSNeverKeyword") {
       if (isIntersection) return NOTHING;
@@ -102,10 +100,6 @@ function common(types: readonly TSType[], scope: TypeScope, isIntersection: bool
     found = each;
   }
   return found ?? NOTHING;
-}
-
-function withoutParentheses(type: TSType): TSType {
-  return type.type === "TSParenthesizedType" ? withoutParentheses(type.typeAnnotation) : type;
 }
 
 /** The expression for a type name, which is resolved in this file or at run time. */

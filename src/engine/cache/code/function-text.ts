@@ -6,7 +6,7 @@
 import { type ParserOptions, parse } from "@babel/parser";
 import type { Node } from "@babel/types";
 import { COMPARISONS, DECIMAL } from "../../../base/quick-names.ts";
-import { childrenOf } from "../../../base/syntax.ts";
+import { childrenOf, IMPORTS_AS_CALLS, withoutBigint } from "../../../base/syntax.ts";
 import { isTooDeep, treeOf } from "../../query/expressions/syntax/function-code.ts";
 import { Variables } from "../../query/expressions/syntax/variables.ts";
 import { digestOf } from "../digest.ts";
@@ -22,7 +22,12 @@ export interface FunctionText {
 }
 
 /** A method is no program by itself, and neither `super` nor `this.#name` is valid outside it. */
-const LENIENT: ParserOptions = { sourceType: "module", errorRecovery: true, attachComment: false };
+const LENIENT: ParserOptions = {
+  sourceType: "module",
+  errorRecovery: true,
+  attachComment: false,
+  ...IMPORTS_AS_CALLS,
+};
 const LAYOUT = new Set(["start", "end", "loc", "extra", "errors"]);
 /** Larger sources take too long to parse. */
 const PARSED_CHARS_MAX = 1_000_000;
@@ -105,7 +110,11 @@ function parsed(text: string) {
 
 function treeDigest(node: Node): string {
   const meant = (name: string, value: Node | null | undefined) =>
-    LAYOUT.has(name) ? undefined : value?.type === undefined ? value : asWritten(value);
+    LAYOUT.has(name)
+      ? undefined
+      : value?.type === undefined
+        ? withoutBigint(value)
+        : asWritten(value);
   return digestOf(JSON.stringify(node, meant));
 }
 

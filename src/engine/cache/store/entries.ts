@@ -161,7 +161,7 @@ export function* blocksOf(path: string | Buffer, start = 0, end = Infinity): Gen
   block ??= Buffer.allocUnsafeSlow(MIB / 4);
   const file = openSync(path, "r");
   try {
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const count = readSync(file, block, 0, Math.min(block.length, end - at), at);
       if (count === 0) return;
       at += count;

@@ -2,7 +2,7 @@
 
 import { mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { errorFrom } from "../../../../test/support/input-bytes.ts";
 import { InputFolder } from "../../../../test/support/input-folder.ts";
@@ -162,7 +162,7 @@ describe("the parts of a dataset", () => {
       fc.date({ noInvalidDate: true }),
       fc.integer({ min: 0, max: 86_400_000 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(near, ([date, ms]) => {
         const dates = [date, new Date(date.getTime() - Math.sign(date.getTime()) * ms)];
         expect(dates.map(dateText)).toEqual(dates.map((each) => each.toJSON()));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { inputFile } from "../../../../test/support/input-bytes.ts";
 import type { Compression, InputFile } from "../../../api/input.ts";
@@ -126,14 +126,14 @@ describe("planSplits", () => {
     expect(planOf(filesOf(200_000 * GIB), undefined).length).toBeLessThanOrEqual(1_000_000);
   });
 
-  test("the segments are always the whole input in order, in splits of a bounded size", () => {
+  test("the segments are always the whole input in order, in splits of a bounded size", async () => {
     const size = fc.oneof(fc.integer({ min: -30, max: 300 }), fc.constant(0));
     const inputs = fc.record({
       sizes: fc.array(size, { maxLength: 30 }),
       splitBytes: fc.integer({ min: 1, max: 100 }),
       splittable: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(inputs, ({ sizes, splitBytes, splittable }) => {
         const files = filesOf(...sizes);
         const splits = planSplits(files, { splittable, splitBytes, slots: 2 });

@@ -101,7 +101,7 @@ function adaptedSplitBytes(files: readonly InputFile[], options: PlanOptions): n
 function cut(file: InputFile, splitBytes: number, packer: Packer, points: readonly number[] = []) {
   packer.checkRoom(Math.floor(file.sizeBytes / splitBytes / TAIL_FACTOR));
   let start = 0;
-  for (let even = 0; file.sizeBytes - even > splitBytes * TAIL_FACTOR; ) {
+  for (let even = 0; file.sizeBytes - even > splitBytes * TAIL_FACTOR;) {
     even += splitBytes;
     const distanceOf = (point: number) => Math.abs(point - even);
     const near = points.filter((it) => distanceOf(it) <= splitBytes * MOVED_SHARE_MAX);

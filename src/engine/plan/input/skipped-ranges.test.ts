@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { InputFile } from "../../../api/input.ts";
 import type { ByteRange } from "../../../api/scan.ts";
@@ -51,7 +51,7 @@ test("balancedSplits covers each byte once, in order, whatever ranges a format n
   const table = fc.array(fc.tuple(fc.integer({ min: 2500, max: 6000 }), ranges), { minLength: 1 });
   let balanced = 0;
   await fc.assert(
-    fc.asyncProperty(table, fc.integer({ min: 1, max: 9 }), async (all, slots) => {
+    fc.property(table, fc.integer({ min: 1, max: 9 }), async (all, slots) => {
       const files = all.map(([size], at) => fileOf(size, at, [1000, 2000]));
       const skipped = await skippedRangesOf(files, async ({ index }) => all[index]![1]);
       const ends = new Map<InputFile, number>();

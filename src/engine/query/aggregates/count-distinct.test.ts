@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
 import { Decimal } from "../../../types/decimal.ts";
@@ -9,7 +9,7 @@ import { writeKey } from "../operators/encoding/keys.ts";
 import { KeptValues } from "../operators/shuffle/kept-values.ts";
 import { countDistinct } from "./count-distinct.ts";
 
-test("countDistinct counts the different keys, also in pieces and through files", () => {
+test("countDistinct counts the different keys, also in pieces and through files", async () => {
   const folder = mkdtempSync(join(tmpdir(), "sheaf-distinct-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const whole = fc.oneof(
@@ -28,7 +28,7 @@ test("countDistinct counts the different keys, also in pieces and through files"
     fc.boolean(),
   );
   let [files, continued] = [0, 0];
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(value, { minLength: 200, maxLength: 400 }),
       fc.constantFrom(500, 1e6),

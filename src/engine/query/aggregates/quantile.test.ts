@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import type { MeasureNode } from "../../../api/dataset/nodes.ts";
 import { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
@@ -9,13 +9,13 @@ import { KeptValues } from "../operators/shuffle/kept-values.ts";
 import { interpolate } from "./aggregate.ts";
 import { quantile } from "./quantile.ts";
 
-test("a quantile is that of the sorted values, also if they are in a file", () => {
+test("a quantile is that of the sorted values, also if they are in a file", async () => {
   const folder = mkdtempSync(join(tmpdir(), "sheaf-quantile-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const value = fc.oneof(fc.double(), fc.integer({ min: -3, max: 3 }));
   const tasks = fc.array(fc.array(value, { minLength: 1, maxLength: 60 }), { minLength: 1 });
   const share = fc.constantFrom(0, 0.1, 0.5, 0.75, 1);
-  fc.assert(
+  await fc.assert(
     fc.property(tasks, share, fc.constantFrom(0, 200, 1e6), (lists, share, bytes) => {
       const room = {
         pieceBytes: 1000,

@@ -167,7 +167,7 @@ class Quantile implements Accumulator {
       };
       counts.fill(0);
       moveTo(new Uint8Array(this.#values.buffer), 0, 8 * this.#count);
-      for (kept.rewind(); kept.next({ reset: moveTo }); );
+      for (kept.rewind(); kept.next({ reset: moveTo }););
       for (let place = 0; rank >= 0; place++) {
         const isNegative = digit === 0 ? place < 0x8000 : found.getInt8(0) < 0;
         const bits = isNegative ? place ^ 0xffff : digit === 0 ? place ^ 0x8000 : place;

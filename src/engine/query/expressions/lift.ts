@@ -128,7 +128,7 @@ async function begin(context: LiftContext): Promise<Known> {
   const known: Known = { expressions: new WeakMap(), parsed, isSealed, read };
   const all = functions?.();
   if (all === undefined) return known;
-  const sealed = { ...known, expressions: new WeakMap(), isSealed: true };
+  const sealed: Known = { ...known, expressions: new WeakMap(), isSealed: true };
   const lifted = await liftWith(sealed, all, context);
   return [...lifted.values()].some((e) => effectsOf(e).changes) ? known : sealed;
 }

@@ -68,7 +68,7 @@ function sideOver(side: Extract<SideNode, { of: PlanNode }>, of: PlanNode): Side
 /** Each node once, after its inputs. A chain of calls may be longer than the stack is deep. */
 export function nodesUnder(...roots: readonly PlanNode[]): PlanNode[] {
   const done = new Set<PlanNode>();
-  for (const open = roots.toReversed(); open.length > 0; ) {
+  for (const open = roots.toReversed(); open.length > 0;) {
     const missing = inputsOf(open.at(-1)!).filter((input) => !done.has(input));
     if (missing.length === 0) done.add(open.pop()!);
     else open.push(...missing.reverse());

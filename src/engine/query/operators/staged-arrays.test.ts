@@ -1,6 +1,6 @@
 /** Holds each user of `kernels/staging.ts` to its loop in JavaScript, which runs outside a slot. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { onFastPath } from "../../../../test/support/fast-paths.ts";
 import { type Column, rowRange, valueAt } from "../../../api/batch.ts";
@@ -34,10 +34,10 @@ function inSlot<T>(run: () => T): T {
   }
 }
 
-function agree<T>(paths: FastPath[], cases: fc.Arbitrary<T>, run: (given: T) => unknown): void {
+async function agree<T>(paths: FastPath[], cases: fc.Arbitrary<T>, run: (given: T) => unknown) {
   const calls = paths.map(() => 0);
   for (const [index, path] of paths.entries()) onFastPath(path, () => calls[index]!++);
-  fc.assert(
+  await fc.assert(
     fc.property(cases, (given) => void expect(inSlot(() => run(given))).toEqual(run(given))),
     { numRuns: 200 },
   );
@@ -73,15 +73,15 @@ const batches = fc
   });
 
 describe.skipIf(isSwitchedOff())("with staged arrays", () => {
-  it("narrowRows accepts the same integers", () => {
-    agree(["staged integers"], batches, ({ values, rows }) => {
+  it("narrowRows accepts the same integers", async () => {
+    await agree(["staged integers"], batches, ({ values, rows }) => {
       const to = new Int32Array(values.length);
       return narrowRows(values, rows, to) && rows.map((row) => to[row]!);
     });
   });
 
-  it("castColumn finds the same digits", () => {
-    agree(["staged digits"], fc.tuple(batches, fc.nat(18)), ([{ values, rows }, scale]) => {
+  it("castColumn finds the same digits", async () => {
+    await agree(["staged digits"], fc.tuple(batches, fc.nat(18)), ([{ values, rows }, scale]) => {
       const decimals = numbers(values.map((it) => it / 100));
       const cast = castColumn(decimals, rows, { to: "unscaled", scale });
       const digits = cast.kind === "values" ? cast.padded?.unscaled : cast;
@@ -89,14 +89,14 @@ describe.skipIf(isSwitchedOff())("with staged arrays", () => {
     });
   });
 
-  it("strings give the chunk that they give one by one", () => {
+  it("strings give the chunk that they give one by one", async () => {
     const sizes = [
       fc.constantFrom(5, 100_000),
       fc.constantFrom(0, 0, 2, 300),
       fc.boolean(),
     ] as const;
     const paths: FastPath[] = ["staged texts", "packed texts", "batch dictionary"];
-    agree(paths, fc.tuple(batches, ...sizes), ([{ all, rows }, different, gap, isCoded]) => {
+    await agree(paths, fc.tuple(batches, ...sizes), ([{ all, rows }, different, gap, isCoded]) => {
       const texts = Array.from(all, (row) => `${random(row, different)}`.repeat(row % 6));
       const bytes = Buffer.from(texts.join("-".repeat(gap)));
       const places = new Int32Array(2 * all.length);
@@ -125,9 +125,9 @@ describe.skipIf(isSwitchedOff())("with staged arrays", () => {
     });
   });
 
-  it("a table finds the same rows", () => {
+  it("a table finds the same rows", async () => {
     const cases = fc.tuple(batches, fc.boolean(), fc.constantFrom(0, 0, 6));
-    agree(["staged index", "staged probes"], cases, ([batch, isSet, shift]) => {
+    await agree(["staged index", "staged probes"], cases, ([batch, isSet, shift]) => {
       const [table, keys, { all }] = [new JoinTable(), numbers(batch.keys), batch];
       table.add(joinKeys.ofColumn(keys, all).shifted(all, shift), keys, all);
       table.index.finish(0, isSet);
@@ -140,8 +140,8 @@ describe.skipIf(isSwitchedOff())("with staged arrays", () => {
     });
   });
 
-  it("a runtime filter has the same bitmap", () => {
-    agree(["staged filter"], batches, ({ keys, values, rows, all }) => {
+  it("a runtime filter has the same bitmap", async () => {
+    await agree(["staged filter"], batches, ({ keys, values, rows, all }) => {
       const filter = new KeyFilter(keys.length);
       filter.add(joinKeys.ofColumn(numbers(keys.map((it) => it + 3)), all), all);
       filter.add(joinKeys.ofColumn(numbers(keys), rows), rows);
@@ -150,9 +150,9 @@ describe.skipIf(isSwitchedOff())("with staged arrays", () => {
     });
   });
 
-  it("a shuffle puts rows into the same buckets, in the same order", () => {
+  it("a shuffle puts rows into the same buckets, in the same order", async () => {
     const cases = fc.tuple(batches, fc.integer({ min: 6, max: 10 }));
-    agree(["staged buckets", "staged targets"], cases, ([{ values, all }, bits]) => {
+    await agree(["staged buckets", "staged targets"], cases, ([{ values, all }, bits]) => {
       const [buckets, ends] = [all.slice(), new Int32Array(2 ** bits + 1)];
       findBuckets(joinKeys.ofColumn(numbers(values), all), bits, buckets);
       toTargets(buckets, ends);
@@ -173,9 +173,9 @@ describe.skipIf(isSwitchedOff())("with staged arrays", () => {
     expect(staged).toBe(3);
   });
 
-  it("each gather copies the same values, and leaves those between its rows", () => {
+  it("each gather copies the same values, and leaves those between its rows", async () => {
     const cases = fc.tuple(batches, fc.constantFrom(0, 0, -1, 5000));
-    agree(["staged gather"], cases, ([{ values, rows, all }, odd]) => {
+    await agree(["staged gather"], cases, ([{ values, rows, all }, odd]) => {
       const indices = all.map((row) => random(row, all.length)).with(99, odd);
       const ints = () => new Int32Array(2 * all.length).fill(7);
       const to = [ints(), ints(), ints(), values.slice(), values.slice()] as const;

@@ -123,7 +123,7 @@ export function outputShapedBy(
 function fieldsLookedAt(first: Operator, used: FieldUse, { operators, uses }: Graph): LookedAt {
   if (typeof used === "object") return lookedAtOf(used);
   let all = NO_USES;
-  for (let at: Operator | undefined = first; at !== undefined; ) {
+  for (let at: Operator | undefined = first; at !== undefined;) {
     const parent: Operator = at;
     const [reader, other]: Operator[] = operators.filter(({ parents }) => parents.includes(parent));
     if (reader === undefined || other !== undefined) break;

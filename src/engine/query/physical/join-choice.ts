@@ -34,8 +34,7 @@ export interface InputSizes {
  * keeps the other side's rows without a match out of the shuffle.
  */
 export type JoinChoice =
-  | { readonly kind: "broadcast" | "filtered"; readonly side: 0 | 1 }
-  | { readonly kind: "shuffle" };
+  { readonly kind: "broadcast" | "filtered"; readonly side: 0 | 1 } | { readonly kind: "shuffle" };
 
 /** The guess for the size of a record. */
 const RECORD_BYTES = 100;

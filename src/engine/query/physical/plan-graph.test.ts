@@ -41,7 +41,7 @@ async function wavesOf(exported: object, bytes?: number): Promise<string[][]> {
     graph.sources.map(({ name }) => SIZES[name!]!),
   );
   const all: string[][] = [];
-  for (let next = waves.next(); next.done !== true; ) {
+  for (let next = waves.next(); next.done !== true;) {
     const { steps, guess } = next.value;
     const wordsOf = (operator: Operator) =>
       operator.kind === "source"

@@ -91,7 +91,7 @@ export class Remaining {
    * runs them once more, and must not repeat slow calls.
    */
   #flowsAlone(last: Operator, isSampled: boolean): boolean {
-    for (let operator = last; !this.stored.has(operator); ) {
+    for (let operator = last; !this.stored.has(operator);) {
       if (this.toStore.has(operator) || this.linksFrom(operator).length > 1) return false;
       if (this.isShuffle(operator) || operator.kind === "repeat") return false;
       if (isSampled && (operator.kind === "calls" || operator.kind === "concat")) return false;
@@ -121,7 +121,7 @@ export class Remaining {
 
   /** Whether the records of an operator go to one that owns its inputs, and nowhere else. */
   isOwned(operator: Operator): boolean {
-    for (let at = operator; !this.toStore.has(at); ) {
+    for (let at = operator; !this.toStore.has(at);) {
       const [link, ...others] = this.linksFrom(at);
       if (link === undefined || others.length > 0) return false;
       if (ownsInputs(link.to)) return true;

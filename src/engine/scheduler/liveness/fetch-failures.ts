@@ -14,12 +14,7 @@ const OUTPUTS_MAX = 10_000;
 
 /** What went wrong with a fetch. */
 export type FetchFailureReason =
-  | "unreachable"
-  | "timeout"
-  | "refused"
-  | "gone"
-  | "length"
-  | "corrupt";
+  "unreachable" | "timeout" | "refused" | "gone" | "length" | "corrupt";
 
 /** A reduce's report of a failed fetch. */
 export interface FetchReport {

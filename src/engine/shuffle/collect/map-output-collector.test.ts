@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, describe, expect, it } from "vitest";
 import {
   anyKey,
@@ -136,8 +136,8 @@ describe("a map output collector", () => {
   });
 
   for (const [name, partitioner] of Object.entries(partitioners)) {
-    it(`returns every record, sorted, partitioned by ${name}, with any memory`, () => {
-      fc.assert(
+    it(`returns every record, sorted, partitioned by ${name}, with any memory`, async () => {
+      await fc.assert(
         fc.property(someRecords(), fc.integer({ min: 1, max: 50 }), (lists, partitions) => {
           const records = lists.flat();
           const partitionOf = partitioner(partitions);
@@ -161,8 +161,8 @@ describe("a map output collector", () => {
     });
   }
 
-  it("combines groups without losing a value or their order, with any memory", () => {
-    fc.assert(
+  it("combines groups without losing a value or their order, with any memory", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.constantFrom("a", "b", "cc", ""), fc.nat(99)), {
           minLength: 1,
@@ -195,8 +195,8 @@ describe("a map output collector", () => {
     "a function": (a, b) => Math.max(a, b) * 1,
   };
   for (const [name, fold] of Object.entries(folds)) {
-    it(`folds numbers by ${name} with the same result for any memory`, () => {
-      fc.assert(
+    it(`folds numbers by ${name} with the same result for any memory`, async () => {
+      await fc.assert(
         fc.property(
           fc.array(fc.tuple(anyKey, fc.integer({ min: -99, max: 99 })), {
             minLength: 1,
@@ -262,7 +262,7 @@ describe("a map output collector", () => {
     expect(collector.spilledRecords).toBeGreaterThan(4 * records.length);
   });
 
-  it("merges spills of many blocks into the bytes of a run that was never spilled", () => {
+  it("merges spills of many blocks into the bytes of a run that was never spilled", async () => {
     // Some records are larger than a block, and keys repeat across blocks and spills.
     const size = fc.oneof(
       { weight: 9, arbitrary: fc.nat(300) },
@@ -271,7 +271,7 @@ describe("a map output collector", () => {
     const kinds = fc.array(fc.tuple(fc.constantFrom("", "a", "k".repeat(200)), size), {
       minLength: 20,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(kinds, fc.integer({ min: 1, max: 3 }), (pairs, partitions) => {
         const [spilled, whole] = [1 << 18, undefined].map((recordsBytesMax) => {
           const collector = collectorOf({ partitions, memoryBytes: 1 << 26, recordsBytesMax });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { anyKey, readAll } from "../../../../test/support/shuffle-model.ts";
 import { viewOf } from "../../../base/bytes/byte-views.ts";
@@ -52,11 +52,11 @@ const partitionOf = (key: string, partitions: number) => {
 describe("the hash table of a combiner", () => {
   const folds: FoldOperation[] = ["sum", "min", "max", (a, b) => a * 2 + b];
 
-  it("folds the numbers of each key in order, and returns the keys sorted", () => {
+  it("folds the numbers of each key in order, and returns the keys sorted", async () => {
     const amounts = fc.array(fc.tuple(anyKey, fc.integer({ min: -1000, max: 1000 })), {
       maxLength: 300,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(amounts, { minLength: 1, maxLength: 3 }),
         fc.integer({ min: 1, max: 50 }),
@@ -110,11 +110,11 @@ describe("the hash table of a combiner", () => {
     expect(text(entries)).toBe(text(expectedEntries(amounts, "sum")));
   });
 
-  it("refuses a key that does not fit without any change, and still folds existing keys", () => {
-    fc.assert(
+  it("refuses a key that does not fit without any change, and still folds existing keys", async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 512, max: 8000 }),
-        fc.infiniteStream(anyKey),
+        fc.iterator(anyKey, { minLength: Infinity }),
         fc.boolean(),
         (bytes, keys, again) => {
           const combiner = combinerOf(bytes);

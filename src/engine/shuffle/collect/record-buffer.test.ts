@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import {
   anyKey,
@@ -53,9 +53,9 @@ function partitionersOf(partitions: number): PartitionOf[] {
 
 describe("a record buffer", () => {
   for (const kernels of ["on", "off"] as const) {
-    it(`returns records by partition, key and order of emission, kernels ${kernels}`, () => {
+    it(`returns records by partition, key and order of emission, kernels ${kernels}`, async () => {
       const records = fc.array(fc.record({ key: anyKey, value: anyValue }), { maxLength: 200 });
-      fc.assert(
+      await fc.assert(
         fc.property(
           fc.array(records, { minLength: 1, maxLength: 3 }),
           fc.integer({ min: 1, max: 50 }),
@@ -82,10 +82,10 @@ describe("a record buffer", () => {
     });
   }
 
-  it("writes the same run with kernels and without", () => {
+  it("writes the same run with kernels and without", async () => {
     const records = fc.array(fc.record({ key: anyKey, value: anyValue }), { maxLength: 200 });
     const blocks = fc.constantFrom(1, 40, 300, 65_536);
-    fc.assert(
+    await fc.assert(
       fc.property(records, blocks, fc.integer({ min: 1, max: 9 }), (filling, block, partitions) => {
         const runs = (["on", "off"] as const).map((kernels) => {
           const buffer = bufferOf(1 << 20, partitions, hashPartitionOf(partitions), kernels);
@@ -104,11 +104,11 @@ describe("a record buffer", () => {
     );
   });
 
-  it("accepts records until its memory is full, refuses the next one, and loses none", () => {
-    fc.assert(
+  it("accepts records until its memory is full, refuses the next one, and loses none", async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 100, max: 4000 }),
-        fc.infiniteStream(fc.record({ key: anyKey, value: anyValue })),
+        fc.iterator(fc.record({ key: anyKey, value: anyValue }), { minLength: Infinity }),
         (bytes, stream) => {
           const buffer = bufferOf(bytes);
           const taken: Encoded[] = [];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { anyKey, readAll } from "../../../../test/support/shuffle-model.ts";
 import { code as sortCode } from "../../../kernels/generated/sort.ts";
@@ -53,8 +53,8 @@ function many(count: number, keyOf: (random: () => number, i: number) => string)
 }
 
 describe("sorting records", () => {
-  it("orders any keys by their bytes, equal ones as they were emitted", () => {
-    fc.assert(
+  it("orders any keys by their bytes, equal ones as they were emitted", async () => {
+    await fc.assert(
       fc.property(fc.array(anyKey, { maxLength: 400 }), (keys) => {
         const expected = expectedIndexes(keys);
         expect(sortedIndexes(keys, "off")).toEqual(expected);

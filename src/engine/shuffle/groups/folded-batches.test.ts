@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import process from "node:process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { anyKey, sorted, temporaryFolder } from "../../../../test/support/shuffle-model.ts";
 import { int } from "../../../api/codec/int.ts";
@@ -59,12 +59,12 @@ function fold(lists: readonly (readonly Amount[])[], operation: keyof typeof OPE
 }
 
 describe.runIf(process.env.SHEAF_KERNELS !== "off")("folding batches", () => {
-  it("returns for each key the result of folding its values one by one", () => {
+  it("returns for each key the result of folding its values one by one", async () => {
     const value = fc.oneof(fc.integer(), fc.integer({ min: -300, max: 300 }), fc.constant(2 ** 46));
     const list = fc.array(fc.tuple(anyKey, value), { minLength: 1, maxLength: 150 });
     const lists = fc.array(list, { minLength: 1, maxLength: 12 });
     const operation = fc.constantFrom("sum", "min", "max") as fc.Arbitrary<"sum" | "min" | "max">;
-    fc.assert(
+    await fc.assert(
       fc.property(lists, operation, (amounts, name) => {
         const expected = new Map<string, number>();
         for (const [key, each] of amounts.flat()) {

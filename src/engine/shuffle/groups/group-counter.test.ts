@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   anyKey,
@@ -37,8 +37,8 @@ describe("a group counter", () => {
 
   const groupBytes = fc.constantFrom(Infinity, 0, 1, 5);
 
-  it("finds the start of each key in a source that reuses its bytes", () => {
-    fc.assert(
+  it("finds the start of each key in a source that reuses its bytes", async () => {
+    await fc.assert(
       fc.property(records, groupBytes, (all, bytes) => {
         const keys = all.map(({ key }) => key);
         expect(counted(new ListSource(all), bytes)).toEqual(expected(keys, bytes));
@@ -46,9 +46,9 @@ describe("a group counter", () => {
     );
   });
 
-  it("finds the same in merged runs with blocks of any size", () => {
+  it("finds the same in merged runs with blocks of any size", async () => {
     let runs = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(records, { minLength: 1, maxLength: 4 }),
         groupBytes,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   anyRecords,
@@ -30,8 +30,8 @@ function keyOf({ keyBytes, keyStart, keyEnd }: GroupedSource): string {
 }
 
 describe("a grouped source", () => {
-  it("returns the records of each key together, and skips unread ones", () => {
-    fc.assert(
+  it("returns the records of each key together, and skips unread ones", async () => {
+    await fc.assert(
       fc.property(anyRecords, fc.array(fc.nat(3)), (unsorted, limits) => {
         const records = sorted(unsorted);
         const keys = [...new Set(records.map(({ key }) => key.toString("latin1")))];
@@ -68,9 +68,9 @@ describe("a grouped source", () => {
     ]);
   });
 
-  it("finds the ten largest groups, read or not", () => {
+  it("finds the ten largest groups, read or not", async () => {
     const sizes = fc.array(fc.integer({ min: 1, max: 30 }), { maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, fc.nat(3), (counts, limit) => {
         const records = counts.flatMap((count, i) =>
           Array.from({ length: count }, () => encoded(String(i).padStart(2, "0"), "v")),

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { crc32 } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   anyRecords,
@@ -42,9 +42,9 @@ function errorOf(read: () => unknown): unknown {
 }
 
 describe.runIf(process.env.SHEAF_KERNELS !== "off")("merging in batches", () => {
-  it("returns the same as a merge record by record", () => {
+  it("returns the same as a merge record by record", async () => {
     const runs = fc.array(anyRecords, { maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         runs,
         fc.constantFrom(20, 300, 65536),
@@ -102,7 +102,7 @@ describe.runIf(process.env.SHEAF_KERNELS !== "off")("merging in batches", () => 
     expect(BatchedMerge.of([region, region], area)).toBeUndefined();
   });
 
-  it("reports damage like the simple reader", () => {
+  it("reports damage like the simple reader", async () => {
     const records = Array.from({ length: 12 }, (_, i) => encoded(`key ${i >> 1}`, `value ${i}`));
     const whole = writeRun(records, "whole", 64);
     const region = writeRun(records, "damaged", 64);
@@ -112,7 +112,7 @@ describe.runIf(process.env.SHEAF_KERNELS !== "off")("merging in batches", () => 
       fc.integer({ min: 1, max: 255 }),
       fc.boolean(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(damaged, fc.boolean(), ([at, bits, isChecked], readsAhead) => {
         const bytes = Buffer.from(intact);
         bytes[at]! ^= bits;
@@ -134,7 +134,7 @@ describe.runIf(process.env.SHEAF_KERNELS !== "off")("merging in batches", () => 
 
 /** Corrects the checksums of all blocks that the lengths still lead to. */
 function writeChecksums(run: Buffer): void {
-  for (let at = 0; at + 8 < run.length; ) {
+  for (let at = 0; at + 8 < run.length;) {
     const end = at + 8 + run.readUInt32LE(at);
     if (end > run.length) return;
     run.writeUInt32LE(crc32(run.subarray(at + 8, end)), at + 4);

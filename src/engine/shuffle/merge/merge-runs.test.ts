@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   anyRecords,
@@ -28,8 +28,8 @@ function writeRun(records: readonly Encoded[], name: string): RunRegion {
 }
 
 describe("merging runs", () => {
-  it("has the same result in one pass and in many, and leaves no intermediate run", () => {
-    fc.assert(
+  it("has the same result in one pass and in many, and leaves no intermediate run", async () => {
+    await fc.assert(
       fc.property(
         fc.array(anyRecords, { maxLength: 15 }),
         fc.constantFrom(1, 3000, 1 << 24),
@@ -74,8 +74,8 @@ describe("merging runs", () => {
 });
 
 describe("the plan of a merge", () => {
-  it("merges the smallest neighbours until all runs can be read at once", () => {
-    fc.assert(
+  it("merges the smallest neighbours until all runs can be read at once", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.nat(1000), { minLength: 1, maxLength: 300 }),
         fc.integer({ min: 2, max: 64 }),

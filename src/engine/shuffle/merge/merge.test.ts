@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   anyRecords,
@@ -25,8 +25,8 @@ function runOf(records: readonly Encoded[], name: string, blockBytes: number): R
 }
 
 describe("merging sources", () => {
-  it("returns all records by key, and those of a key in the order of the sources", () => {
-    fc.assert(
+  it("returns all records by key, and those of a key in the order of the sources", async () => {
+    await fc.assert(
       fc.property(fc.array(anyRecords, { maxLength: 20 }), fc.boolean(), (lists, asRuns) => {
         const runs = lists.map(sorted);
         const sources = runs.map((run, i) => {

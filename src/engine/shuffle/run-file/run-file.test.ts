@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   anyRecords,
@@ -51,9 +51,9 @@ function errorOf(call: () => unknown): unknown {
 }
 
 describe("a run file", () => {
-  it("returns the written records by region, with blocks of any size", () => {
+  it("returns the written records by region, with blocks of any size", async () => {
     const regions = fc.array(anyRecords, { minLength: 1, maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(regions, fc.constantFrom(1, 16, 200, 65536), (unsorted, blockBytes) => {
         const expected = unsorted.map(sorted);
         const output = write(expected, blockBytes);

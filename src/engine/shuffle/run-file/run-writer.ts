@@ -145,7 +145,7 @@ export class RunWriter {
     assert(this.#kernel !== undefined, "entries of a kernel are written by a kernel");
     const buffer = this.#buffer;
     this.#sealBlock();
-    for (let entry = from; entry < to; ) {
+    for (let entry = from; entry < to;) {
       const block = buffer.byteOffset + this.#blockStart;
       const next = this.#kernel.writeBlock(entry, to, block, this.#blockBytes);
       this.#regionRecords += (next - entry) / ENTRY_BYTES;
@@ -171,7 +171,7 @@ export class RunWriter {
     this.#sealBlock();
     for (let count = merge.nextBatch(); count > 0; count = merge.nextBatch()) {
       const end = merge.first + count * PLACE_WORDS;
-      for (let at = merge.first; at < end; ) {
+      for (let at = merge.first; at < end;) {
         const payload = base + this.#blockStart + BLOCK_HEADER_BYTES;
         const [out, limit] = [base + this.#position, payload + this.#blockBytes];
         const next = kernel.writeMerged(4 * at, 4 * end, payload, out, limit) / 4;
@@ -325,7 +325,7 @@ export class RunWriter {
   #writeFully(bytes: Buffer, length: number): void {
     const startMs = performance.now();
     try {
-      for (let done = 0; done < length; ) {
+      for (let done = 0; done < length;) {
         done += writeSync(this.#fd, bytes, done, length - done);
       }
     } catch (error) {

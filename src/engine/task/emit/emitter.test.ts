@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type ColumnSource, parquetWriteBuffer } from "hyparquet-writer";
 import { expect, test } from "vitest";
 import { InputFolder } from "../../../../test/support/input-folder.ts";
@@ -165,7 +165,7 @@ test.each([
     { maxLength: 60 },
   );
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       lines.map((all) => all.map((line) => line.replace(/[\r\n]/g, " "))),
       fc.boolean(),
       fc.constantFrom(40_000, 1 << 24),

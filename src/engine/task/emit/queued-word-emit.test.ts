@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { string } from "../../../api/codec/string.ts";
 import { defineJob } from "../../../api/job.ts";
@@ -49,7 +49,7 @@ const changes: readonly ((words: string[]) => string[])[] = [
   },
 ];
 
-test("the words of a text are emitted unchanged, whatever the job does between", () => {
+test("the words of a text are emitted unchanged, whatever the job does between", async () => {
   const gate = new EmitGate("map");
   const emit = emitFactory(job.definition, sink)(gate);
   gate.isOpen = true;
@@ -59,7 +59,7 @@ test("the words of a text are emitted unchanged, whatever the job does between",
     fc.constantFrom(...changes),
     fc.array(someText, { minLength: 1 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 4 }), (steps) => {
       collected.length = 0;
       const expected: string[] = [];

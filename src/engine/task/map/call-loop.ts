@@ -244,7 +244,7 @@ export class CallLoop {
   /** Applies the output and counts of finished records, up to the first record that still runs. */
   #applyFinished(): void {
     const { progress } = this.#parts;
-    for (let call = this.#calls[0]; call !== undefined && call.state !== "running"; ) {
+    for (let call = this.#calls[0]; call !== undefined && call.state !== "running";) {
       this.#apply(call);
       this.#heldBytes -= call.buffer.held.sizeBytes;
       call.buffer.held.clear();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { RecordSaver } from "./saved-record.ts";
 
@@ -11,9 +11,9 @@ function spoil(part: unknown): void {
   else Object.values(Object.assign(part, { 0: "new" })).forEach(spoil);
 }
 
-test("each retry gets the values that the first try got", () => {
+test("each retry gets the values that the first try got", async () => {
   const kinds = { withDate: true, withMap: true, withSet: true, withTypedArray: true };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.clone(fc.anything({ ...kinds, withNullPrototype: true }), 2), ([one, same]) => {
       const saved = new RecordSaver(true).save(one);
       spoil(one);

@@ -133,7 +133,7 @@ function restored(parts: readonly object[]): Map<unknown, object> {
   for (let at = parts.length - 2; at >= 0; at -= 2)
     innerFirst.set(parts[at]!, earlierOf(parts[at]!, parts[at + 1]!));
   for (const [part, old] of innerFirst) if (!isDeepStrictEqual(part, old)) copies.set(part, old);
-  for (let size = 0; size < copies.size; ) {
+  for (let size = 0; size < copies.size;) {
     size = copies.size;
     for (const [part, old] of innerFirst)
       if (valuesOf(old).some((it) => copies.has(it))) copies.set(part, old);

@@ -43,7 +43,7 @@ export function contentOfGroup(
   const hasOwnKeys = job.key.skipGroup !== undefined;
   const reader = new ByteReader();
   const items: string[] = [];
-  for (let chars = 0; group.next(); ) {
+  for (let chars = 0; group.next();) {
     const { recordKeyBytes: keyBytes, recordKeyStart: keyStart, recordKeyEnd: keyEnd } = group;
     const { valueBytes, valueStart, valueEnd } = group;
     // Checked before decoding, because decoding may be what crashed an earlier attempt.

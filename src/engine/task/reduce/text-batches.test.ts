@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { bytes } from "../../../api/codec/bytes.ts";
 import { float } from "../../../api/codec/float.ts";
@@ -110,9 +110,9 @@ const codecs = fc.record({
 
 const hasKernels = process.env.SHEAF_KERNELS !== "off";
 
-test.runIf(hasKernels)("batches of records have the same bytes as the single records", () => {
+test.runIf(hasKernels)("batches of records have the same bytes as the single records", async () => {
   const values = fc.array(value, { minLength: 1, maxLength: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(values, fc.constantFrom(...formats), codecs, (list, format, each) => {
       const expected = writePlain(format, each, mergeOf(list));
       expect(writeBatches(format, each, mergeOf(list))).toEqual(expected);
@@ -123,7 +123,7 @@ test.runIf(hasKernels)("batches of records have the same bytes as the single rec
   );
 });
 
-test.runIf(hasKernels)("whole numbers are written in digits", () => {
+test.runIf(hasKernels)("whole numbers are written in digits", async () => {
   const number = fc.oneof(
     fc.maxSafeInteger(),
     fc.integer(),
@@ -132,7 +132,7 @@ test.runIf(hasKernels)("whole numbers are written in digits", () => {
   );
   const each = { key: bytes(), value: int() } as unknown as OutputCodecs<unknown, unknown>;
   const format = textOutput({ only: "values" }) as unknown as AnyOutput;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(number, { minLength: 1, maxLength: 100 }), (numbers) => {
       const values = numbers.map((value) => {
         const writer = new ByteWriter();

@@ -64,7 +64,7 @@ export class TextBatches {
     const blockEnd = room.byteOffset + part.blockBytes;
     const roomEnd = room.byteOffset + room.length;
     const end = 4 * batches.first + count * PLACE_BYTES;
-    for (let place = 4 * batches.first; place < end; ) {
+    for (let place = 4 * batches.first; place < end;) {
       const at = room.byteOffset + writer.position;
       place = this.#kernel.write(place, end, at, blockEnd, roomEnd);
       writer.position = this.#kernel.written.value - room.byteOffset;

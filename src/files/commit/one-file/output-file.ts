@@ -85,7 +85,7 @@ export async function writeJoined(
       // The thread pool writes the block while this thread takes its checksum.
       const writing = file.write(block);
       crc = crc32(block, crc);
-      for (let at = (await writing).bytesWritten; at < block.length; )
+      for (let at = (await writing).bytesWritten; at < block.length;)
         at += (await file.write(block, at)).bytesWritten;
       bytes += block.length;
     }

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { crc32, gunzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { canMount, errorOf, onDisk } from "../../../../test/support/output-folder.ts";
 import { PartWriter } from "./part-writer.ts";
@@ -39,11 +39,11 @@ describe("PartWriter", () => {
     expect(part).toEqual({ bytes: file.length, crc32: hexCrc(file) });
   });
 
-  test("writes records of any size completely, also larger ones than a block and empty ones", () => {
+  test("writes records of any size completely, also larger ones than a block and empty ones", async () => {
     const sizes = fc.array(fc.oneof(fc.nat(300), fc.integer({ min: 400_000, max: 1_200_000 })), {
       maxLength: 6,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, fc.constantFrom("none" as const, "gzip" as const), (counts, kind) => {
         const records = counts.map((count, index) => Buffer.alloc(count, `<${index}>`));
         const path = join(folder, "part");

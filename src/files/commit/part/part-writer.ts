@@ -136,7 +136,7 @@ export class PartWriter {
     const startMs = performance.now();
     this.#withOutputError(() => {
       if (this.send !== undefined) return this.send(file, block);
-      for (let start = 0; start < block.length; ) {
+      for (let start = 0; start < block.length;) {
         const count = writeSync(file, block, start, block.length - start);
         if (count === 0) throw new Error("the operating system wrote no bytes");
         start += count;

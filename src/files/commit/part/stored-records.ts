@@ -48,7 +48,7 @@ export function* readStoredFields(path: string, sizeBytes: number): Generator<Bu
 function* chunksOf(path: string, sizeBytes: number): Generator<Buffer> {
   const file = openSync(path, "r");
   try {
-    for (let left = sizeBytes; left > 0; ) {
+    for (let left = sizeBytes; left > 0;) {
       const chunk = Buffer.allocUnsafeSlow(Math.min(left, MIB));
       const count = readSync(file, chunk);
       assert(count > 0, "a part has the size that its task has reported");

@@ -5,8 +5,7 @@ import type { RunRegion } from "../region.ts";
 
 /** Where an attempt uploads its file. Messages name an object on S3 by its bucket and key. */
 export type UploadTarget =
-  | { readonly bucket: string; readonly key: string }
-  | { readonly url: string };
+  { readonly bucket: string; readonly key: string } | { readonly url: string };
 
 /** A part that does not have its final name yet. */
 export interface WrittenPart extends Omit<Part, "name"> {

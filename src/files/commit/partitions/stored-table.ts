@@ -83,7 +83,7 @@ export async function filesOfTable(
   { fields, ending }: TableLayout,
 ): Promise<string[]> {
   const files: string[] = [];
-  for (let folders = [""]; folders.length > 0; ) {
+  for (let folders = [""]; folders.length > 0;) {
     const listed = await inParallel(folders, REQUESTS_AT_ONCE, (at) => namesIn(store, table, at));
     folders = [];
     for (const path of listed.flat()) {

@@ -44,7 +44,7 @@ export class FolderTree implements Tree {
       seen.add(real);
       return !isSeen;
     };
-    for (let folders = [top]; folders.length > 0; ) {
+    for (let folders = [top]; folders.length > 0;) {
       const fresh = folders.filter(isNew);
       const listings = await inParallel(fresh, PARALLEL_FOLDERS, (folder) => this.read(folder));
       const deeper: string[] = [];

@@ -81,7 +81,7 @@ function protobufTokens(reader: Reader): Token[] {
 /** Returns the values of a field. All fields of the message must be length-delimited. */
 function fieldsOf(message: Buffer, number: number): Buffer[] {
   const values: Buffer[] = [];
-  for (const reader = new Reader(message); !reader.isAtEnd; ) {
+  for (const reader = new Reader(message); !reader.isAtEnd;) {
     const tag = reader.varint();
     const value = reader.take(reader.varint());
     if (tag >> 3 === number) values.push(value);

@@ -105,7 +105,7 @@ class HdfsTree implements Tree {
 
   async listFiles(top: string, leftOut: LeftOutNames): Promise<string[]> {
     const files: string[] = [];
-    for (let folders = [top]; folders.length > 0; ) {
+    for (let folders = [top]; folders.length > 0;) {
       const listings = await inParallel(folders, FOLDERS_AT_ONCE, (folder) => this.read(folder));
       folders = folders.flatMap((folder, index) => {
         const above = folder && `${folder}/`;

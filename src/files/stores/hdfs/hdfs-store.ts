@@ -93,7 +93,7 @@ export class HdfsStore {
    * Lists a folder page by page, starting after the name `after`. A missing folder has no pages.
    */
   async *list(path: string, after = ""): AsyncGenerator<HdfsEntry[]> {
-    for (let from: string | undefined = after; from !== undefined; ) {
+    for (let from: string | undefined = after; from !== undefined;) {
       const params: Operation["params"] = from === "" ? {} : { startafter: from };
       const page: DirectoryListing | undefined = await this.requests.retry(
         `list ${this.url(path)}`,

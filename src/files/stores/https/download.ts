@@ -15,13 +15,12 @@ import { unusable } from "./https-error.ts";
 import { withTries } from "./https-request.ts";
 import { encodingOf } from "./version.ts";
 
-const DECODERS = new Map<string, (() => Transform) | undefined>([
+const DECODERS = new Map<string, () => Transform>([
   ["gzip", zlib.createGunzip],
   ["x-gzip", zlib.createGunzip],
   ["deflate", zlib.createInflate],
   ["br", zlib.createBrotliDecompress],
-  // Node has it from version 22.15 on.
-  ["zstd", (zlib as { createZstdDecompress?: () => Transform }).createZstdDecompress],
+  ["zstd", zlib.createZstdDecompress],
 ]);
 
 /** The answer that is being read, and the number and the checksum of its bytes so far. */

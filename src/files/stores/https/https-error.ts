@@ -86,9 +86,7 @@ function explain(thrown: unknown, times: string): [ErrorCode, string] {
 
 function proxyAdvice({ env } = process): string {
   const hasProxy = env.HTTPS_PROXY || env.https_proxy || env.HTTP_PROXY || env.http_proxy;
-  return hasProxy
-    ? ". A proxy is used only with NODE_USE_ENV_PROXY=1, on Node 22.21 or 24.5 and later"
-    : "";
+  return hasProxy ? ". A proxy is used only with NODE_USE_ENV_PROXY=1" : "";
 }
 
 /** The error for an answer that no other try would change. */

@@ -25,7 +25,7 @@ async function read(file: InputFile, start = 0): Promise<string> {
   const source = openStored(file, start, file.sizeBytes);
   const bytes = Buffer.alloc(file.sizeBytes - start + 1);
   try {
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       const count = await source.read(bytes, at, Math.min(bytes.length, at + 100_000));
       if (count === 0) return bytes.toString("latin1", 0, at);
       at += count;

@@ -45,24 +45,9 @@ function trustOf(env: Settings, profile: Settings): tls.SecureContext | undefine
   if (!path) return undefined;
   const name = own ? "AWS_CA_BUNDLE" : "ca_bundle in ~/.aws/config";
   // All connections share one context, because loading the authorities takes 10 ms.
-  return tls.createSecureContext({ ca: [...nodesAuthorities(env), ...certificatesIn(path, name)] });
-}
-
-/**
- * The authorities that Node trusts by default. They must be listed, because Node drops them when it
- * is given others.
- */
-function nodesAuthorities({ NODE_EXTRA_CA_CERTS: extra }: Settings): readonly string[] {
-  // Node 22.15 and later can list them. Older versions have a fixed list, and ignore an extra file
-  // that they cannot read.
-  const { getCACertificates } = tls as { getCACertificates?: (type: "default") => string[] };
-  if (getCACertificates !== undefined) return getCACertificates("default");
-  if (!extra) return tls.rootCertificates;
-  try {
-    return [...tls.rootCertificates, ...certificatesIn(extra, "NODE_EXTRA_CA_CERTS")];
-  } catch {
-    return tls.rootCertificates;
-  }
+  // Node drops its own when it is given others.
+  const ca = [...tls.getCACertificates("default"), ...certificatesIn(path, name)];
+  return tls.createSecureContext({ ca });
 }
 
 /**

@@ -2,7 +2,7 @@
  * Tests what the kinds of columns make of texts, and that the fast way agrees with the full one.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { misspelt } from "../../../../test/support/exact-texts.ts";
 import type { TypeName } from "../../../types/type-names.ts";
@@ -78,10 +78,10 @@ describe("a number", () => {
 
   test.each([".", ","] as const)(
     "with %s before the fraction is read equally by the fast and the full reader",
-    (decimal) => {
+    async (decimal) => {
       const digits = fc.string({ unit: fc.constantFrom(..."0123456789.,-+e "), maxLength: 20 });
       const number = fc.double({ noNaN: true }).map((value) => String(value).replace(".", decimal));
-      fc.assert(
+      await fc.assert(
         fc.property(fc.oneof(digits, number), (text) => {
           const bytes = Buffer.from(`x${text};`);
           const fast = plainNumber(bytes, 1, 1 + text.length, decimal.charCodeAt(0));
@@ -146,7 +146,7 @@ describe("a date", () => {
     expect(read("15/06/2024", "date", { dates: "mdy" })).toBe("bad");
   });
 
-  test("is read equally by the fast and the full reader", () => {
+  test("is read equally by the fast and the full reader", async () => {
     const date = fc
       .date({ noInvalidDate: true, min: new Date("0001-01-01"), max: new Date("9999-12-31") })
       .map((value) => value.toISOString());
@@ -162,7 +162,7 @@ describe("a date", () => {
       .chain((it) => fc.constantFrom(it, it.replace(/\b0(?=\d\b)/g, ""), it.replace(/\b0/, "")));
     const order = fc.constantFrom(undefined, "dmy", "mdy", "m/d/y", "ymd");
     let reads = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(misspelt(text), order, (spelled, dates) => {
         // The next cell must not count.
         const fast = plainTime(Buffer.from(`${spelled}0:00:00`), 0, spelled.length, dates, true);
@@ -176,10 +176,10 @@ describe("a date", () => {
   });
 });
 
-test("a usual number has the value that its parts give", () => {
+test("a usual number has the value that its parts give", async () => {
   const text = fc.stringMatching(/^-?\d{1,4}([.,]\d{3}){0,5}([.,]\d{1,3})?$/);
   const kind = fc.constantFrom("number", "float", "uint64", "int16", "decimal(20,3)");
-  fc.assert(
+  await fc.assert(
     fc.property(text, kind, fc.constantFrom(undefined, ".", ","), (spelled, kind, decimal) => {
       expect(read(spelled, kind, { decimal })).toEqual(read(` ${spelled}`, kind, { decimal }));
     }),

@@ -58,10 +58,7 @@ const MONTHS = [
 
 /** Why a text is not a valid date. The words complete a sentence that begins with "it". */
 export type NoDate =
-  | "is no date"
-  | "is ambiguous"
-  | "has an ambiguous year"
-  | "has an unknown zone";
+  "is no date" | "is ambiguous" | "has an ambiguous year" | "has an unknown zone";
 
 /**
  * The order of day, month and year that a date shows. "either" if two orders give different dates;

@@ -1,6 +1,6 @@
 /** Holds the kernels that read columns of CSV to the decoder of single cells. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { EXACT_TEXTS, misspelt } from "../../../../test/support/exact-texts.ts";
 import { onFastPath } from "../../../../test/support/fast-paths.ts";
@@ -87,7 +87,7 @@ test.each([
   const memory = borrowSlotMemory(2 ** 24);
   const { block } = memory;
   let [compared, byKernel] = [0, 0];
-  fc.assert(
+  await fc.assert(
     // A single cell may be the only one that a quick kernel has to refuse.
     fc.property(
       fc.oneof(fc.tuple(cell), fc.array(cell, { minLength: 20, maxLength: 20 })),
@@ -143,7 +143,7 @@ test.each(["int", "number?", "float", "bigint", "decimal(14,2)"])(
     const number = fc.oneof(fc.constantFrom("0", "00", "09"), fc.stringMatching(/^[019]{1,12}$/));
     const form = fc.constantFrom("#", '"#"', " #", '="#"');
     const place = fc.record({ row: fc.constantFrom(0, 1, 39), field: fc.nat(1) });
-    fc.assert(
+    await fc.assert(
       fc.property(number, form, place, (digits, written, place) => {
         const lines = Array.from({ length: 40 }, () => ["0", "10"]);
         lines[place.row]![place.field] = written.replace("#", digits);
@@ -183,7 +183,7 @@ test.each(["windows-1251", "shift_jis", "utf-8"])(
     const cell = fc.string({ unit, maxLength: 3 }).map((it) => (/"|^a/.test(it) ? `"${it}"` : it));
     const readers = [0, 1].map(() => new FileRows(layout, settings, zeroTaskCounters()));
     let inColumns = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(cell, cell), { maxLength: 8 }), (cells) => {
         const bytes = Buffer.from(
           "x,y\n".repeat(200) + cells.map((it) => `${it}\n`).join(""),

@@ -1,6 +1,6 @@
 /** Holds the columns of unusual spellings and rows to the decoder of single cells. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { onFastPath } from "../../../../test/support/fast-paths.ts";
 import { valueAt } from "../../../api/batch.ts";
@@ -55,7 +55,7 @@ async function compare(type: string, options: object, usual: string, all: fc.Arb
   });
   templated = 0;
   try {
-    fc.assert(property, { numRuns: 40 });
+    await fc.assert(property, { numRuns: 40 });
   } finally {
     returnSlotMemory(memory);
   }

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { InputFile } from "../../../api/input.ts";
 import { csvSettings } from "../csv-options.ts";
@@ -52,7 +52,7 @@ async function factsOf(
 }
 
 test("the first lines of a usual head give the layout of the whole head", async () => {
-  const property = fc.asyncProperty(tables, async (table) => {
+  const property = fc.property(tables, async (table) => {
     const { separator, end, last, isWhole, id, price, note, options, odd } = table;
     const rows = [Object.keys(columns)];
     for (let row = 0; row < ROWS; row++) rows.push([id, "10000", price, "2024-01-02", note]);

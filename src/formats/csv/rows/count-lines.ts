@@ -34,7 +34,7 @@ export async function countLines(
   const block = Buffer.allocUnsafe(BLOCK_BYTES);
   let { lines } = known;
   try {
-    for (let at = known.offset; at < offset; ) {
+    for (let at = known.offset; at < offset;) {
       const count = await source.read(block, 0, Math.min(block.length, offset - at));
       if (count === 0) break;
       for (let index = 0; index < count; index++) if (block[index] === lineEnd) lines++;

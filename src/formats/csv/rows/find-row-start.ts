@@ -25,7 +25,7 @@ export async function findRowStart(
   const search = isBackslashed(rules) ? lineEndSearch(rules, cut) : new RowStartSearch(rules, cut);
   const source = open(file, cut, Math.min(cut + FIRST_BYTES, file.sizeBytes));
   try {
-    for (let block = Buffer.allocUnsafe(FIRST_BYTES); ; ) {
+    for (let block = Buffer.allocUnsafe(FIRST_BYTES); ;) {
       const count = await source.read(block, 0, block.length);
       const found = count === 0 ? search.finish() : search.advance(block.subarray(0, count));
       if (found !== undefined) return found;

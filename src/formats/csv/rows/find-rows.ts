@@ -44,7 +44,7 @@ function findUnusualRows(
 ): void {
   const { separator, quote, escaping, lineEnd, rowBytesMax, isAligned = false } = grammar;
   const stride = FIELD_ENDS + columns;
-  for (let from = start; from < limit && (found.count + 1) * stride <= table.length; ) {
+  for (let from = start; from < limit && (found.count + 1) * stride <= table.length;) {
     const base = found.count * stride;
     let lines = 1;
     let fields = 0;

@@ -1,6 +1,6 @@
 /** Tests files whose first non-ASCII byte comes after their head. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { readCsv } from "../../../../test/support/csv-rows.ts";
 import { cutAt, inputFile, readAll, readingOf } from "../../../../test/support/input-bytes.ts";
@@ -27,22 +27,17 @@ test.each([
   const settings = csvSettings({}, { fields: [], check, missingIn: () => undefined });
   const cuts = fc.uniqueArray(fc.integer({ min: 1, max: bytes.length - 1 }), { maxLength: 4 });
   await fc.assert(
-    fc.asyncProperty(
-      cuts,
-      fc.constantFrom(999, 2 ** 20),
-      fc.boolean(),
-      async (at, block, waits) => {
-        const reading = readingOf(bytes, block, waits);
-        const splits = cutAt(
-          inputFile(bytes.length),
-          at.sort((a, b) => a - b),
-        );
-        const rows = await readAll(splits, (split) => new CsvReader(split, settings, reading));
-        expect(rows).toHaveLength(242);
-        expect(JSON.stringify(rows[120])).toContain(texts[0]);
-        expect(JSON.stringify(rows[241])).toContain(texts[1]);
-      },
-    ),
+    fc.property(cuts, fc.constantFrom(999, 2 ** 20), fc.boolean(), async (at, block, waits) => {
+      const reading = readingOf(bytes, block, waits);
+      const splits = cutAt(
+        inputFile(bytes.length),
+        at.sort((a, b) => a - b),
+      );
+      const rows = await readAll(splits, (split) => new CsvReader(split, settings, reading));
+      expect(rows).toHaveLength(242);
+      expect(JSON.stringify(rows[120])).toContain(texts[0]);
+      expect(JSON.stringify(rows[241])).toContain(texts[1]);
+    }),
     { numRuns: 20 },
   );
 });

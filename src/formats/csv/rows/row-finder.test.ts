@@ -1,6 +1,6 @@
 /** Holds the kernel that finds rows to `findRows`. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import {
   borrowSlotMemory,
@@ -58,7 +58,7 @@ describe("RowFinder", () => {
     return found;
   }
 
-  test("finds the same rows as findRows", () => {
+  test("finds the same rows as findRows", async () => {
     let rows = 0;
     const grammars = fc.record({
       separator: fc.constantFrom(0x2c, 0x20, -1),
@@ -67,7 +67,7 @@ describe("RowFinder", () => {
       lineEnd: fc.constantFrom(LF, LF, CR),
       rowBytesMax: fc.constantFrom(20, 200, 1000),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(file, grammars, fc.nat(70), fc.integer({ min: 1, max: 10 }), (text, ...how) => {
         const [grammar, start, columns] = how;
         const found = find(text, start, grammar, columns);
@@ -88,7 +88,7 @@ describe("RowFinder", () => {
     expect(rows).toBeGreaterThan(5000);
   });
 
-  test("finds the same rows in long tables of one width, with an odd row now and then", () => {
+  test("finds the same rows in long tables of one width, with an odd row now and then", async () => {
     const usual = fc.oneof(
       word,
       word,
@@ -106,7 +106,7 @@ describe("RowFinder", () => {
       fc.integer({ min: 1, max: 11 }),
       fc.constantFrom(0x22, -1),
     ] as const;
-    fc.assert(
+    await fc.assert(
       fc.property(tables, ends, ...how, (rows, end, times, odd, columns, quote) => {
         const even = rows.map((fields) => fields.join(",") + end).join("");
         const text = even.repeat(Math.ceil(times / rows.length)) + odd + even.repeat(3);

@@ -52,7 +52,7 @@ export class RowFinder implements FoundRows {
     const isFull = this.kernel.findEvenRows(start, limit, grammar, this.stride, this);
     this.#evenRows = this.count;
     if (isFull) return;
-    for (let from = this.end; from < limit; ) {
+    for (let from = this.end; from < limit;) {
       this.kernel.findRows(from, limit, end, grammar, this.stride, this);
       const stopped = this.end;
       if (stopped >= limit || this.count === BATCH_ROWS_USUAL) return;

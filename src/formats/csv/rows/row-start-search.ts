@@ -65,7 +65,7 @@ export class RowStartSearch {
    */
   advance(bytes: Buffer): number | undefined {
     const { lineEnd } = this.#grammar;
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       if (this.#isCertain()) return this.#candidate;
       const byte = bytes[at]!;
       at++;

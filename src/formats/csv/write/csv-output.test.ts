@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Codec, KeyCodec } from "../../../api/codec/codec.ts";
 import { date } from "../../../api/codec/date.ts";
@@ -108,11 +108,11 @@ describe("csvOutput", () => {
     expect(written(alone, string(), int(), [["x", 1]])).toBe('a\n""\n');
   });
 
-  test("any text can be read back, with any separator", () => {
+  test("any text can be read back, with any separator", async () => {
     const text = fc.oneof(fc.string({ unit: "grapheme" }), fc.stringMatching(/^[ ",;\t|\r\na]*$/));
     const rows = fc.array(fc.tuple(text, text, text), { maxLength: 5 });
     const separators = fc.constantFrom(",", ";", "\t", "|", "^", "]", "\\", "-", " ");
-    fc.assert(
+    await fc.assert(
       fc.property(rows, separators, (records, separator) => {
         const format = csvOutput({ columns: ["a", "b", "c"], separator, header: false });
         const value = tuple(string(), string()) as KeyCodec<[string, string], never>;

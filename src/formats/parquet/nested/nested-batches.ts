@@ -5,7 +5,6 @@
  */
 
 import { BATCH_ROWS_USUAL, type Column, type ValueColumn, valueAt } from "../../../api/batch.ts";
-import { isWellFormed } from "../../../api/codec/wtf8.ts";
 import { grown } from "../../../base/bytes/key-table.ts";
 import { ownCopy } from "../../../base/compiled.ts";
 import { noteFastPath } from "../../../base/fast-paths.ts";
@@ -180,7 +179,7 @@ export class NestedBatches {
       return { kind: "values", at, inner: { names: ["0", "1"], columns, isList: true } };
     });
     const isFlat = pair.children.every((it) => it.type && it.repetition === pair.repetition);
-    const mayFind = isFlat && depth === ROOT && names?.every((it) => isWellFormed.call(it));
+    const mayFind = isFlat && depth === ROOT && names?.every((it) => it.isWellFormed());
     return (rows, present) => {
       const lists = takeLists(rows, present);
       const { at: pairsAt, items, isData, mayLack } = lists;

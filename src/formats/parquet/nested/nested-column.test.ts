@@ -1,6 +1,6 @@
 /** Tests lists, maps and structures: in the forms of old writers, and across pages and splits. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { SchemaElement } from "hyparquet";
 import { parquetWriteBuffer } from "hyparquet-writer";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -89,7 +89,7 @@ test("NestedColumn reads rows that continue in later pages, wherever the file is
   const lists = fc.array(fc.array(fc.nat(99), { maxLength: 7 }), { minLength: 1, maxLength: 12 });
   const counts = [fc.integer({ min: 1, max: 5 }), fc.integer({ min: 1, max: 30 })] as const;
   await fc.assert(
-    fc.asyncProperty(lists, ...counts, async (rows, pageEntries, splits) => {
+    fc.property(lists, ...counts, async (rows, pageEntries, splits) => {
       const entries = rows.flatMap((row) =>
         row.length === 0 ? [[0, 0]] : row.map((value, index) => [Math.sign(index), 1, value]),
       );
@@ -145,7 +145,7 @@ test("NestedBatches reads structs whose fields have nulls, and pages that end in
     taken += rows;
   });
   await fc.assert(
-    fc.asyncProperty(lists, fc.integer({ min: 1, max: 4 }), async (data, splits) => {
+    fc.property(lists, fc.integer({ min: 1, max: 4 }), async (data, splits) => {
       const file = parquetWriteBuffer({ columnData: [{ name: "v", data }], schema, pageSize: 200 });
       expect(await valuesOfV(parquet(), new Uint8Array(file), splits)).toEqual(data);
     }),
@@ -164,7 +164,7 @@ test("NestedBatches reads random types of any depth as the plain path does", asy
   });
   onTestFinished(() => void vi.unstubAllEnvs());
   await fc.assert(
-    fc.asyncProperty(tables, async ([item, values]) => {
+    fc.property(tables, async ([item, values]) => {
       const type = structOf([
         { name: "one", type: item },
         { name: "all", type: { kind: "list", item } },

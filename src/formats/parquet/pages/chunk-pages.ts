@@ -13,7 +13,7 @@ import type { SchemaNode } from "../parquet-schema.ts";
 import { countOf, type DataPage, dataPageOf } from "./data-page.ts";
 import { decodeRuns } from "./decode-runs.ts";
 import { decodeValues, type StoredValues } from "./decode-values.ts";
-import { decompressPage, loadCodec } from "./decompress-page.ts";
+import { decompressPage } from "./decompress-page.ts";
 import { type PageHeader, readPageHeader } from "./page-header.ts";
 import type { Rooms } from "./rooms.ts";
 import { KERNEL_FIELDS, ThriftCursor } from "./thrift-cursor.ts";
@@ -108,7 +108,6 @@ export class ChunkPages {
    */
   async next(row = -1): Promise<RowsPage | undefined> {
     const chunk = this.#chunk;
-    if (this.#window.length === 0) await loadCodec(chunk.codec);
     const { seekBytes = 0 } = this.#file;
     let skipAheadBytes = 0;
     while (this.#next.offset < chunk.end) {
@@ -135,7 +134,7 @@ export class ChunkPages {
   /** Reads all headers of a flat column. Empty if one has no statistics. */
   async headerStatistics(): Promise<PageStatistics[]> {
     const pages: PageStatistics[] = [];
-    for (let offset = this.#chunk.start; offset < this.#chunk.end; ) {
+    for (let offset = this.#chunk.start; offset < this.#chunk.end;) {
       const found = await this.#find(offset, 0);
       const { entries = 0, statisticsOffset = 0 } = found.header.data ?? {};
       if (entries > 0) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readRleBitPackedHybrid } from "hyparquet/src/encoding.js";
 import { expect, test } from "vitest";
 import { PageMemory, Room } from "../../../kernels/page-memory.ts";
@@ -31,7 +31,7 @@ function encode(bits: number, runs: readonly Run[]): Uint8Array {
   return Uint8Array.from(bytes);
 }
 
-test("indices are decoded as hyparquet decodes them, whatever their width and runs", () => {
+test("indices are decoded as hyparquet decodes them, whatever their width and runs", async () => {
   const runs = fc.integer({ min: 1, max: 31 }).chain((bits) => {
     const index = fc.integer({ min: 0, max: 2 ** bits - 1 });
     const packed = fc
@@ -43,7 +43,7 @@ test("indices are decoded as hyparquet decodes them, whatever their width and ru
     const all = fc.array(fc.oneof(packed, repeated), { minLength: 1, maxLength: 6 });
     return fc.tuple(fc.constant(bits), all, fc.integer({ min: 0, max: 7 }));
   });
-  fc.assert(
+  await fc.assert(
     fc.property(runs, ([bits, all, unused]) => {
       const bytes = encode(bits, all);
       const expected = all.flatMap(({ indices }) => indices);

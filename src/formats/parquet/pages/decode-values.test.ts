@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ByteWriter } from "hyparquet-writer";
 import { deltaBinaryPack, deltaByteArray } from "hyparquet-writer/src/delta.js";
 import { expect, test } from "vitest";
@@ -10,10 +10,10 @@ function decoded(writer: ByteWriter, count: number) {
   return Array.from({ length: count }, (_, index) => `${values.at(index)}`);
 }
 
-test("DELTA_BYTE_ARRAY gives each value its prefix and its suffix", () => {
+test("DELTA_BYTE_ARRAY gives each value its prefix and its suffix", async () => {
   const part = fc.constantFrom("", "a", "é", "https://", "x".repeat(130), "y".repeat(600));
   const text = fc.array(part, { maxLength: 4 }).map((parts) => parts.join(""));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(text, { minLength: 1, maxLength: 200, size: "max" }), (texts) => {
       const writer = new ByteWriter();
       deltaByteArray(

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { kernelOf, PageMemory, Room } from "../../../kernels/page-memory.ts";
 import { isSwitchedOff } from "../../../kernels/slot-memory.ts";
@@ -74,8 +74,8 @@ const pages = fc
 
 test.skipIf(isSwitchedOff())(
   "the kernel of Snappy takes all elements, and only the right size",
-  () => {
-    fc.assert(
+  async () => {
+    await fc.assert(
       fc.property(pages, ({ elements, size }) => {
         expect(byKernel(elements, size)).toEqual(byModel(elements) ?? "a page");
         for (const other of [size >> 1, size - 1, size + 1])
@@ -89,9 +89,9 @@ test.skipIf(isSwitchedOff())(
 
 test.skipIf(isSwitchedOff())(
   "the kernel of Snappy refuses just the changes that damage a page",
-  () => {
+  async () => {
     let refused = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(pages, fc.nat(60), fc.nat(255), (page, at, byte) => {
         const elements = page.elements.with(at % page.elements.length, byte);
         const expected = byModel(elements);

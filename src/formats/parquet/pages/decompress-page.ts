@@ -18,34 +18,15 @@ const CODECS: Readonly<Partial<Record<CompressionCodec, Decompress>>> = {
   SNAPPY: snappy,
   GZIP: (bytes, size) => zlib.gunzipSync(bytes, limitsOf(size)),
   BROTLI: (bytes, size) => zlib.brotliDecompressSync(bytes, limitsOf(size)),
-  ZSTD: (bytes, size, room) => zstd!(bytes, size, room),
+  ZSTD: zstd,
   LZ4: (bytes, size) => hadoopLz4(bytes) ?? lz4(bytes, size),
   LZ4_RAW: lz4,
 };
 
-let zstd: Decompress | undefined;
-
-/** Must have ended before a page of this codec is decompressed. */
-export async function loadCodec(codec: CompressionCodec): Promise<void> {
-  if (codec === "ZSTD") zstd ??= await loadZstd();
-}
-
-async function loadZstd(): Promise<Decompress> {
-  // Node has it from version 22.15 on.
-  const native = Reflect.get(zlib, "zstdDecompressSync") as typeof zlib.gunzipSync | undefined;
-  if (native !== undefined) {
-    return (bytes, size) => {
-      const page = native(bytes, limitsOf(size));
-      // Some versions of Node stop after the first of several frames.
-      return page.length === size ? page : plainZstd(bytes);
-    };
-  }
-  try {
-    const unzstd = await (await import("../../../files/unpack/zstd-wasm.ts")).loadUnzstd();
-    return (bytes, size, room) => unzstd(bytes, size, room.bytes(size)).bytes;
-  } catch {
-    return (bytes) => plainZstd(bytes);
-  }
+/** Some runtimes stop after the first of several frames. */
+function zstd(bytes: Buffer, size: number): Uint8Array {
+  const page = zlib.zstdDecompressSync(bytes, limitsOf(size));
+  return page.length === size ? page : plainZstd(bytes);
 }
 
 /** Whether pages of this codec can be read. */

@@ -100,7 +100,7 @@ function findPlainly(end: number, cellAt: (at: number) => Bound): Bound[] | unde
   const isLess = (a: Bound, b: Bound) => (a instanceof Buffer ? a.compare(b as Buffer) < 0 : a < b);
   let least = cellAt(0);
   let greatest = least;
-  for (let at = 0; at < end; ) {
+  for (let at = 0; at < end;) {
     const value = cellAt(at);
     if (Number.isNaN(value)) return undefined;
     if (isLess(value, least)) least = value;

@@ -1,6 +1,6 @@
 /** Lists, maps and structs that come as columns give the bytes of their records. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parquetMetadata } from "hyparquet";
 import { expect, test } from "vitest";
 import { onFastPath } from "../../../../test/support/fast-paths.ts";
@@ -108,12 +108,12 @@ onFastPath("shredded columns", (rows) => {
   shredded += rows;
 });
 
-test("any nesting gives the same bytes, or is refused alike", () => {
+test("any nesting gives the same bytes, or is refused alike", async () => {
   let all = 0;
   const tables = typesOf(3, true).chain(({ type, value }) =>
     fc.tuple(fc.constant(type), fc.array(value, { maxLength: 60, size: "max" })),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.noBias(tables), ([type, values]) => {
       all += values.length;
       expect(write(type, values, 23)).toEqual(write(type, values));

@@ -26,7 +26,7 @@ export function pagesOf(
 ): PageCells[] {
   const pages: PageCells[] = [];
   const { rows, values } = cells;
-  for (let [row, first, start] = [0, 0, 0]; row < rows; ) {
+  for (let [row, first, start] = [0, 0, 0]; row < rows;) {
     let next = Math.min(rows, row + PAGE_ROWS);
     while (next < rows && repetitions?.[next]) next++;
     const levels = cells.levels.subarray(row, next);

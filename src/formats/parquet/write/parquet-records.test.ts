@@ -1,7 +1,7 @@
 /** Holds the encoder's batches and kernels to its records without kernels, and reads the result. */
 
 import { deepStrictEqual } from "node:assert";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parquetMetadata, parquetReadObjects } from "hyparquet";
 import { snappyUncompress } from "hyparquet/src/snappy.js";
 import { afterEach, expect, test, vi } from "vitest";
@@ -135,7 +135,7 @@ function comparable(value: unknown, { kind }: DataType): unknown {
 test("batches and kernels give the bytes of records, which hold the values and their bounds", async () => {
   const tables = fc.array(fields, { minLength: 1, maxLength: 4 });
   await fc.assert(
-    fc.asyncProperty(tables, fc.integer({ min: 1, max: 200 }), async (all, rows) => {
+    fc.property(tables, fc.integer({ min: 1, max: 200 }), async (all, rows) => {
       const file = sameInEveryWay(all, rows, 37);
       const read = await parquetReadObjects({ file });
       const parsers = { stringFromBytes: (bytes: Uint8Array) => Buffer.from(bytes) };
@@ -170,7 +170,7 @@ test("batches and kernels give the bytes of records, which hold the values and t
   expect(taken).toBeGreaterThan(200);
 });
 
-test("UUIDs are written from the bytes of their text, in either case", () => {
+test("UUIDs are written from the bytes of their text, in either case", async () => {
   let written = 0;
   onFastPath("uuid bytes", (rows) => (written += rows));
   const uuids = fc.oneof(
@@ -178,7 +178,7 @@ test("UUIDs are written from the bytes of their text, in either case", () => {
     fc.uuid().map((it) => it.toUpperCase()),
     fc.constant(undefined),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(uuids, { minLength: 1, size: "medium" }), (values) => {
       sameInEveryWay([{ type: { kind: "uuid" }, values }], values.length, 37);
     }),
@@ -187,13 +187,13 @@ test("UUIDs are written from the bytes of their text, in either case", () => {
   expect(written).toBeGreaterThan(100);
 });
 
-test("decimals of over 18 digits are written from their columns, with their bounds", () => {
+test("decimals of over 18 digits are written from their columns, with their bounds", async () => {
   let written = 0;
   onFastPath("wide decimals", (rows) => (written += rows));
   const digits = fc.oneof(fc.integer(), fc.integer({ min: 1 - 1e15, max: 1e15 - 1 }));
   const columns = fc.array(fc.option(digits, { nil: undefined }), { minLength: 1, size: "medium" });
   const precisions = fc.integer({ min: 19, max: 38 });
-  fc.assert(
+  await fc.assert(
     fc.property(columns, precisions, fc.boolean(), (all, precision, areNumbers) => {
       const made = (it: number) => (areNumbers ? it / 100 : new Decimal(BigInt(it), 2));
       const values = all.map((it) => (it === undefined ? it : made(it)));
@@ -237,14 +237,14 @@ test("a batch with a value that its column refuses leaves nothing behind", () =>
   }
 });
 
-test("compressPage gives the same bytes with and without its kernel, and they decompress", () => {
+test("compressPage gives the same bytes with and without its kernel, and they decompress", async () => {
   const memory = new PageMemory();
   const [input, output] = [new Room(memory), new Room(memory)];
   const pieces = fc.tuple(
     fc.uint8Array({ maxLength: 100, size: "max" }),
     fc.constantFrom(1, 1, 2, 9, 900),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(pieces, { minLength: 1 }), (all) => {
       const bytes = Buffer.concat(all.flatMap(([piece, times]) => new Array(times).fill(piece)));
       const plain = Buffer.from(compressPage([bytes], output));
@@ -326,7 +326,7 @@ test("lists and structs of any depth keep their values, in batches too and acros
   const json = (value: unknown) => JSON.stringify(value, (_, it) => it ?? null);
   const before = taken;
   await fc.assert(
-    fc.asyncProperty(columns, fc.constantFrom(1, 9, 100, 100, 17_000), async (field, rows) => {
+    fc.property(columns, fc.constantFrom(1, 9, 100, 100, 17_000), async (field, rows) => {
       const read = await parquetReadObjects({ file: sameInEveryWay([field], rows, 1000) });
       expect(json(read.map((it) => it.c0))).toBe(json(read.map((_, row) => cellOf(field, row))));
       expect(read).toHaveLength(rows);

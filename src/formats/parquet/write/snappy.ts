@@ -48,7 +48,7 @@ function compressBlock(block: Buffer, output: Buffer, start: number, table: Uint
   table.fill(0);
   let to = start;
   let pending = 0;
-  for (let at = 1, misses = 32; at + END_BYTES < block.length; ) {
+  for (let at = 1, misses = 32; at + END_BYTES < block.length;) {
     const word = view.getInt32(at, true);
     const slot = Math.imul(word, 0x1e35a7bd) >>> (32 - HASH_BITS);
     const seen = table[slot]!;

@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   cutAt,
@@ -143,7 +143,7 @@ describe("each line is read once with its exact offset, wherever the file is spl
       const settings = { ...how, ...limits, exact };
       const dropped = { mark: !exact && how.encoding === "utf-8", carriageReturn: !exact };
       await fc.assert(
-        fc.asyncProperty(anyFile, bufferSizes, async (bytes, { block, piece, waits }) => {
+        fc.property(anyFile, bufferSizes, async (bytes, { block, piece, waits }) => {
           const reading = readingOf(bytes, block, waits);
           const open = (split: Split) => new TextReader(split, settings, reading, piece);
           await expectAtEveryCut(bytes, open, linesOf(bytes, tell, dropped));
@@ -157,7 +157,7 @@ describe("each line is read once with its exact offset, wherever the file is spl
     const limits = { lineBytesMax: LINE_BYTES_MAX, invalidAdvice: "", limitOption: "" };
     const settings = { encoding, invalid: "error", exact: false, ...limits } as const;
     await fc.assert(
-      fc.asyncProperty(validFile, bufferSizes, async (utf8, { block, piece, waits }) => {
+      fc.property(validFile, bufferSizes, async (utf8, { block, piece, waits }) => {
         const bytes = Buffer.from(utf8.toString(), "utf16le");
         if (encoding === "utf-16be") bytes.swap16();
         const reading = readingOf(bytes, block, waits);
@@ -172,7 +172,7 @@ describe("each line is read once with its exact offset, wherever the file is spl
   test.each(exactness)("lines as bytes, exact $exact", async ({ exact }) => {
     const settings = { exact, lineBytesMax: LINE_BYTES_MAX, limitOption: "" };
     await fc.assert(
-      fc.asyncProperty(anyFile, bufferSizes, async (bytes, { block, waits }) => {
+      fc.property(anyFile, bufferSizes, async (bytes, { block, waits }) => {
         const reading = readingOf(bytes, block, waits);
         const open = (split: Split) => new LineViewReader(split, settings, reading);
         await expectAtEveryCut(bytes, open, linesOf(bytes, asText, droppedUnless(exact)));
@@ -184,7 +184,7 @@ describe("each line is read once with its exact offset, wherever the file is spl
   test("many splits, down to single bytes", async () => {
     const settings = { exact: false, lineBytesMax: LINE_BYTES_MAX, limitOption: "" };
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         anyFile,
         bufferSizes,
         fc.integer({ min: 1, max: 4 }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { anyChar, anyPattern } from "../../../../test/support/patterns.ts";
 import { requiredTexts } from "./required-texts.ts";
@@ -42,10 +42,10 @@ describe("requiredTexts", () => {
     expect(requiredTexts(pattern)).toBeUndefined();
   });
 
-  test("every match of the pattern contains one of the texts", () => {
+  test("every match of the pattern contains one of the texts", async () => {
     const text = fc.array(anyChar, { maxLength: 20 });
     let held = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(anyPattern, text, (pattern, chars) => {
         const texts = requiredTexts(pattern);
         if (texts === undefined) return;

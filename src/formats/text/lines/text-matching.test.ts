@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   cutAt,
@@ -85,7 +85,7 @@ describe("matching: the records are exactly the lines that match the pattern", (
   test.each(waysToRead())("$name", async ({ openWith }) => {
     let records = 0;
     await fc.assert(
-      fc.asyncProperty(anyPattern, file, sizes, cuts, async (pattern, bytes, size, places) => {
+      fc.property(anyPattern, file, sizes, cuts, async (pattern, bytes, size, places) => {
         const about = inputFile(bytes.length);
         const reading = readingOf(bytes, size.block, size.waits);
         const plain = openWith(undefined);

@@ -1,6 +1,6 @@
 /** Tests records that are not lines, wherever their file is cut. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { counted } from "../../../../test/support/fast-paths.ts";
 import {
@@ -138,16 +138,11 @@ describe.each([{ exact: false }, { exact: true }])("split anywhere, exact $exact
   test("each record with a delimiter at its end is read once", async () => {
     const before = batched.rows;
     await fc.assert(
-      fc.asyncProperty(
-        file,
-        sizes,
-        fc.constantFrom(...DELIMITERS),
-        async (bytes, size, delimiter) => {
-          const expected = recordsOf(bytes, exact, delimited(delimiter, exact));
-          const ends = () => new DelimiterEnds(delimiter, "utf8", exact);
-          await expectAtEveryCut(bytes, size, exact, ends, expected);
-        },
-      ),
+      fc.property(file, sizes, fc.constantFrom(...DELIMITERS), async (bytes, size, delimiter) => {
+        const expected = recordsOf(bytes, exact, delimited(delimiter, exact));
+        const ends = () => new DelimiterEnds(delimiter, "utf8", exact);
+        await expectAtEveryCut(bytes, size, exact, ends, expected);
+      }),
       { numRuns: 400 },
     );
     expect(batched.rows - before).toBeGreaterThan(100);
@@ -156,16 +151,11 @@ describe.each([{ exact: false }, { exact: true }])("split anywhere, exact $exact
   test("each record with a certain first line is read once", async () => {
     const before = batched.rows;
     await fc.assert(
-      fc.asyncProperty(
-        file,
-        sizes,
-        fc.constantFrom(...FIRST_LINES),
-        async (bytes, size, pattern) => {
-          const expected = recordsOf(bytes, exact, begunBy(pattern, exact));
-          const ends = () => new FirstLineEnds(pattern, beforeNewline(exact));
-          await expectAtEveryCut(bytes, size, exact, ends, expected);
-        },
-      ),
+      fc.property(file, sizes, fc.constantFrom(...FIRST_LINES), async (bytes, size, pattern) => {
+        const expected = recordsOf(bytes, exact, begunBy(pattern, exact));
+        const ends = () => new FirstLineEnds(pattern, beforeNewline(exact));
+        await expectAtEveryCut(bytes, size, exact, ends, expected);
+      }),
       { numRuns: 400 },
     );
     expect(batched.rows - before).toBeGreaterThan(100);

@@ -39,7 +39,7 @@ export function spreadCodes(indices: usize, levels: usize, rows: u32, none: u32,
 /** Moves values of 8 bytes to their rows. A null gets 0 and `high` as its two words. */
 export function spreadWords(values: usize, count: u32, levels: usize, rows: u32, high: u32): void {
   const none = (high as u64) << 32;
-  for (let from = values + 8 * count; rows-- > 0; ) {
+  for (let from = values + 8 * count; rows-- > 0;) {
     const level = load<u32>(levels + 4 * rows);
     from -= 8 * level;
     store<u64>(values + 8 * rows, none + ((load<u64>(from) - none) & -(level as u64)));

@@ -155,7 +155,7 @@ export function compress(start: usize, size: u32, to: usize, table: usize): usiz
   memory.fill(table, 0, 2 << HASH_BITS);
   let pending: u32 = 0;
   // The longer no copy is found, the more bytes are passed over.
-  for (let at: u32 = 1, misses: u32 = 32; at + END_BYTES < size; ) {
+  for (let at: u32 = 1, misses: u32 = 32; at + END_BYTES < size;) {
     const word = load<u32>(start + at);
     const slot = table + 2 * ((word * 0x1e35a7bd) >> (32 - HASH_BITS));
     const seen: u32 = load<u16>(slot);

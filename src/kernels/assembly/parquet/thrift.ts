@@ -61,7 +61,7 @@ export function structNumbers(origin: usize, start: usize, end: usize, to: usize
   at = origin + start;
   limit = origin + end;
   for (let id: u32 = 0; id < FIELDS; id++) store<f64>(to + 8 * id, NaN);
-  for (let id: u32 = 0; at < limit; ) {
+  for (let id: u32 = 0; at < limit;) {
     const head = load<u8>(at++) as u32;
     const type = head & 15;
     if (type === 0) return at - origin;

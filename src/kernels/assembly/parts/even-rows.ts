@@ -195,7 +195,7 @@ export function findEvenRows(
   const list = room + LIST;
   let count = 0;
   store<u64>(found, 0);
-  for (let from = start; limit - from >= 64; ) {
+  for (let from = start; limit - from >= 64;) {
     const at = block + from;
     const stop = at + (min(STEPS_MAX, (limit - from) >> 6) << 6);
     const listEnd = listEnds(at, stop, separator, quote, lineEnd, room);

@@ -55,7 +55,7 @@ def find_node(candidates):
             return candidate
         reasons.append("  %s: %s" % (candidate, reason))
     raise NoNode(
-        "Cannot run Node on %s:\n%s\nSheaf needs Node 20.19 or later (Node 22: 22.12 or later). "
+        "Cannot run Node on %s:\n%s\nSheaf needs Node 26 or later. "
         "Name one for Linux that Spark sends to its machines, with --conf spark.sheaf.node=PATH, "
         "or one that they all have, with --conf spark.sheaf.node=local:PATH."
         % (os.uname().nodename, "\n".join(reasons))

@@ -32,7 +32,7 @@ export class FolderDisk implements Disk {
     const disk = new FolderDisk(path);
     const made = makeFolders(disk.path, mode);
     if (made !== undefined) {
-      for (let folder = disk.path; folder !== dirname(made); ) {
+      for (let folder = disk.path; folder !== dirname(made);) {
         folder = dirname(folder);
         await syncFolder(folder);
       }
@@ -96,7 +96,7 @@ class FolderFile implements DiskFile {
 
   async write(bytes: Uint8Array, offset: number): Promise<void> {
     // A disk that becomes full may write a part of the bytes, and refuse the rest.
-    for (let written = 0; written < bytes.length; ) {
+    for (let written = 0; written < bytes.length;) {
       const rest = bytes.length - written;
       if (rest <= SHORT_WRITE_BYTES_MAX) {
         written += fs.writeSync(this.#descriptor, bytes, written, rest, offset + written);

@@ -62,7 +62,7 @@ function scanRecords(bytes: Buffer, fileSeed: number): Pick<SegmentScan, "found"
   const end = endOfContent(bytes);
   let durableTo = 0;
   let lostAt: number | undefined;
-  for (let offset = 0; offset < end; ) {
+  for (let offset = 0; offset < end;) {
     const hasRoom = offset + RECORD_HEADER_BYTES <= bytes.length;
     const header = hasRoom ? decodeHeader(bytes, offset, fileSeed, offset) : undefined;
     const payload = header && decodePayload(bytes, offset, header);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type MemberId, memberId } from "../../../../base/ids.ts";
 import { isMajority, reachedByMajority, tally } from "./quorum.ts";
@@ -19,8 +19,8 @@ describe("majorities", () => {
     expect(found).toEqual(sizes);
   });
 
-  it("have the highest number that more than half of the members have reached", () => {
-    fc.assert(
+  it("have the highest number that more than half of the members have reached", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(9), { minLength: 1, maxLength: 7 }), (numbers) => {
         const all = voters(numbers.length);
         const reached = reachedByMajority(all, (id) => numbers[id - 1]!);

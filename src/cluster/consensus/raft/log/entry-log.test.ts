@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { logIndex, term } from "../../../../base/ids.ts";
 import { membershipOf } from "../membership/membership.ts";
@@ -130,14 +130,14 @@ describe("EntryLog, batches", () => {
     expect(log.durableIndex).toBe(10);
   });
 
-  it("make the disk equal to the log, in any order of appends, truncations and writes", () => {
+  it("make the disk equal to the log, in any order of appends, truncations and writes", async () => {
     const step = fc.oneof(
       fc.record({ kind: fc.constant("append" as const), count: fc.integer({ min: 1, max: 3 }) }),
       fc.record({ kind: fc.constant("truncate" as const), back: fc.integer({ min: 1, max: 4 }) }),
       fc.constant({ kind: "take" as const }),
       fc.constant({ kind: "durable" as const }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const log = logOf();
         const disk: LogEntry[] = [];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { memberId } from "../../../../base/ids.ts";
 import { MEMBER_ID_MAX } from "../limits.ts";
@@ -16,8 +16,8 @@ const memberships = fc
   );
 
 describe("a membership", () => {
-  it("is unchanged after encoding and decoding", () => {
-    fc.assert(
+  it("is unchanged after encoding and decoding", async () => {
+    await fc.assert(
       fc.property(memberships, (membership) => {
         expect(decodeMembership(encodeMembership(membership))).toEqual(membership);
       }),

@@ -16,11 +16,7 @@ export type MembershipChange =
 
 /** Why a change is impossible with the current membership. */
 export type InvalidChangeReason =
-  | "already-member"
-  | "unknown-member"
-  | "already-voter"
-  | "last-voter"
-  | "too-many-members";
+  "already-member" | "unknown-member" | "already-voter" | "last-voter" | "too-many-members";
 
 export function isVoter(membership: Membership, member: MemberId): boolean {
   return membership.voters.includes(member);

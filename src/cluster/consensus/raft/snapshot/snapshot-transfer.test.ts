@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { logIndex, term } from "../../../../base/ids.ts";
 import { membershipOf } from "../membership/membership.ts";
@@ -78,38 +78,42 @@ describe("SnapshotTransfer", () => {
     expect(sent(transfer)).toEqual([]);
   });
 
-  it("delivers every byte once over a link that loses, duplicates and reorders messages", () => {
+  it("delivers every byte once over a link that loses, duplicates and reorders messages", async () => {
     const chance = fc.integer({ min: 0, max: 9 });
-    fc.assert(
-      fc.property(fc.integer({ min: 1, max: 95 }), fc.infiniteStream(chance), (size, chances) => {
-        const draw = (): number => chances.next().value as number;
-        const snapshot = snapshotOf(size);
-        const bytes = Uint8Array.from({ length: size }, (_, i) => i);
-        const transfer = new SnapshotTransfer(snapshot, OPTIONS);
-        const incoming = new IncomingSnapshot(snapshot, term(1));
-        const written: number[] = [];
-        let underWay: ChunkRange[] = [];
-        for (let i = 0; !incoming.isComplete; i++) {
-          expect(i).toBeLessThan(5000);
-          for (let next = transfer.next(); next !== undefined; next = transfer.next()) {
-            const fate = draw();
-            if (fate > 1) underWay.push(next);
-            if (fate > 7) underWay.push(next);
+    await fc.assert(
+      fc.property(
+        fc.integer({ min: 1, max: 95 }),
+        fc.iterator(chance, { minLength: Infinity }),
+        (size, chances) => {
+          const draw = (): number => chances.next().value as number;
+          const snapshot = snapshotOf(size);
+          const bytes = Uint8Array.from({ length: size }, (_, i) => i);
+          const transfer = new SnapshotTransfer(snapshot, OPTIONS);
+          const incoming = new IncomingSnapshot(snapshot, term(1));
+          const written: number[] = [];
+          let underWay: ChunkRange[] = [];
+          for (let i = 0; !incoming.isComplete; i++) {
+            expect(i).toBeLessThan(5000);
+            for (let next = transfer.next(); next !== undefined; next = transfer.next()) {
+              const fate = draw();
+              if (fate > 1) underWay.push(next);
+              if (fate > 7) underWay.push(next);
+            }
+            if (draw() > 6) underWay = underWay.reverse();
+            const range = underWay.shift();
+            if (range === undefined) {
+              transfer.tick();
+              continue;
+            }
+            const { offset, byteCount } = range;
+            const isGap = !incoming.receive(offset, bytes.slice(offset, offset + byteCount));
+            for (const { data } of incoming.takeWrites()) written.push(...data);
+            incoming.writesDurable();
+            if (draw() > 0) transfer.acknowledge(incoming.receivedBytes, isGap);
           }
-          if (draw() > 6) underWay = underWay.reverse();
-          const range = underWay.shift();
-          if (range === undefined) {
-            transfer.tick();
-            continue;
-          }
-          const { offset, byteCount } = range;
-          const isGap = !incoming.receive(offset, bytes.slice(offset, offset + byteCount));
-          for (const { data } of incoming.takeWrites()) written.push(...data);
-          incoming.writesDurable();
-          if (draw() > 0) transfer.acknowledge(incoming.receivedBytes, isGap);
-        }
-        expect(written).toEqual([...bytes]);
-      }),
+          expect(written).toEqual([...bytes]);
+        },
+      ),
       { numRuns: 60 },
     );
   });

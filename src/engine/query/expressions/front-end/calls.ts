@@ -1,6 +1,7 @@
 /** Evaluates calls of standard functions and methods. */
 
 import type { Node } from "@babel/types";
+import { isMember } from "../../../../base/syntax.ts";
 import { Decimal } from "../../../../types/decimal.ts";
 import { call, callOf, constant, type Expression, UNDEFINED } from "../expression.ts";
 import { loop, type Turn, turnOf, variable } from "../loops.ts";
@@ -267,7 +268,7 @@ const MAKES_LIST =
 
 /** Whether the call is such as `text.split(...).method()`, so that no other code has its receiver. */
 function isOnNewList({ build }: Machine, call: Node, of: Value): of is Expression {
-  if (!isExpression(of) || !("callee" in call && "object" in call.callee)) return false;
+  if (!isExpression(of) || !("callee" in call && isMember(call.callee))) return false;
   const isList =
     of.kind === "array" || makesList(of) || (of.kind === "call" && MAKES_LIST.test(of.name));
   return isList && !has(of, "scope", "opaque") && build.isMadeBy(of, call.callee.object);

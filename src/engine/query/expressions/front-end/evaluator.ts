@@ -47,7 +47,7 @@ import { Body } from "./statements.ts";
 const VISITS_MAX = 10_000;
 export const TREE_NODES_MAX = 1_000_000;
 const CALL_DEPTH_MAX = 24;
-const NO_CALL: Node = { type: "Noop" };
+const NO_CALL: Node = { type: "EmptyStatement" };
 export const TOO_LARGE = "is too large to inline";
 
 /** What the passes over one function have learned. */

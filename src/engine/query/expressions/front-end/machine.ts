@@ -16,14 +16,7 @@ import type { ParsedFunction } from "./parsed.ts";
 
 /** What syntax evaluates to. Only an expression can be part of another. */
 export type Value =
-  | Expression
-  | Captured
-  | Closure
-  | Standard
-  | ListDraft
-  | Instance
-  | Choice
-  | Selection;
+  Expression | Captured | Closure | Standard | ListDraft | Instance | Choice | Selection;
 
 export interface Closure {
   readonly kind: "closure";

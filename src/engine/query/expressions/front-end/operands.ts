@@ -8,6 +8,7 @@ import type {
   UnaryExpression,
 } from "@babel/types";
 import { COMPARISONS, DECIMAL } from "../../../../base/quick-names.ts";
+import { isMember } from "../../../../base/syntax.ts";
 import {
   COMPUTED_NAME,
   call,
@@ -129,7 +130,7 @@ export class Operands {
         );
       }
       case "TaggedTemplateExpression": {
-        const owner = "object" in node.tag ? [node.tag.object] : [];
+        const owner = isMember(node.tag) ? [node.tag.object] : [];
         return this.#unknown(
           "has a tagged template",
           [...owner, node.tag, ...node.quasi.expressions].map((it) => this.#value(it)),
@@ -246,7 +247,7 @@ export class Operands {
     return this.#link(node, node.object, (of) => {
       const read = () =>
         this.#machine.member(of, keyOf(this.#machine, node.property, node.computed, this.#frame));
-      if (!node.optional) return next(read());
+      if (!isOptional(node)) return next(read());
       const last =
         rest || node.computed || !/^(input|field|call|operator)$/.test(of.kind)
           ? undefined
@@ -258,7 +259,7 @@ export class Operands {
   }
 
   #link(node: Node, before: Node, next: Next): Value {
-    const continues = node.type.startsWith("Optional") && !("optional" in node && node.optional);
+    const continues = node.type.startsWith("Optional") && !("optional" in node && isOptional(node));
     return continues ? this.#chain(before, next) : next(this.#value(before));
   }
 
@@ -302,7 +303,7 @@ export class Operands {
           checkReturned(given, this.#frame, result);
           return next(result);
         };
-        return node.optional ? this.#ifPresent(f, invoke) : invoke();
+        return isOptional(node) ? this.#ifPresent(f, invoke) : invoke();
       });
     if (callee.type === "OptionalMemberExpression" && node.type === "CallExpression")
       throw new Unreadable("calls a chain in parentheses");
@@ -331,12 +332,17 @@ export class Operands {
               ? callMethod(machine, of, name, values, node, this.#frame)
               : this.#unknown("calls a method that is not known", [of, key, ...values]);
           // An optional call has read its method already.
-          if (node.optional) return next(follow());
+          if (isOptional(node)) return next(follow());
           return next(this.#called("method", [of, key, ...values], follow, lookUp));
         };
-        return node.optional ? this.#ifPresent(machine.member(of, key), call) : call();
+        return isOptional(node) ? this.#ifPresent(machine.member(of, key), call) : call();
       };
-      return callee.optional ? this.#ifPresent(of, invoke) : invoke();
+      return isOptional(callee) ? this.#ifPresent(of, invoke) : invoke();
     });
   }
+}
+
+/** Whether this very link of a chain has a `?.`. */
+function isOptional(node: Node): boolean {
+  return "optional" in node && node.optional === true;
 }

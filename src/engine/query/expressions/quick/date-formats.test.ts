@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { quickFormat, quickFormatToParts } from "./date-formats.ts";
 
@@ -23,8 +23,8 @@ const time = fc
   .tuple(fc.constantFrom(...STARTS), fc.nat(5 * 96), fc.constantFrom(0, -1, -0.5, 59_999))
   .map(([start, quarters, ms]) => Date.parse(start) + quarters * 900_000 + ms);
 
-test("a formatter gives the texts and the parts of the standard one", () => {
-  const times = fc.sample(fc.noBias(time), 1500);
+test("a formatter gives the texts and the parts of the standard one", async () => {
+  const times = await fc.sample(fc.noBias(time), { numRuns: 1500 });
   const locales = fc.constantFrom("en-US", "de", "zh-TW", "ar-SA", "ja-JP-u-ca-japanese");
   const given = [locales, fc.constantFrom(...ZONES), fc.constantFrom(...OPTIONS)] as const;
   const property = fc.property(...given, (locale, timeZone, options) => {
@@ -35,7 +35,7 @@ test("a formatter gives the texts and the parts of the standard one", () => {
     const dates = times.slice(0, 200).map((it) => new Date(it));
     expect(dates.map(toParts)).toEqual(dates.map((it) => formatter.formatToParts(it)));
   });
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });
 
 test("an hour is formatted once, and its parts may be changed", () => {

@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { fixedNumber, fixedString } from "./fixed-string.ts";
 
-test("fixedString and fixedNumber equal toFixed, also at halves", () => {
+test("fixedString and fixedNumber equal toFixed, also at halves", async () => {
   const near = fc.tuple(fc.integer(), fc.nat(6)).map(([n, scale]) => (5 * n) / 10 ** scale);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(near, fc.double()),
       fc.constantFrom(0, 1, 2, 3, 4, 1.5, Number.NaN),

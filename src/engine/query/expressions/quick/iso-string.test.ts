@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { isoString } from "./iso-string.ts";
 
-test("isoString gives what the method gives, and fails where that does", () => {
+test("isoString gives what the method gives, and fails where that does", async () => {
   const near = fc.date({ min: new Date(-3e8), max: new Date(3e8), noInvalidDate: true });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.date({ noInvalidDate: true }), fc.noBias(near)), (date) => {
       expect(isoString(date)).toBe(date.toISOString());
     }),

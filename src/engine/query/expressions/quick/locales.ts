@@ -156,7 +156,7 @@ export function formatted(formatter: Formatter, value: number): string {
 }
 
 export function formattedParts(formatter: Formatter, value: number): readonly object[] {
-  return formatter.formatToParts(checked(formatter, value));
+  return (formatter as Intl.NumberFormat).formatToParts(checked(formatter, value));
 }
 
 /** It fails where a formatter would read the clock, so that the user's function runs and does that. */

@@ -155,7 +155,7 @@ function timeOn(
   let at = start + 8;
   let ms = 0;
   if (at + 1 < end && bytes[at] === POINT && isDigit(bytes[at + 1]!))
-    for (let unit = 100; ++at < Math.min(end, start + 18) && isDigit(bytes[at]!); ) {
+    for (let unit = 100; ++at < Math.min(end, start + 18) && isDigit(bytes[at]!);) {
       ms += unit * (bytes[at]! - ZERO);
       unit = (unit / 10) | 0;
     }

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { call, constant, type ExpressionOf, INPUT } from "../expression.ts";
 import { interpret } from "../interpret.ts";
@@ -61,8 +61,8 @@ test.each([
   ["localeCompare", [orOther(text), orOther(text), locale, ofTexts]],
   ["split", [orOther(text), separator]],
   ["join", [orOther(fc.array(orOther(text), { maxLength: 18 })), separator]],
-] as const)("the quick %s gives what the standard one gives", (name, args) => {
-  fc.assert(
+] as const)("the quick %s gives what the standard one gives", async (name, args) => {
+  await fc.assert(
     fc.property(fc.tuple(...(args as readonly fc.Arbitrary<unknown>[])), (values) => {
       const e = call(name, ...values.map(constant)) as ExpressionOf<"call">;
       const quick = quickCall(e) as (...all: unknown[]) => unknown;
@@ -79,20 +79,22 @@ test.each([
   ["localeCompare", [orOther(text), orOther(text), locale, ofTexts]],
   ["new Intl.DateTimeFormat", [locale, ofDates]],
   ["Intl.NumberFormat", [locale, ofNumbers]],
-] as const)("%s remembers formatters for the options of each record", (name, args) => {
+] as const)("%s remembers formatters for the options of each record", async (name, args) => {
   const quick = quickCall(call(name, ...args.map(() => INPUT)) as ExpressionOf<"call">);
   const shown = (it: unknown) => (isFormatter(it) ? it.resolvedOptions() : it);
-  const all = fc.sample(fc.tuple(...(args as readonly fc.Arbitrary<unknown>[])), 300);
+  const all = await fc.sample(fc.tuple(...(args as readonly fc.Arbitrary<unknown>[])), {
+    numRuns: 300,
+  });
   for (const values of [...all, ...all])
     expect(outcome(() => shown((quick as (...all: unknown[]) => unknown)(...values)))).toEqual(
       outcome(() => shown(interpret(call(name, ...values.map(constant))))),
     );
 });
 
-test("isNoJson holds only for texts that JSON.parse refuses", () => {
+test("isNoJson holds only for texts that JSON.parse refuses", async () => {
   const parts = [...'{}[]"01-.e \n\u00a0\ufeff', "true", "null", '"a":', "1E+3"];
   const text = fc.array(fc.constantFrom(...parts), { maxLength: 4 }).map((it) => it.join(""));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(text, fc.json(), fc.constantFrom(undefined, null, 1)), (given) => {
       if (isNoJson(given)) expect(() => JSON.parse(given as string)).toThrow();
     }),

@@ -1,7 +1,7 @@
 import * as crypto from "node:crypto";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { quickCreateHash } from "./quick-hash.ts";
 
@@ -25,7 +25,7 @@ function outcomeOf<T>(run: () => T): T | string {
   }
 }
 
-test("quickCreateHash gives the results and errors of createHash", () => {
+test("quickCreateHash gives the results and errors of createHash", async () => {
   const algorithm = fc.constantFrom("md5", "sha1", "sha256", "sha512", "SHA224", "none");
   const property = fc.property(algorithm, fc.array(call, { maxLength: 5 }), (name, calls) => {
     const outcomesOf = (create: typeof quick) => {
@@ -40,7 +40,7 @@ test("quickCreateHash gives the results and errors of createHash", () => {
     };
     expect(outcomesOf(quick)).toEqual(outcomesOf(crypto.createHash));
   });
-  fc.assert(property, { numRuns: 3000 });
+  await fc.assert(property, { numRuns: 3000 });
 });
 
 test("the digest of one string makes no real Hash", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { lifted } from "../../../../../test/support/lifted.ts";
 import { functionOf } from "../compile.ts";
@@ -50,8 +50,8 @@ function outcomeOf(read: () => unknown): unknown {
   }
 }
 
-test("the parts and the parameters are those of a URL object", () => {
-  fc.assert(
+test("the parts and the parameters are those of a URL object", async () => {
+  await fc.assert(
     fc.property(fc.noBias(url), fc.constantFrom(undefined, undefined, ...BASES), (text, base) => {
       const names = ["a", "b", "", "?a", "a=1", "A"];
       const own = () => [
@@ -68,9 +68,9 @@ test("the parts and the parameters are those of a URL object", () => {
   );
 });
 
-test("the parameters of a query are those of URLSearchParams", () => {
+test("the parameters of a query are those of URLSearchParams", async () => {
   const names = fc.constantFrom("a", "b", "", "?a", "a=1", "a&b", "é");
-  fc.assert(
+  await fc.assert(
     fc.property(mostly("a=1", "?", "&", "&b", "a", "=", "#"), names, (text, name) => {
       expect(queryParameter(parsedQuery(text), name)).toBe(new URLSearchParams(text).get(name));
     }),
@@ -78,9 +78,9 @@ test("the parameters of a query are those of URLSearchParams", () => {
   );
 });
 
-test("values are decoded as URLSearchParams does", () => {
+test("values are decoded as URLSearchParams does", async () => {
   const escapes = "+ %20 %2B %26 %C3%A9 %C3 %A9 %F0%9F%98%80 %ED%A0%80 %EF%BB%BF %00 %4 % 1 =";
-  fc.assert(
+  await fc.assert(
     fc.property(joined(...escapes.split(" "), "&a=", "&b"), (value) => {
       const text = `b=1&a=${value}`;
       expect(queryParameter(parsedQuery(text), "a")).toBe(new URLSearchParams(text).get("a"));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { lifted } from "../../../../../test/support/lifted.ts";
 import { print } from "../print.ts";
@@ -15,7 +15,7 @@ const CHANGES = [
   "2024-10-26",
 ];
 
-test.each(ZONES)("gives the time that formatting and parsing give in %s", (local) => {
+test.each(ZONES)("gives the time that formatting and parsing give in %s", async (local) => {
   const { TZ } = process.env;
   process.env.TZ = local;
   const quick = new Map(ZONES.map((it) => [it, quickWallTime(it)]));
@@ -24,7 +24,9 @@ test.each(ZONES)("gives the time that formatting and parsing give in %s", (local
     .map(([day, ms]) => new Date(Date.parse(day) + ms));
   const isSame = (date: Date, zone: string) => quick.get(zone)!(date) === wallTime(date, zone);
   try {
-    fc.assert(fc.property(fc.noBias(dates), fc.constantFrom(...ZONES), isSame), { numRuns: 2000 });
+    await fc.assert(fc.property(fc.noBias(dates), fc.constantFrom(...ZONES), isSame), {
+      numRuns: 2000,
+    });
     expect(quickWallTime("UTC")(new Date(Number.NaN))).toBeNaN();
   } finally {
     if (TZ === undefined) delete process.env.TZ;

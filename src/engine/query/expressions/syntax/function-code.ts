@@ -4,16 +4,9 @@
  */
 
 import { type ParserOptions, parse, parseExpression } from "@babel/parser";
-import type {
-  CallExpression,
-  Identifier,
-  MemberExpression,
-  Node,
-  OptionalCallExpression,
-  OptionalMemberExpression,
-} from "@babel/types";
+import type { CallExpression, Identifier, Node, OptionalCallExpression } from "@babel/types";
 import { FILE_START, splitBundle } from "../../../../base/bundle-files.ts";
-import { childrenOf } from "../../../../base/syntax.ts";
+import { childrenOf, IMPORTS_AS_CALLS, isMember } from "../../../../base/syntax.ts";
 
 /** They reach a variable without its name. */
 const HIDING = new Set(["arguments", "eval"]);
@@ -102,14 +95,15 @@ function parsed(
   read: (text: string, options: ParserOptions) => Node = parseExpression,
 ): Node | undefined {
   try {
-    return read(text, { sourceType: "module", allowUndeclaredExports: true, attachComment: false });
+    return read(text, {
+      sourceType: "module",
+      allowUndeclaredExports: true,
+      attachComment: false,
+      ...IMPORTS_AS_CALLS,
+    });
   } catch {
     return undefined;
   }
-}
-
-export function isMember(node: Node): node is MemberExpression | OptionalMemberExpression {
-  return node.type === "MemberExpression" || node.type === "OptionalMemberExpression";
 }
 
 export function isCall(node: Node): node is CallExpression | OptionalCallExpression {

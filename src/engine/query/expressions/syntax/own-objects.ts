@@ -1,6 +1,7 @@
 /** Recognizes the syntax of objects that have code: classes, enums, namespaces and methods. */
 
 import type { Class, Node, ObjectExpression } from "@babel/types";
+import { isMember } from "../../../../base/syntax.ts";
 import { ITERATES, isMethod, REARRANGES } from "../standard.ts";
 import { isWritten, memberName, nameOf, treeOf } from "./function-code.ts";
 import type { Variable, Variables } from "./variables.ts";
@@ -59,7 +60,7 @@ const reflects = new WeakMap<Variables, boolean>();
 export function isClosedClass(node: Node | undefined, variables: Variables): node is Class {
   const reaches = (it: Node) =>
     (it.type === "MetaProperty" && it.meta.name === "new") ||
-    ("object" in it && /^(constructor|__proto__|getPrototypeOf)$/.test(memberName(it, it.object)!));
+    (isMember(it) && /^(constructor|__proto__|getPrototypeOf)$/.test(memberName(it, it.object)!));
   if (!reflects.has(variables))
     reflects.set(variables, [...variables.parents.keys()].some(reaches));
   return lineageOf(node, variables) !== undefined && !reflects.get(variables);
@@ -146,5 +147,5 @@ export function hasThis(literal: ObjectExpression): boolean {
 
 /** The language calls such a method by itself. */
 function isWellKnownSymbol(key: Node): boolean {
-  return "object" in key && key.object.type === "Identifier" && key.object.name === "Symbol";
+  return isMember(key) && key.object.type === "Identifier" && key.object.name === "Symbol";
 }

@@ -1,6 +1,7 @@
 /** Parses functions for the front end, and asks their module what may happen to their captures. */
 
 import type { Identifier, Node } from "@babel/types";
+import { isMember, withoutBigint } from "../../../../base/syntax.ts";
 import type {
   Finishing,
   Inline,
@@ -96,7 +97,7 @@ export class FunctionParser {
       typeof holder.type === "string" && LAYOUT.has(key);
     return JSON.parse(
       JSON.stringify(parsed, function (key, value) {
-        return isLayout(this, key) ? undefined : value;
+        return isLayout(this, key) ? undefined : withoutBigint(value);
       }),
     );
   }
@@ -126,14 +127,14 @@ function noteLocal(variable: Variable, variables: Variables): void {
 }
 
 function calledMethodOf(node: Node): string | undefined {
-  return isCall(node) && "object" in node.callee
+  return isCall(node) && isMember(node.callee)
     ? memberName(node.callee, node.callee.object)
     : undefined;
 }
 
 /** A literal pattern is new, so its flag "g" means nothing to one `test` or `exec`. */
 function dropIdleFlag(node: Node): void {
-  const pattern = isCall(node) && "object" in node.callee ? node.callee.object : undefined;
+  const pattern = isCall(node) && isMember(node.callee) ? node.callee.object : undefined;
   if (pattern?.type === "RegExpLiteral" && /^(test|exec)$/.test(calledMethodOf(node) ?? ""))
     pattern.flags = pattern.flags.replace("g", "");
 }
@@ -145,7 +146,7 @@ function listerOf(node: Node, { parents }: Variables): Listed["listedBy"] {
   if (parent.type === "ForOfStatement") return parent.right === node || undefined;
   const isFirst =
     isCall(parent) && parent.arguments[0] === node && calledMethodOf(parent) === "from";
-  const owner = isFirst && "object" in parent.callee ? parent.callee.object : undefined;
+  const owner = isFirst && isMember(parent.callee) ? parent.callee.object : undefined;
   return owner?.type === "Identifier" ? owner : undefined;
 }
 
@@ -163,7 +164,7 @@ function mayBeInline(node: Node, variables: Variables): boolean {
     it?.keyword === "var" && variables.ownerOf(it.scope) === node;
   return (
     isPlain === true &&
-    "object" in callee &&
+    isMember(callee) &&
     memberName(callee, callee.object) === "forEach" &&
     variables.parents.get(call)!.type === "ExpressionStatement" &&
     node.params.every(({ type }) => type !== "RestElement") &&

@@ -5,18 +5,11 @@
  */
 
 import type { Function as FunctionNode, Identifier, Node } from "@babel/types";
-import { childrenOf } from "../../../../base/syntax.ts";
+import { childrenOf, isMember } from "../../../../base/syntax.ts";
 import { MUTATES, STANDARD_GLOBALS } from "../standard.ts";
 import { CallGraph } from "./call-graph.ts";
 import { SetupCode } from "./escapes/setup-code.ts";
-import {
-  isCall,
-  isMember,
-  isWritten,
-  memberName,
-  partsOfPattern,
-  treeOf,
-} from "./function-code.ts";
+import { isCall, isWritten, memberName, partsOfPattern, treeOf } from "./function-code.ts";
 import type { Variable, Variables } from "./variables.ts";
 
 const STABLE_GLOBALS = new Set([...STANDARD_GLOBALS, "Set", "Map", "Object", "Array", "Symbol"]);

@@ -91,10 +91,10 @@ export class StateSender {
     const room = [SLOTS, SLOTS + SLOTS_BYTES - PIECE_BYTES, LIST.starts, SLICE_ROWS];
     const object = operator.grouping?.names === undefined ? this.#placeObject() : 0;
     const staged = measures.filter((it) => it.steps === undefined);
-    for (let entry = table.first; entry < table.end; ) {
+    for (let entry = table.first; entry < table.end;) {
       const end = object === undefined ? entry : staged[0] ? this.#stage(entry, staged) : table.end;
       if (end === entry) entry = this.#sendOne(entry, measures);
-      for (let done = 0; entry < end; ) {
+      for (let done = 0; entry < end;) {
         const starts = staged[0] ? STAGED_STARTS + 4 * done : 0;
         const count = functions.writeRecords(entry, end, ...layout, ...room, object!, starts);
         if (count > 0) writer.sendRows(rows, count);

@@ -174,7 +174,7 @@ export class ValueLog {
 
   #addTexts(entries: number, count: number): void {
     const [{ bytes, words }, { starts, ends }] = [this.#rows, LIST];
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       at = this.#functions.addTexts(this.#start, count, entries, this.#offset, starts, ends, at);
       if (at === count) return;
       const hash = hashedKey(bytes.subarray(words[starts / 4 + at], words[ends / 4 + at]));

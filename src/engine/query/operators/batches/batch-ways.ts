@@ -191,7 +191,7 @@ export class BatchWays {
   changing(operator: Operator, change: ChangeBatch, next: Push, otherwise?: Taker): Taker {
     const takeNext = this.into(next, operator);
     return (whole, base) => {
-      for (let batch = whole; ; ) {
+      for (let batch = whole; ;) {
         let result: ReturnType<ChangeBatch>;
         try {
           result = change(batch, base);

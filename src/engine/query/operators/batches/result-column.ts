@@ -14,7 +14,7 @@ import {
   type TextColumn,
   valueAt,
 } from "../../../../api/batch.ts";
-import { isWellFormed, writeWtf8 } from "../../../../api/codec/wtf8.ts";
+import { writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { copyDate } from "../../../../base/fine-date.ts";
@@ -88,7 +88,7 @@ export class ResultColumn {
     while (this.#others.length < row) this.#others.push(undefined);
     this.#others[row] = value;
     if (typeof value === "string") {
-      this.#kinds |= isWellFormed.call(value) ? TEXT : PRIMITIVE;
+      this.#kinds |= value.isWellFormed() ? TEXT : PRIMITIVE;
       if (this.#held) this.#held.bytes += value.length;
       // A slice would keep all that the function has read in memory. V8 copies a rope to cut it.
       if (this.#hasEffects && value.length >= SLICED_CHARS_MIN)

@@ -4,7 +4,6 @@
  */
 
 import { BATCH_ROWS_MAX, type Column, type TextColumn } from "../../../../api/batch.ts";
-import { isWellFormed } from "../../../../api/codec/wtf8.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { KeyTable } from "../../../../base/bytes/key-table.ts";
 import { interned } from "../../../../base/compiled.ts";
@@ -165,7 +164,7 @@ export class ResultDictionary {
     const fits =
       text === undefined ||
       text === null ||
-      (typeof text === "string" && text.length <= CHARS_MAX && isWellFormed.call(text));
+      (typeof text === "string" && text.length <= CHARS_MAX && text.isWellFormed());
     if (!fits || size === this.#lastCodes.length) this.#refuse();
     const [bytes, start] = [this.#bytes, this.#bytes.position];
     const own = typeof text === "string" ? interned(text) : undefined;

@@ -1,5 +1,5 @@
 import { tmpdir } from "node:os";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Column, rowRange, valueAt } from "../../../../api/batch.ts";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
@@ -75,7 +75,7 @@ function plainly(write: (to: ByteWriter, row: number) => void): Buffer[] {
   });
 }
 
-test("records with missing parts have the keys of single records, and are decoded again", () => {
+test("records with missing parts have the keys of single records, and are decoded again", async () => {
   const to = kernel();
   const types = gappy(recordsOf(fc.oneof(scalars, gappy(recordsOf(scalars)))));
   const check = (values: unknown[], listed: string[]) => {
@@ -96,7 +96,7 @@ test("records with missing parts have the keys of single records, and are decode
     const decoded = decoder.read(new RecordDecoder(encoder.shapes));
     for (const [i, row] of rows.entries()) expect(valueAt(decoded, i)).toStrictEqual(values[row]);
   };
-  fc.assert(
+  await fc.assert(
     fc.property(
       tablesOf(types),
       fc.constantFrom<string[][]>(["a"], ["a", "b"], ["a", "b", "c"]),
@@ -106,7 +106,7 @@ test("records with missing parts have the keys of single records, and are decode
   );
 });
 
-test("tuples with nulls, booleans and decimals have the sort keys and join keys of single ones", () => {
+test("tuples with nulls, booleans and decimals have the sort keys and join keys of single ones", async () => {
   const to = kernel();
   const check = (tables: unknown[][], isDescending: boolean) => {
     const column = columnOf(listOf(tables.map(columnOfValues)));
@@ -118,7 +118,7 @@ test("tuples with nulls, booleans and decimals have the sort keys and join keys 
     joinKeys.ofColumn(column, rows);
     expect(plainly((key, row) => joinKeys.writeTo(key, row))).toEqual(expected);
   };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(tablesOf(scalars), { minLength: 1, maxLength: 3 }), fc.boolean(), check),
     { numRuns: 500 },
   );

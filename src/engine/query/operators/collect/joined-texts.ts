@@ -5,7 +5,7 @@
  */
 
 import { BATCH_ROWS_USUAL, type Column } from "../../../../api/batch.ts";
-import { isWellFormed, writeWtf8 } from "../../../../api/codec/wtf8.ts";
+import { writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import type { FoundWords } from "../../../../api/words/found-words.ts";
 import { type KnownText, lastWord } from "../../../../api/words/known-text.ts";
 import { viewOf } from "../../../../base/bytes/byte-views.ts";
@@ -127,7 +127,7 @@ export class JoinedTexts {
       from += length;
       writeWtf8(writer, text);
       places[2 * row + 1] = writer.position - start;
-      this.#isWellFormed &&= writer.position - start === length || isWellFormed.call(text);
+      this.#isWellFormed &&= writer.position - start === length || text.isWellFormed();
     }
   }
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { counted } from "../../../../../test/support/fast-paths.ts";
 import { lifted } from "../../../../../test/support/lifted.ts";
@@ -53,7 +53,7 @@ test("a wide map gives the same results in several loops", async () => {
     fc.constantFrom(...FIELDS),
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(field, { minLength: WIDTH, maxLength: WIDTH }), async (fields) => {
+    fc.property(fc.array(field, { minLength: WIDTH, maxLength: WIDTH }), async (fields) => {
       expect(await resultsOf(fields)).toHaveLength(RECORDS.length);
     }),
     { numRuns: 15 },

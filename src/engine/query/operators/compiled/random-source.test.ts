@@ -1,7 +1,7 @@
 /** For random source code, all that is derived from the expression agrees with the function. */
 
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test, vi } from "vitest";
 import { onFastPath } from "../../../../../test/support/fast-paths.ts";
 import { lifted } from "../../../../../test/support/lifted.ts";
@@ -341,7 +341,9 @@ function checkUnpivot(f: UserFunction, e: Expression, records: Column, good: Int
 }
 
 test("expressions, types, used fields and compiled loops agree with the function", async () => {
-  for (const next of fc.sample(fc.noBias(fc.integer()), ROUNDS).map(seededNumbers)) {
+  for (const next of (await fc.sample(fc.noBias(fc.integer()), { numRuns: ROUNDS })).map(
+    seededNumbers,
+  )) {
     const sources = Array.from({ length: FUNCTIONS }, () => randomSource(next));
     const { functions, expressions } = await lifted(MODULE, ...sources, "bump");
     functions.pop()!();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { KeyTable } from "../../../../base/bytes/key-table.ts";
@@ -43,13 +43,12 @@ function bytesOf(write: (writer: ByteWriter) => void): Buffer {
 }
 
 describe("keys", () => {
-  test("sort as the model does, in both directions", () => {
-    fc.assert(
+  test("sort as the model does, in both directions", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(key, key), { maxLength: 30 }),
-        fc.boolean(),
-        fc.boolean(),
-        (pairs, ...descending) => {
+        fc.tuple(fc.boolean(), fc.boolean()),
+        (pairs, descending) => {
           const encoded = (pair: unknown[]) =>
             bytesOf((writer) => {
               for (const at of [0, 1]) writeSortKey(writer, pair[at], descending[at]!, SITE);
@@ -64,20 +63,20 @@ describe("keys", () => {
     );
   });
 
-  test("sort by value where numbers, bigints and decimals lie close together", () => {
-    const all = fc
-      .sample(part, 3000)
-      .map((it) => [it, bytesOf((to) => writeKey(to, it, SITE))] as const);
+  test("sort by value where numbers, bigints and decimals lie close together", async () => {
+    const all = (await fc.sample(part, { numRuns: 3000 })).map(
+      (it) => [it, bytesOf((to) => writeKey(to, it, SITE))] as const,
+    );
     const expected = sorted(all, [{ by: "0", isDescending: false }]);
     expect(
       all.sort((a, b) => Buffer.compare(a[1], b[1])).findIndex((it, at) => it !== expected[at]),
     ).toBe(-1);
   });
 
-  test("get one number in a table exactly if the model takes them for equal", () => {
+  test("get one number in a table exactly if the model takes them for equal", async () => {
     const few = fc.constantFrom(null, undefined, 1, 1n, "1", "a", [], ["a"], {});
     const any = fc.oneof(key, fc.dictionary(fc.constantFrom("a", "b", "c"), few));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(any, { minLength: 600, maxLength: 600 }), (keys) => {
         const [table, numbers] = [new KeyTable(), new Map<string, number>()];
         for (const each of keys) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { onFastPath } from "../../../../../test/support/fast-paths.ts";
 import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
@@ -21,8 +21,8 @@ const records = fc.anything({
 });
 
 describe("RecordEncoder", () => {
-  test("gives back equal records, also once their shapes have generated readers", () => {
-    fc.assert(
+  test("gives back equal records, also once their shapes have generated readers", async () => {
+    await fc.assert(
       fc.property(fc.array(records), (some) => {
         const [encoder, writer] = [new RecordEncoder(), new ByteWriter()];
         const all = Array.from({ length: 40 }, () => some).flat();

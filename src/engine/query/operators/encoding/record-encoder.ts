@@ -6,7 +6,7 @@
  */
 
 import type { Shape } from "../../../../api/batch.ts";
-import { isWellFormed, writeWtf8 } from "../../../../api/codec/wtf8.ts";
+import { writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import type { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { bytesOf, copyBytes } from "../../../../base/bytes/copy-bytes.ts";
@@ -274,7 +274,7 @@ function writeText(writer: ByteWriter, text: string): void {
   writer.position = start;
   writeWtf8(writer, text);
   const { bytes, position } = writer;
-  if (position - start === text.length || isWellFormed.call(text))
+  if (position - start === text.length || text.isWellFormed())
     bytes[tag] = isShort ? TAG.shortText : TAG.text;
   else bytes[tag] = isShort ? TAG.shortIllFormed : TAG.illFormed;
   if (isShort) bytes[tag + 1] = position - start;

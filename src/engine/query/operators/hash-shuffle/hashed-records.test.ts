@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, it } from "vitest";
 import { onFastPath } from "../../../../../test/support/fast-paths.ts";
 import { type Column, rowRange } from "../../../../api/batch.ts";
@@ -111,7 +111,7 @@ const splits = fc.array(
 it("groups records in one order, in memory and with spills, with and without the kernel", async () => {
   const seen = { spilled: 0, handedOver: 0 };
   await fc.assert(
-    fc.asyncProperty(fc.noBias(splits), async (given) => {
+    fc.property(fc.noBias(splits), async (given) => {
       const tasks = given.map(({ rows, keys, seed }, task) =>
         Array.from({ length: rows }, (_, row): Row => {
           const random = Math.imul(seed + row, 0x9e3779b1) >>> 8;

@@ -141,7 +141,7 @@ export class HashedRecords implements RecordSource, GroupedBatches {
   #spillPack(): void {
     const { valueBytes: bytes, valueStart: head, valueEnd } = this.#packs;
     const headEnd = headEndOf(this.#packs);
-    for (let at = headEnd + COUNT_BYTES; at < valueEnd; ) {
+    for (let at = headEnd + COUNT_BYTES; at < valueEnd;) {
       const [keyEnd, value] = [at + 1 + bytes[at]!, at + LENGTHS_BYTES + bytes[at]!];
       const end = value + bytes.readUInt32LE(keyEnd);
       this.#spill(bytes, at + 1, keyEnd, head, headEnd, value, end);

@@ -116,7 +116,7 @@ export class SpillingGroups {
       regions.map((region) => ({ path, ...region })),
       options,
     );
-    for (const { records } = this.#merged; records.next(); ) {
+    for (const { records } = this.#merged; records.next();) {
       record.reset(records.valueBytes, records.valueStart, records.valueEnd);
       yield;
     }

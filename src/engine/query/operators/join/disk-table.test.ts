@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, it } from "vitest";
 import { type Column, rowRange } from "../../../../api/batch.ts";
 import { ProgressCells } from "../../../task/progress.ts";
@@ -21,7 +21,7 @@ const rows = fc.array(fc.tuple(key, text), { maxLength: 60, size: "max" });
 it("a table on disk has the matches of one in memory, in their order", async () => {
   let found = 0;
   await fc.assert(
-    fc.asyncProperty(rows, fc.integer({ min: 20_000, max: 200_000 }), async (all, bytesMax) => {
+    fc.property(rows, fc.integer({ min: 20_000, max: 200_000 }), async (all, bytesMax) => {
       const keys: Column = { kind: "values", at: (row) => all[row]![0] };
       const records: Column = { kind: "values", at: (row) => ({ row, text: all[row]![1] }) };
       const [disk, memory] = [new DiskTable(join(directory, "table"), all.length), new JoinTable()];

@@ -94,7 +94,7 @@ export class DiskTable {
     rmSync(this.#path);
     for (let first = 0; first < total; first += piece.length) {
       const places = starts.slice();
-      for (unsorted.rewind(); unsorted.next(entry); ) {
+      for (unsorted.rewind(); unsorted.next(entry);) {
         const { bytes, position, end } = entry;
         const bucket = bytes.readInt32LE(position + 4) & this.#mask;
         const at = places[bucket]! - first;
@@ -142,7 +142,7 @@ export class DiskTable {
 
   #find(from: number): number {
     const { bytes, position } = this.#bytes;
-    for (let offset = from; offset < this.#bucketEnd; ) {
+    for (let offset = from; offset < this.#bucketEnd;) {
       const at = this.#load(offset);
       const block = this.#block;
       if (block.readInt32LE(at + 4) === this.#hash) {

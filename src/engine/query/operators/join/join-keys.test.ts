@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { seededNumbers } from "../../../../../test/support/random-source.ts";
 import { rowRange } from "../../../../api/batch.ts";
@@ -39,9 +39,9 @@ function identityOf(key: unknown): string | undefined {
   return writeOrderedKey(bytes, key, {}) ? bytes.written().join() : undefined;
 }
 
-it("an index finds exactly the equal keys, and a filter passes them, as rows and as columns", () => {
+it("an index finds exactly the equal keys, and a filter passes them, as rows and as columns", async () => {
   let [matches, dropped] = [0, 0];
-  fc.assert(
+  await fc.assert(
     fc.property(columns, columns, (build, probe) => {
       const [index, filter] = [new KeyIndex(new Budget()), new KeyFilter(build.length)];
       index.add(joinKeys.ofColumn(...columnOf(build)), rowRange(0, build.length));
@@ -124,7 +124,7 @@ it("an index finds integers of any range and order, also in used or shared memor
   expect(matches).toBeGreaterThan(5000);
 });
 
-it("an index finds strings that are unique up to any batch, in used or shared memory", () => {
+it("an index finds strings that are unique up to any batch, in used or shared memory", async () => {
   const odd = fc.constantFrom<unknown>("new", "k7", undefined, 7, ["k7", 1]);
   const property = fc.property(odd, fc.nat(4000), fc.boolean(), (other, place, isShared) => {
     const build: unknown[] = Array.from({ length: 4000 }, (_, at) => `k${at}`);
@@ -157,7 +157,7 @@ it("an index finds strings that are unique up to any batch, in used or shared me
     expect(index.nexts?.[names.indexOf("k7")]).toBe(second);
     budget.release();
   });
-  fc.assert(property, { numRuns: 40 });
+  await fc.assert(property, { numRuns: 40 });
 });
 
 it("a filter passes few other keys, and any value that is no key", () => {

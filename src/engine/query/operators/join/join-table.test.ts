@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { onFastPath } from "../../../../../test/support/fast-paths.ts";
 import { type Column, rowRange, valueAt } from "../../../../api/batch.ts";
@@ -26,9 +26,9 @@ const rows = fc.subarray(KEYS, { minLength: 1 }).chain((keys) =>
   }),
 );
 
-it("a table that has passed through shared memory gives the same pairs", () => {
+it("a table that has passed through shared memory gives the same pairs", async () => {
   let found = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(rows, (all) => {
       const keys: Column = { kind: "values", at: (row) => all[row]![0] };
       const [own, indices] = [new JoinTable(), rowRange(0, all.length)];
@@ -53,14 +53,14 @@ it("a table that has passed through shared memory gives the same pairs", () => {
   expect(found).toBeGreaterThan(100);
 });
 
-it("a table finds just the keys that it has, however densely they fill their range", () => {
+it("a table finds just the keys that it has, however densely they fill their range", async () => {
   const key = fc.option(fc.integer({ min: -3, max: 3 }), { nil: Number.NaN, freq: 9 });
   const columnOf = (keys: number[]): [Column, Int32Array] => [
     { kind: "number", values: Float64Array.from(keys), mayLack: true },
     rowRange(0, keys.length),
   ];
   const asked = [-4, -3, -2, -1, 0, 0.5, 1, 2, 3, 4, Number.NaN];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(key, { maxLength: 9 }), fc.boolean(), (keys, isSet) => {
       const [own, [column, rows]] = [new JoinTable(), columnOf(keys)];
       own.add(joinKeys.ofColumn(column, rows), column, rows);

@@ -212,7 +212,7 @@ export class Probe {
       }
       return;
     }
-    for (this.#next = 0, this.#nextMatch = -1; this.#next < rows.length; ) {
+    for (this.#next = 0, this.#nextMatch = -1; this.#next < rows.length;) {
       const { lists } = table;
       const count = lists ? this.#copyLists(rows, lists, most) : this.#expand(rows, table, most);
       const all = rowRange(0, count);

@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join as joinPath } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, it } from "vitest";
 import { type Batch, valueAt } from "../../../../api/batch.ts";
 import type { JoinKind } from "../../../../api/dataset/nodes.ts";
@@ -112,7 +112,7 @@ const KINDS = ["join", "leftJoin", "fullJoin", "semiJoin", "antiJoin"] as const;
 it.each(KINDS)("%s gives the same rows in the same order if it spills", async (how) => {
   let spilled = 0;
   await fc.assert(
-    fc.asyncProperty(fc.noBias(rows), fc.noBias(rows), async (left, right) => {
+    fc.property(fc.noBias(rows), fc.noBias(rows), async (left, right) => {
       const send = sending([left], [right]);
       const [small, large] = [await joined(how, 600, send), await joined(how, 2 ** 24, send)];
       expect(large).toEqual({ ...small, spilled: 0 });
@@ -137,7 +137,7 @@ it.each(KINDS)("%s gives the same rows whichever keys a sample takes for hot", a
   const pieces = fc.array(rows, { maxLength: 2 });
   let [hot, spilled] = [0, 0];
   await fc.assert(
-    fc.asyncProperty(pieces, pieces, sampled, sampled, async (left, right, ...sample) => {
+    fc.property(pieces, pieces, fc.tuple(sampled, sampled), async (left, right, sample) => {
       const [send, keys] = [sending(left, right), hotKeys(how, 5, ...sample)];
       const small = await joined(how, 600, send, keys);
       const large = await joined(how, 2 ** 24, send, keys);

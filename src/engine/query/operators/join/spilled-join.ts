@@ -64,7 +64,7 @@ export class SpilledJoin {
   *results(first: BucketTable, probe: Probe): Generator<Batch> {
     this.#writeMatches(first, probe);
     const chunks = this.#chunks(1);
-    for (let next = chunks.next(); !next.done; ) {
+    for (let next = chunks.next(); !next.done;) {
       const table = new BucketTable();
       for (; !next.done && table.sizeBytes <= this.#bytesMax; next = chunks.next())
         table.addChunk(next.value);

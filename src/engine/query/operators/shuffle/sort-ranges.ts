@@ -51,8 +51,8 @@ export class SortSample {
       const index = Math.floor((partition * all.length) / partitions);
       const { key, window } = all[index]!;
       if (index >= end) {
-        for (first = index; all[first - 1]?.key.equals(key); ) first--;
-        for (end = index; all[end]?.key.equals(key); ) end++;
+        for (first = index; all[first - 1]?.key.equals(key);) first--;
+        for (end = index; all[end]?.key.equals(key);) end++;
       }
       if (index === first || !isHot(end - first, all.length, partitions)) {
         boundaries.push(Uint8Array.from(key));

@@ -84,7 +84,7 @@ export class ListStore implements Store {
     }
     this.#sum(length, length + rows.length);
     this.#itemRows ??= this.#budget.takeInts(BATCH_ROWS_MAX);
-    for (let left = rows; left.length > 0; ) {
+    for (let left = rows; left.length > 0;) {
       const [count, all] = placeItems(places, left, this.#itemRows);
       if (isAscending(all)) this.#runs[0]!.append(items.column, all);
       else this.#runs[0]!.append(gathered(items.column, all), rowRange(0, all.length));

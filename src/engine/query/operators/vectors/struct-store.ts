@@ -174,7 +174,7 @@ export class StructStore<Field extends FieldVector = FieldVector> implements Sto
       gaps = undefined;
     }
     if (present && !gaps) this.#noteMissing(present, rows, length);
-    for (let start = 0; start < rows.length; ) {
+    for (let start = 0; start < rows.length;) {
       let end = gaps ? start : rows.length;
       while (end < rows.length && gaps![rows[end]!]! >= 0) end++;
       if (end === start) this.add(undefined, length + end++);

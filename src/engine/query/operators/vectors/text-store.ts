@@ -8,7 +8,7 @@
 
 import type { Buffer } from "node:buffer";
 import { BATCH_ROWS_MAX, type Column, rowRange } from "../../../../api/batch.ts";
-import { isWellFormed, writeWtf8 } from "../../../../api/codec/wtf8.ts";
+import { writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import { type ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown, KeyTable } from "../../../../base/bytes/key-table.ts";
@@ -78,7 +78,7 @@ export class TextStore extends ByteStore implements Store {
     added.position = 0;
     const start = to.position;
     writeWtf8(to, value);
-    if (to.position - start !== value.length && !isWellFormed.call(value)) return false;
+    if (to.position - start !== value.length && !value.isWellFormed()) return false;
     if (this.#codes) return this.addBytes(to.bytes, 0, to.position, length);
     this.end(length, start, false);
     return true;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { onFastPath } from "../../../../../test/support/fast-paths.ts";
 import { type Column, EACH_ITEM, rowRange, valueAt } from "../../../../api/batch.ts";
@@ -100,7 +100,7 @@ function chunksOf(
   return chunks;
 }
 
-it("rows and batches of any size give the same chunks, which hold the projected records", () => {
+it("rows and batches of any size give the same chunks, which hold the projected records", async () => {
   let [appended, shaped, listed] = [0, 0, 0];
   onFastPath("stored lists", (rows) => {
     listed += rows;
@@ -108,7 +108,7 @@ it("rows and batches of any size give the same chunks, which hold the projected 
   onFastPath("stored shapes", (rows) => {
     shaped += rows;
   });
-  fc.assert(
+  await fc.assert(
     fc.property(records, fc.integer({ min: 1, max: 90 }), projections, (all, size, projection) => {
       const projector = new Projector(projection);
       const expected = all.map((each) => projector.value(each));
@@ -138,8 +138,8 @@ it("rows and batches of any size give the same chunks, which hold the projected 
   expect(appended).toBeGreaterThan(1000);
 });
 
-it("a vector gathers its values in any order", () => {
-  fc.assert(
+it("a vector gathers its values in any order", async () => {
+  await fc.assert(
     fc.property(records, fc.nat(60), (given, count) => {
       const all = given.slice(0, count);
       const indices = Int32Array.from(all.keys(), (index) => (index * 6) % all.length);
@@ -212,7 +212,7 @@ it("a vector keeps its strings when they outgrow its dictionary, in a batch or s
   }
 });
 
-it("a column that has outgrown a dictionary begins no other, whatever the batches are", () => {
+it("a column that has outgrown a dictionary begins no other, whatever the batches are", async () => {
   const size = { rowsMax: 1000, bytes: 50_000 };
   // The long values end a chunk early, so a batch sees the names of the next one.
   const all = Array.from({ length: 4000 }, (_, n) => ({
@@ -230,7 +230,7 @@ it("a column that has outgrown a dictionary begins no other, whatever the batche
     [false, true],
   ]);
   const column = vectorOf(all).slice(0, all.length);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: all.length }), (step) => {
       const again = chunksOf((buffer) => {
         for (let at = 0; at < all.length; at += step)

@@ -127,7 +127,7 @@ export class GroupRows {
 
   #search(row: number): RowBlock {
     let low = 0;
-    for (let high = this.#blocks.length - 1; low < high; ) {
+    for (let high = this.#blocks.length - 1; low < high;) {
       const middle = (low + high + 1) >> 1;
       if (this.#blocks[middle]!.start <= row) low = middle;
       else high = middle - 1;

@@ -1,13 +1,13 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { RankedNumbers } from "./ranked-numbers.ts";
 
-test("RankedNumbers has the ranks of a sorted array, as values come and go", () => {
+test("RankedNumbers has the ranks of a sorted array, as values come and go", async () => {
   const value = fc.oneof(fc.nat(9), fc.integer(), fc.constantFrom(Infinity, -Infinity));
   const action = fc.constantFrom(...Array(40).fill("ask"), "add", "add", "remove");
   const steps = fc.array(fc.tuple(value, action, fc.nat()), { maxLength: 600, size: "max" });
   const numbers = new RankedNumbers();
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const plain: number[] = [];
       numbers.clear();

@@ -1,6 +1,6 @@
 /** Random predicates on random Parquet files: a pruned read gives what an unpruned one does. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { SchemaElement } from "hyparquet";
 import { parquetWriteBuffer } from "hyparquet-writer";
 import { expect, test } from "vitest";
@@ -106,21 +106,25 @@ const JOINS = '$1;!($1);($1) && ($2);($1) || ($2);($1) ? ($2) : false;($1) && (c
 const predicates = filled(oneOf(JOINS), filled(oneOf(JOINS), atom, atom), atom);
 
 /** Each stretch of rows has a few neighbouring values in each column. */
-function tableOf(seed: number): Buffer {
+async function tableOf(seed: number): Promise<Buffer> {
   const stretch = fc.tuple(fc.nat(99), fc.constantFrom(1, 1, 2, 3), fc.nat(7));
-  const columnData = Object.entries(COLUMNS).map(([name, [, values]], index) => ({
+  const columnData = Object.entries(COLUMNS).map(async ([name, [, values]], index) => ({
     name,
     columnIndex: true,
     encoding: "PLAIN" as const,
-    data: fc
-      .sample(stretch, { seed: 9 * seed + index, numRuns: 20, unbiased: true })
-      .flatMap(([first, width, nulls]) =>
-        Array.from({ length: 6 }, (_, at) =>
-          nulls === 0 || (nulls === 1 && at === 2)
-            ? null
-            : values[(first + (at % width)) % values.length],
-        ),
+    data: (
+      await fc.sample<[number, number, number]>(stretch, {
+        seed: 9 * seed + index,
+        numRuns: 20,
+        plugins: [fc.unbiased()],
+      })
+    ).flatMap(([first, width, nulls]) =>
+      Array.from({ length: 6 }, (_, at) =>
+        nulls === 0 || (nulls === 1 && at === 2)
+          ? null
+          : values[(first + (at % width)) % values.length],
       ),
+    ),
   }));
   const fields = NAMES.map((name) => ({
     name,
@@ -132,7 +136,7 @@ function tableOf(seed: number): Buffer {
   return Buffer.from(
     parquetWriteBuffer({
       schema: [{ name: "root", num_children: 7 }, ...fields, { ...fields[3]!, name: "z" }],
-      columnData: [...columnData, padding],
+      columnData: [...(await Promise.all(columnData)), padding],
       codec: "UNCOMPRESSED",
       rowGroupSize: seed % 2 === 0 ? 6 : 60,
       pageSize: 40,
@@ -168,10 +172,12 @@ async function outcomes(
 }
 
 test("a scan skips no row that passes, throws or counts", async () => {
-  using folder = new InputFolder(Object.fromEntries([0, 1, 2, 3].map((it) => [it, tableOf(it)])));
+  using folder = new InputFolder(
+    Object.fromEntries((await Promise.all([0, 1, 2, 3].map(tableOf))).entries()),
+  );
   const skipped = { groups: 0, rowsOfPages: 0 };
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       predicates,
       fc.nat(3),
       fc.nat(2),
@@ -202,7 +208,7 @@ test("a scan skips no row that passes, throws or counts", async () => {
 });
 
 test("the tests of single columns keep each row that passes, throws or counts", async () => {
-  using folder = new InputFolder({ table: tableOf(1) });
+  using folder = new InputFolder({ table: await tableOf(1) });
   const format = FORMATS[1]!;
   const { seen } = await outcomes(format, folder.file("table"), 0, () => true);
   const conjunctions = filled(
@@ -213,7 +219,7 @@ test("the tests of single columns keep each row that passes, throws or counts", 
   );
   let dropped = 0;
   await fc.assert(
-    fc.asyncProperty(conjunctions, async (source) => {
+    fc.property(conjunctions, async (source) => {
       const { f, expression } = await lifted(source);
       const tests = columnTests(expression, recordTypeOf(format, UNKNOWN));
       const gone = seen.filter(([, , row]) =>

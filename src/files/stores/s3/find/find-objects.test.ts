@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { errorFrom } from "../../../../../test/support/input-bytes.ts";
 import { InputFolder } from "../../../../../test/support/input-folder.ts";
@@ -175,7 +175,7 @@ const pattern = fc.constantFrom(
 test("a glob matches objects as it matches files", async () => {
   let round = 0;
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.uniqueArray(name, { minLength: 1, maxLength: 8 }),
       fc.uniqueArray(pattern, { minLength: 3, maxLength: 5 }),
       async (names, patterns) => {

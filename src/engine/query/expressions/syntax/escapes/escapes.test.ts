@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { lifted } from "../../../../../../test/support/lifted.ts";
 import { effectsOfReading } from "../../front-end/captured.ts";
@@ -170,7 +170,7 @@ const VISITS: Record<Shape, string[]> = {
 };
 const ITEMS = "[{ id: 1, n: 0, own: { n: 0 } }, { id: 2, n: 0, own: { n: 0 } }]";
 
-test("whatever a function changes through a chain of copies is no constant", () => {
+test("whatever a function changes through a chain of copies is no constant", async () => {
   const seen = { changed: 0, constant: 0 };
   const step = fc.record({ from: fc.nat(), how: fc.nat(), isNamed: fc.boolean() });
   const change = fc.constantFrom("if (x) x.n++;", "if (x) x.own.n++;", "return x?.id;");
@@ -214,7 +214,7 @@ test("whatever a function changes through a chain of copies is no constant", () 
     }
   };
   const steps = fc.array(step, { minLength: 1, maxLength: 4 });
-  fc.assert(fc.property(steps, fc.nat(), change, check), {
+  await fc.assert(fc.property(steps, fc.nat(), change, check), {
     numRuns: 1000,
   });
   expect(seen.changed).toBeGreaterThan(500);

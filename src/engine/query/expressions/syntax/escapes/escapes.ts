@@ -8,6 +8,7 @@
  */
 
 import type { Class, Node } from "@babel/types";
+import { isMember } from "../../../../../base/syntax.ts";
 import {
   ALL,
   ANY_KEY,
@@ -23,7 +24,7 @@ import {
   sharedParts,
 } from "../../front-end/changeable.ts";
 import { type Call, CallGraph, hasSpread } from "../call-graph.ts";
-import { isCall, isMember, memberName, nameOf } from "../function-code.ts";
+import { isCall, memberName, nameOf } from "../function-code.ts";
 import {
   hasThis,
   instancesIn,
@@ -217,7 +218,7 @@ export class Escapes {
     if (copy && (second || !first)) return second ? PARTS : NONE;
     if (copy) return copy.ofResult(this.#made(first!), this.#itemOf(first!));
     if (name === "Object.freeze" && first) return this.#made(first);
-    if ("object" in callee && isCall(call) && !this.#methods.functionOf(callee)) {
+    if (isMember(callee) && isCall(call) && !this.#methods.functionOf(callee)) {
       const method = memberName(callee, callee.object) ?? "";
       const owner = this.#made(callee.object);
       if (

@@ -4,9 +4,10 @@
  */
 
 import type { Class, ClassMethod, Function as FunctionNode, Node } from "@babel/types";
+import { isMember } from "../../../../../base/syntax.ts";
 import { ANY_KEY, OWN_CLASS, type Paths } from "../../front-end/changeable.ts";
 import { type CallGraph, isVariadic } from "../call-graph.ts";
-import { isCall, isMember, isWritten, memberName, nameOf } from "../function-code.ts";
+import { isCall, isWritten, memberName, nameOf } from "../function-code.ts";
 import { instancesIn, selvesIn } from "../own-objects.ts";
 import type { Variables } from "../variables.ts";
 

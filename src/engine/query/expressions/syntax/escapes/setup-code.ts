@@ -1,6 +1,7 @@
 /** Recognizes the code that has ended before tasks run, and the containers that it builds. */
 
 import type { Node } from "@babel/types";
+import { isMember } from "../../../../../base/syntax.ts";
 import {
   ANY_KEY,
   below,
@@ -11,7 +12,7 @@ import {
 } from "../../front-end/changeable.ts";
 import { ITERATES } from "../../standard.ts";
 import { type Call, type CallGraph, hasSpread } from "../call-graph.ts";
-import { isCall, isMember, isWritten, memberName } from "../function-code.ts";
+import { isCall, isWritten, memberName } from "../function-code.ts";
 import { isReading, setsUp } from "../own-objects.ts";
 import type { Variable, Variables } from "../variables.ts";
 

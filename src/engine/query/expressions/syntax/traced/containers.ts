@@ -4,7 +4,8 @@
  */
 
 import type { Node, ObjectExpression, ObjectProperty } from "@babel/types";
-import { isCall, isMember, memberName, nameOf } from "../function-code.ts";
+import { isMember } from "../../../../../base/syntax.ts";
+import { isCall, memberName, nameOf } from "../function-code.ts";
 import type { Variables } from "../variables.ts";
 import { type Container, containerOf, type Flow, methodOf, within } from "./flow.ts";
 

@@ -1,7 +1,8 @@
 /** The calls of global functions through which a record can be followed. */
 
 import type { Node } from "@babel/types";
-import { isCall, isMember, memberName, nameOf } from "../function-code.ts";
+import { isMember } from "../../../../../base/syntax.ts";
+import { isCall, memberName, nameOf } from "../function-code.ts";
 import type { Variables } from "../variables.ts";
 import { isPlainLiteral } from "./node-roles.ts";
 

@@ -2,11 +2,11 @@
 
 import type { Node } from "@babel/types";
 import { EACH_ITEM } from "../../../../../api/batch.ts";
+import { isMember } from "../../../../../base/syntax.ts";
 import { AS_LIST, REORDERED } from "../../uses.ts";
 import {
   functionTree,
   isCall,
-  isMember,
   isWritten,
   memberName,
   nameOf,

@@ -1,6 +1,6 @@
 /** Random functions make the same calls in the same order, and give the same results, when split. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { lifted } from "../../../../../../test/support/lifted.ts";
 import { rowRange, valueAt } from "../../../../../api/batch.ts";
@@ -130,7 +130,7 @@ function resultsOf(f: (record: () => unknown) => unknown) {
 }
 
 test("a split function is the function", async () => {
-  const sources = fc.sample(SOURCES, 60);
+  const sources = await fc.sample(SOURCES, { numRuns: 60 });
   const { functions, expressions } = await lifted(
     MODULE,
     ...sources,

@@ -43,7 +43,7 @@ export function flowsIn(root: Expression): (e: Expression) => readonly Expressio
 /** The nodes that may have the fields of a source. */
 export function keyedIn(root: Expression, isSource: (e: Expression) => boolean): Set<Expression> {
   const [keyed, flows] = [new Set(nodesOf(root).filter(isSource)), flowsIn(root)];
-  for (let size = 0; size < keyed.size; ) {
+  for (let size = 0; size < keyed.size;) {
     size = keyed.size;
     for (const e of nodesOf(root)) if (flows(e).some((it) => keyed.has(it))) keyed.add(e);
   }

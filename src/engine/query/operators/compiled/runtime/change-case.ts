@@ -25,7 +25,7 @@ export function changeCase(
   change: CaseChange,
 ): boolean {
   const first = change === "toLowerCase" ? 0x41 : 0x61;
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const lead = bytes[at]!;
     if (lead < 0x80) {
       bytes[at++] = lead ^ (CASE_BIT * Number((lead - first) >>> 0 < 26));

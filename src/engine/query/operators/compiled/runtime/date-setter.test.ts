@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
 import { DateSetter } from "./date-setter.ts";
 
@@ -24,13 +24,13 @@ const values = fc.oneof(
 
 test.each(["UTC", "America/St_Johns", "Pacific/Apia", "Australia/Lord_Howe"])(
   "each setter gives the time that a date has in %s",
-  (zone) => {
+  async (zone) => {
     vi.stubEnv("TZ", zone);
     for (const name of PARTS.flatMap((it) => [`set${it}`, `setUTC${it}`]))
       for (const count of [0, 1, 2, 3, 4]) {
         const setter = new DateSetter(name, count);
         const args = fc.array(values, { minLength: count, maxLength: count });
-        for (const [time, given] of fc.sample(fc.tuple(times, args), 300)) {
+        for (const [time, given] of await fc.sample(fc.tuple(times, args), { numRuns: 300 })) {
           const expected = new Date(time)[name as "setTime"](...(given as [number]));
           if (!Object.is(setter.after(time, ...given), expected))
             expect.fail(`${name}(${given}) at ${time} is ${expected}`);

@@ -1,6 +1,5 @@
 /** Replaces the matches of a regular expression in the bytes of a text, for `replacer.ts`. */
 
-import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
 import { ByteViews } from "../../../../../base/bytes/byte-views.ts";
 import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
 import { type ByteMatcher, byteMatcher, hasGivenUp, singleOf } from "../substrings/byte-matcher.ts";
@@ -79,7 +78,7 @@ function piecesOf(by: string, captures: number): Piece[] | undefined {
     const isReference = at % 2 === 1;
     if (isReference ? Number(part[1]) >= captures : part.includes("$")) return undefined;
     if (isReference && part !== "$$") pieces.push(part === "$&" ? 0 : Number(part[1]));
-    else if (!isWellFormed.call(part)) return undefined;
+    else if (!part.isWellFormed()) return undefined;
     else if (part !== "") pieces.push(Buffer.from(isReference ? "$" : part));
   }
   return pieces;

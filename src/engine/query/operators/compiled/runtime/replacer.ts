@@ -101,7 +101,7 @@ class ByteSearch implements Search {
     const to = replaced.bytes;
     let length = 0;
     let matches = 0;
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const byte = bytes[at++]!;
       if (begins[byte] === UNKNOWN) return -1;
       if (

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { ResultTexts } from "./result-texts.ts";
 
@@ -12,10 +12,10 @@ function edited(text: string, name: (typeof EDITS)[number], add = texts.addValue
   return Buffer.from(texts.to.written()).toString().slice(1);
 }
 
-test("an edit in place gives what the method of the string gives", () => {
+test("an edit in place gives what the method of the string gives", async () => {
   const spaces = " \t\u00a0\u1680\u2003\u2028\u205f\u3000\ufeff";
   const unit = fc.constantFrom(...`${spaces}\u0085aZéЖßİΣς東あ😀𐐀`);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit, maxLength: 6 }), fc.constantFrom(...EDITS), (text, name) => {
       expect(edited(text, name)).toBe(text[name]());
     }),

@@ -4,7 +4,7 @@
  */
 
 import { BATCH_ROWS_MAX, type TextColumn } from "../../../../../api/batch.ts";
-import { isWellFormed, readWtf8, writeWtf8 } from "../../../../../api/codec/wtf8.ts";
+import { readWtf8, writeWtf8 } from "../../../../../api/codec/wtf8.ts";
 import { ByteViews } from "../../../../../base/bytes/byte-views.ts";
 import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
 import { writeDigits } from "../../../../../base/bytes/number-text.ts";
@@ -52,7 +52,7 @@ export class ResultTexts {
     const text = `${value}`;
     const start = this.to.position;
     writeWtf8(this.to, text);
-    if (this.to.position - start !== text.length && !isWellFormed.call(text)) this.refuse();
+    if (this.to.position - start !== text.length && !text.isWellFormed()) this.refuse();
   }
 
   /** As a `Decimal` prints. Like the next two, it returns false if it leaves that to the caller. */

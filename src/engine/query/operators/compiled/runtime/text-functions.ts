@@ -3,7 +3,7 @@
  * well-formed, so bytes match exactly where strings do. A length of -1 stands for `undefined`.
  */
 
-import { isWellFormed, writeWtf8 } from "../../../../../api/codec/wtf8.ts";
+import { writeWtf8 } from "../../../../../api/codec/wtf8.ts";
 import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
 import { KeyTable } from "../../../../../base/bytes/key-table.ts";
 import type { Expression } from "../../../expressions/expression.ts";
@@ -13,7 +13,7 @@ type Match = (bytes: Uint8Array, start: number, length: number) => boolean;
 /** Undefined unless it is a well-formed string. */
 export function bytesOfConstant(e: Expression): Uint8Array | undefined {
   const text = e.kind === "constant" && e.value;
-  return typeof text === "string" && isWellFormed.call(text) ? Buffer.from(text) : undefined;
+  return typeof text === "string" && text.isWellFormed() ? Buffer.from(text) : undefined;
 }
 
 function isAt(bytes: Uint8Array, start: number, part: Uint8Array): boolean {

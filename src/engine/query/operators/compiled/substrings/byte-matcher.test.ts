@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { seededNumbers } from "../../../../../../test/support/random-source.ts";
 import { viewOf } from "../../../../../base/bytes/byte-views.ts";
@@ -36,8 +36,8 @@ function randomPattern(pick: <T>(all: ArrayLike<T>) => T, depth: number): string
   return Array.from({ length: pick([1, 1, 2]) }, terms).join("|");
 }
 
-test("byteMatcher finds the captures that RegExp finds, and ignores the bytes around", () => {
-  const next = seededNumbers(fc.sample(fc.noBias(fc.integer()), 1)[0]!);
+test("byteMatcher finds the captures that RegExp finds, and ignores the bytes around", async () => {
+  const next = seededNumbers((await fc.sample(fc.noBias(fc.integer()), { numRuns: 1 }))[0]!);
   const pick = <T>(all: ArrayLike<T>) => all[Math.floor(next() * all.length)]!;
   let captures = 0;
   for (let round = 0; round < PATTERNS; round++) {
@@ -59,8 +59,8 @@ test("byteMatcher finds the captures that RegExp finds, and ignores the bytes ar
   expect(captures).toBeGreaterThan(PATTERNS / 4);
 });
 
-test("byteMatcher finds the same in any bytes, unless it gives up", () => {
-  const next = seededNumbers(fc.sample(fc.noBias(fc.integer()), 1)[0]!);
+test("byteMatcher finds the same in any bytes, unless it gives up", async () => {
+  const next = seededNumbers((await fc.sample(fc.noBias(fc.integer()), { numRuns: 1 }))[0]!);
   const pick = <T>(all: ArrayLike<T>) => all[Math.floor(next() * all.length)]!;
   const usual = [..."aaaabA1 .ééÉſ\u212a\u00a0\u2028€"].map((it) => Buffer.from(it));
   const invalid = ["80", "c3", "c081", "e282", "eda0bd", "f4908080", "ff"];

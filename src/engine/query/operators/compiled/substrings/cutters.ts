@@ -3,7 +3,6 @@
  * faster, or if a substring has half of a surrogate pair.
  */
 
-import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
 import { noteFastPath } from "../../../../../base/fast-paths.ts";
 import type { TextBytes } from "../../batches/text-bytes.ts";
 import { isSpace } from "../runtime/text-functions.ts";
@@ -87,7 +86,7 @@ export class Captures extends Cutter {
   place(match: RegExpExecArray, byte: number, index: number): void {
     for (const [at, range] of match.indices!.entries()) {
       const [before, own] = [match.input.slice(index, range?.[0] ?? 0), match[at] ?? ""];
-      if (!isWellFormed.call(own)) this.stop();
+      if (!own.isWellFormed()) this.stop();
       this.places[2 * at] = byte + Buffer.byteLength(before);
       this.places[2 * at + 1] = range ? Buffer.byteLength(own) : -1;
     }
@@ -133,7 +132,7 @@ export class Stripper extends Cutter {
     this.charge(true);
     const match = this.#single.exec(text);
     const [prefix, rest] = [match?.index === 0 ? match[0] : "", text.replace(this.#pattern, "")];
-    if (!isWellFormed.call(rest)) this.stop();
+    if (!rest.isWellFormed()) this.stop();
     this.start = start + Buffer.byteLength(prefix);
     return Buffer.byteLength(rest);
   }

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { onFastPath } from "../../../../../../test/support/fast-paths.ts";
 import { lifted } from "../../../../../../test/support/lifted.ts";
@@ -14,8 +14,10 @@ onFastPath("substrings", () => cuts++);
 onFastPath("matched bytes", () => cuts++);
 
 const PIECES = [..."aab1207 =,,.-é€\u00a0\ufeff", "a=1", "0x", "2024-02-29", "x".repeat(210)];
-const textsOf = (pieces: string[]) =>
-  fc.sample(fc.array(fc.constantFrom(...pieces), { maxLength: 8 }), 300).map((it) => it.join(""));
+const textsOf = async (pieces: string[]) =>
+  (await fc.sample(fc.array(fc.constantFrom(...pieces), { maxLength: 8 }), { numRuns: 300 })).map(
+    (it) => it.join(""),
+  );
 
 function columnOf(texts: (string | undefined)[]) {
   const all = new ResultTexts();
@@ -48,13 +50,13 @@ function fails(f: (text: unknown) => unknown, text: unknown) {
 
 async function expectResults(body: string, isCut: boolean) {
   const [{ f, run }, before] = [await compile(body), cuts];
-  const texts = [...textsOf(PIECES), undefined];
+  const texts = [...(await textsOf(PIECES)), undefined];
   const good = texts.filter((it) => !fails(f, it));
   expect(run(good)).toStrictEqual(good.map((it) => f(it)));
   for (const text of texts.filter((it) => fails(f, it))) expect(run([text])).toBeUndefined();
   expect(cuts > before).toBe(isCut);
   // Half of a pair has no bytes, so the loop may give up once.
-  const paired = textsOf([...PIECES, ..."😀😀😀"]).filter((it) => !fails(f, it));
+  const paired = (await textsOf([...PIECES, ..."😀😀😀"])).filter((it) => !fails(f, it));
   for (const text of paired) expect(run([text]) ?? run([text])).toStrictEqual([f(text)]);
 }
 

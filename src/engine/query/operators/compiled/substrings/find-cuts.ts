@@ -3,7 +3,6 @@
  * list of such. A cut has a slot as a column does, so all that works on bytes works on it too.
  */
 
-import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
 import { type Expression, type ExpressionOf, resultOf } from "../../../expressions/expression.ts";
 import { invariantsOf, type Loop, partsOf } from "../../../expressions/loops.ts";
 import { arrayOf, nullable, orNull, STRING } from "../../../expressions/value-type.ts";
@@ -66,7 +65,7 @@ export class Cuts {
       ),
     );
     const addAll = (states: readonly (readonly [Expression, Cut])[]) => {
-      for (let size = -1; size < left.size; ) {
+      for (let size = -1; size < left.size;) {
         size = left.size;
         this.#all = new Map(states);
         for (const e of nodes) if (!left.has(e) && !hasMemo(e)) this.#add(e);
@@ -269,7 +268,7 @@ function splitOf(of: Expression, [by, limit = 2 ** 29, ...more]: unknown[]): Tak
   if (!isSmallInteger(limit) || limit < 1 || more.length > 0) return undefined;
   const isSeparator =
     typeof by === "string"
-      ? by !== "" && isWellFormed.call(by)
+      ? by !== "" && by.isWellFormed()
       : by instanceof RegExp && byteMatcher(by)?.isSeparator;
   return isSeparator ? { kind: "split", of, separator: by as string | RegExp, limit } : undefined;
 }

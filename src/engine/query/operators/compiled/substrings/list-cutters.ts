@@ -1,6 +1,5 @@
 /** The cutters (`cutters.ts`) that give lists of any length. */
 
-import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
 import { grown } from "../../../../../base/bytes/key-table.ts";
 import type { TextBytes } from "../../batches/text-bytes.ts";
 import { type Search, searchFor } from "../runtime/text-functions.ts";
@@ -103,7 +102,7 @@ export class PartsByText extends Split {
   protected findAny(text: TextBytes, start: number, length: number): number {
     const { bytes } = text;
     const end = start + length;
-    for (let from = start, count = 0; ; ) {
+    for (let from = start, count = 0; ;) {
       const found = this.#search(bytes, from, end);
       if (!this.note(count++, from, found < 0 ? end : found) || found < 0) return count;
       from = found + this.#separatorBytes;
@@ -138,7 +137,7 @@ export class PartsByPattern extends Split {
     let [from, count] = [start, 0];
     this.charge(true);
     for (const [at, part] of text.split(this.#capturing).entries()) {
-      if (!isWellFormed.call(part)) this.stop();
+      if (!part.isWellFormed()) this.stop();
       const end = from + Buffer.byteLength(part);
       if (at % 2 === 0 && !this.note(count++, from, end)) break;
       from = end;

@@ -5,7 +5,6 @@
  */
 
 import type { TextColumn } from "../../../../../api/batch.ts";
-import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
 import { requiredTexts } from "../../../../../formats/text/lines/required-texts.ts";
 import { DAY_MS } from "../../../../../types/times.ts";
 import {
@@ -233,7 +232,7 @@ export class ColumnWriter extends DecimalWriter {
   }
 
   #match(name: string, e: Expression, part: unknown): string | undefined {
-    if (typeof part !== "string" || !isWellFormed.call(part)) return undefined;
+    if (typeof part !== "string" || !part.isWellFormed()) return undefined;
     const bytes = new TextEncoder().encode(part);
     const fits = name === "===" ? `${this.length(e)} === ${bytes.length} && ` : "";
     return this.shared(`${fits}${this.constant(MATCHES[name]!(bytes))}(${this.bytes(e)})`);

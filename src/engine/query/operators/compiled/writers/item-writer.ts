@@ -4,7 +4,6 @@
  */
 
 import { type Column, itemsOf, type TextColumn } from "../../../../../api/batch.ts";
-import { isWellFormed } from "../../../../../api/codec/wtf8.ts";
 import { UNFIT } from "../../../expressions/code-writer.ts";
 import type { Expression, ExpressionOf, Property } from "../../../expressions/expression.ts";
 import type { Turns } from "../../../expressions/loops.ts";
@@ -103,7 +102,7 @@ export class ItemWriter extends CellWriter {
     // An object would not be the one that the list has.
     if (name === "slice" && isPrimitive(item.type) && values.every(Number.isInteger))
       return (items: Column) => slicing(items, ...(values as number[]));
-    const areTexts = values.every((it) => typeof it === "string" && isWellFormed.call(it));
+    const areTexts = values.every((it) => typeof it === "string" && it.isWellFormed());
     if (name !== "join" || item.kind !== "text" || !areTexts) return undefined;
     return (items: Column) => joining(items as TextColumn, ...(values as string[]));
   }

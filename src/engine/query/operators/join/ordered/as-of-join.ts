@@ -101,7 +101,7 @@ export function asOfReducer(task: FlowTask, join: Join): ChannelReducer {
       const { value } = groups;
       let latest: unknown;
       ranges?.clear();
-      for (let type = 0; groups.next(); ) {
+      for (let type = 0; groups.next();) {
         const tag = value.bytes[value.position++]!;
         type ||= tag >> 1;
         if (tag !== UNMATCHED && tag >> 1 !== type) {

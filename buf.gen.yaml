@@ -1,6 +1,6 @@
 # What `npm run proto` makes of the .proto files: TypeScript without a dependency on gRPC itself.
 #
-# ts-proto and not protobuf-es, measured over @grpc/grpc-js 1.14 on Node 20, one core, microseconds to
+# ts-proto and not protobuf-es, measured over @grpc/grpc-js 1.14, one core, microseconds to
 # encode + decode (ts-proto 2.18 | protobuf-es 2.17):
 #
 #     ping, 24 bytes                               1.5 |   1.8

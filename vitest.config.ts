@@ -11,7 +11,6 @@ import process from "node:process";
 import { globSync } from "tinyglobby";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, parseCLI, type TestSpecification } from "vitest/node";
-import { setAuthoritiesAside } from "./test/support/authorities.ts";
 import { TIMEOUTS } from "./test/support/timeouts.ts";
 
 /** The quick tier has every layer, needs only npm's packages, and takes at most three minutes. */
@@ -60,7 +59,6 @@ const KERNELS = new RegExp(
     "^test/integration/(combiner-results|dataset-equality|equality|secondary-sort)",
 );
 
-setAuthoritiesAside();
 /** Tests start thousands of threads, which share a cache, also in tests with another home folder. */
 const CACHE =
   process.env.SHEAF_CACHE ?? join(tmpdir(), `sheaf-tests-cache-${process.getuid?.() ?? ""}`);

@@ -5,7 +5,6 @@
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { setAuthoritiesAside } from "../test/support/authorities.ts";
 import { DataFolder } from "./data/data-folder.ts";
 import { isRunning, killRunning } from "./measure/run-process.ts";
 import { type Options, readOptions, USAGE } from "./options.ts";
@@ -110,7 +109,6 @@ process.once("SIGTERM", interrupt);
 // bin/sheaf looks for Node there.
 process.env.PATH = `${path.dirname(process.execPath)}${path.delimiter}${process.env.PATH}`;
 removeStaleScratch();
-setAuthoritiesAside();
 // Sheaf keeps its history as for any user, but not among the user's own runs.
 process.env.SHEAF_HISTORY = path.join(SCRATCH, "history");
 // The benchmark fails only if a contender fails. No figure makes it fail.

@@ -19,7 +19,7 @@ interface Instance {
   connect(): Promise<{ run(sql: string): Promise<unknown> }>;
 }
 
-// For `import`, Node 20 scans the package for its exports, which adds a third to DuckDB's start.
+// For `import`, Node scans the package for its exports, which adds a third to DuckDB's start.
 const duckdb = createRequire(import.meta.url)("@duckdb/node-api") as DuckdbModule;
 const [threads, scratch, ...statements] = process.argv.slice(2);
 

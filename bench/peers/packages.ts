@@ -7,7 +7,6 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { buildSync } from "esbuild";
-import { authorities } from "../../test/support/authorities.ts";
 
 /** The root folder of the repository, and the folder for files that can be created again. */
 export interface PeerFolders {
@@ -25,8 +24,7 @@ export function installPackage(name: string, { root, say }: PeerFolders): boolea
   if (existsSync(path.join(bench, "node_modules", ...name.split("/")))) return true;
   say(`installing ${name} into bench/node_modules`);
   const flags = ["ci", "--prefix", bench, "--no-audit", "--no-fund", "--loglevel=error"];
-  const env = { ...process.env, ...authorities() };
-  const npm = spawnSync("npm", flags, { encoding: "utf8", env });
+  const npm = spawnSync("npm", flags, { encoding: "utf8" });
   if (npm.status !== 0) say(npm.stderr.split("\n").slice(0, 4).join("\n"));
   return npm.status === 0;
 }

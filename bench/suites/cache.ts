@@ -95,11 +95,9 @@ function runEdited(sheaf: Sheaf, scratch: string, input: string, edit: number) {
   const source = readFileSync(sheaf.jobFile("three-steps"), "utf8");
   writeFileSync(path.join(scratch, "job.ts"), source.replace("users: count", `$& + ${edit}`));
   const words = ["run", "job.ts", input, "-o", `out-${edit}`, "--cache", "cache", "--json"];
-  const { NODE_EXTRA_CA_CERTS: _certificates, ...env } = process.env;
   const startMs = performance.now();
   const { status, stdout, stderr } = spawnSync(sheaf.program, words, {
     cwd: scratch,
-    env,
     encoding: "utf8",
   });
   const wallMs = Math.round(performance.now() - startMs);

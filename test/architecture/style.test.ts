@@ -44,12 +44,4 @@ describe("source files", () => {
     });
     expect(long).toEqual([]);
   });
-
-  // See src/cluster/rpc/certificates/certificate.ts: one process in four that made a thousand keys did not end.
-  it("never export a key as a JWK, because Node 20 may hang", () => {
-    const asks = ALL.filter((path) =>
-      /\bformat: "jwk"/.test(readFileSync(join(ROOT, path), "utf8")),
-    );
-    expect(asks).toEqual([]);
-  });
 });

@@ -6,7 +6,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { ENDS_THREAD_AT_HEAP_LIMIT, FILL_HEAP } from "../integration/support/node-version.ts";
+import { FILL_HEAP } from "../integration/support/fill-heap.ts";
 import { jobFile } from "../integration/support/run-folder.ts";
 import { ClusterFolder } from "./support/cluster-folder.ts";
 import { ClusterProcesses } from "./support/cluster-processes.ts";
@@ -53,9 +53,8 @@ const KINDS = [
 describe.each(KINDS)("code that %s", (name, does, words, timeout) => {
   const flags = [...FLAGS, "--task-timeout", timeout];
   const job = () => poisoned(`${name.replaceAll(" ", "-")}.ts`, does);
-  const isPossible = does !== FILL_HEAP || ENDS_THREAD_AT_HEAP_LIMIT;
 
-  test.skipIf(!isPossible)("fails its job, and names the record", async () => {
+  test("fails its job, and names the record", async () => {
     const begun = cluster.begin(job(), ...flags, "--max-attempts", "2");
     const { code, stderr } = await begun.command.ended();
     expect(code).toBe(1);
@@ -65,7 +64,7 @@ describe.each(KINDS)("code that %s", (name, does, words, timeout) => {
     expect(cluster.left(begun.output)).toEqual([]);
   });
 
-  test.skipIf(!isPossible)("is skipped, if the job may skip records", async () => {
+  test("is skipped, if the job may skip records", async () => {
     const begun = cluster.begin(job(), "--quiet", ...flags, "--skip-bad-records", "1");
     const { parts } = await cluster.output(begun);
     folder.write("sound.ts", folder.read(job()).replace(does, "return;"));

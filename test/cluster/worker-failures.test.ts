@@ -6,7 +6,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { ENDS_THREAD_AT_HEAP_LIMIT, FILL_HEAP } from "../integration/support/node-version.ts";
+import { FILL_HEAP } from "../integration/support/fill-heap.ts";
 import { jobFile } from "../integration/support/run-folder.ts";
 import { canMount } from "../support/output-folder.ts";
 import { isOf } from "../support/scripted-job.ts";
@@ -90,7 +90,7 @@ describe("an attempt fails because", () => {
     await works();
   });
 
-  test.skipIf(!ENDS_THREAD_AT_HEAP_LIMIT)("of a full heap", async () => {
+  test("of a full heap", async () => {
     // With many slots, each has a small heap, which is filled quickly.
     await using _process = new WorkerProcess(master, ["--slots", "1024", "--name", "many"]);
     const many = await master.worker();

@@ -7,7 +7,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { ENDS_THREAD_AT_HEAP_LIMIT, FILL_HEAP } from "./support/node-version.ts";
+import { FILL_HEAP } from "./support/fill-heap.ts";
 import { jobFile, RunFolder, type RunResult } from "./support/run-folder.ts";
 
 const LINES = Array.from({ length: 300 }, (_, i) => `${i} word${i % 17}`);
@@ -78,9 +78,7 @@ describe("a bad record", () => {
     ["throws", 'throw new Error("bad " + line);', "bad 7 word7", 0],
     ["ends its thread", "process.exit(1);", "The job's code called process.exit(1).", 8],
     ["loops", inTwoTasks("for (;;);"), "No progress for 2 s", 8],
-    ...(ENDS_THREAD_AT_HEAP_LIMIT
-      ? [["fills the heap", inTwoTasks(FILL_HEAP), "The thread ran out of memory", 8] as const]
-      : []),
+    ["fills the heap", inTwoTasks(FILL_HEAP), "The thread ran out of memory", 8],
   ])("that %s is left out, in several tasks at once", async (what, whenBad, words, failures) => {
     const source = wordsJob(whenBad);
     using folder = new RunFolder({ "job.ts": source, "in/text.txt": TEXT });

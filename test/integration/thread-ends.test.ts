@@ -4,7 +4,7 @@ import { totalmem } from "node:os";
 import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { Command } from "./support/command.ts";
-import { ENDS_THREAD_AT_HEAP_LIMIT, FILL_HEAP } from "./support/node-version.ts";
+import { FILL_HEAP } from "./support/fill-heap.ts";
 import { jobFile, RunFolder } from "./support/run-folder.ts";
 import { failedAttempts, failJob, STRINGS_TO_INTS, textJob, WORDS } from "./support/text-job.ts";
 
@@ -27,7 +27,7 @@ describe("the job's code ends its thread", () => {
     expect(failedAttempts(failed)).toHaveLength(4);
   });
 
-  test.skipIf(!ENDS_THREAD_AT_HEAP_LIMIT)("a heap that grows past its limit", async () => {
+  test("a heap that grows past its limit", async () => {
     // Only one of the many slots is used, but all share the machine's memory, so each has a small
     // heap.
     const failed = await failJob(

@@ -5,7 +5,6 @@
 
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { authorities } from "../support/authorities.ts";
 import { childEnvironment } from "../support/child-environment.ts";
 import { makeRepository, TOOLS } from "./repository.ts";
 import { type Ended, INSTALL_TIMEOUT_MS, pack, UserProject } from "./user-project.ts";
@@ -22,7 +21,7 @@ afterAll(() => project.remove());
 function pnpm(folder: string, ...words: string[]): Ended {
   const program = join(project.path, "tools/node_modules/.bin/pnpm");
   // To build from git, pnpm starts npm, which would ask the registry about each cached package.
-  const env = childEnvironment({ ...authorities(), npm_config_prefer_offline: "true" });
+  const env = childEnvironment({ npm_config_prefer_offline: "true" });
   return project.run([program, ...words], folder, env);
 }
 

@@ -8,7 +8,6 @@ import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import process from "node:process";
-import { authorities } from "../support/authorities.ts";
 import { childEnvironment } from "../support/child-environment.ts";
 
 export const ROOT = join(import.meta.dirname, "../..");
@@ -82,7 +81,7 @@ export class UserProject {
   install(packages: readonly string[] = [], folder = "."): void {
     const flags = ["--prefer-offline", "--no-audit", "--no-fund"];
     const words = ["npm", "install", ...flags, ...packages];
-    const { status, output } = this.run(words, folder, childEnvironment(authorities()));
+    const { status, output } = this.run(words, folder, childEnvironment());
     if (status !== 0) throw new Error(`npm install ended with ${status}:\n${output}`);
   }
 

@@ -1,10 +1,7 @@
 /** The tests that need Node for Windows: `npm run test:windows`. */
 
 import { defineConfig } from "vitest/config";
-import { setAuthoritiesAside } from "../support/authorities.ts";
 import { TIMEOUTS } from "../support/timeouts.ts";
-
-setAuthoritiesAside();
 
 export default defineConfig({
   test: {

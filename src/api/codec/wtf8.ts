@@ -10,7 +10,7 @@ import { noteFastPath } from "../../base/fast-paths.ts";
 
 /**
  * From this length on, the native encoder is faster. A call costs about 45 ns for any length; the
- * loop below costs 1.2 ns per character of a flat string, and 2 ns of a slice (Node 20).
+ * loop below costs 1.2 ns per character of a flat string, and 2 ns of a slice.
  */
 const NATIVE_WRITE_CHARS_MIN = 24;
 

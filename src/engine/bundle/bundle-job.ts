@@ -157,7 +157,7 @@ interface BuildOutput {
 }
 
 /** A bundle without any of these is not parsed. That may cost speed, and never changes a result. */
-const MAY_BE_SLOW = /\{\s*\.\.\.| [<>]=? [^\d"-]|\b(Number|parseFloat)\(/;
+const MAY_BE_SLOW = / [<>]=? [^\d"-]|\b(Number|parseFloat)\(/;
 const SLOW_IN_JOB = /\bnew Date\(|\b(Number|parseFloat)\(|\.split\(["']/;
 /** Parsing more own code would delay the start by more than a quarter of a second. */
 const REWRITTEN_CHARS_MAX = 512 * 1024;
@@ -202,7 +202,7 @@ async function build(
     target: "node26",
     // esbuild assumes that Node lacks these features, and would replace a regular expression
     // literal by `new RegExp(...)`, which would be compiled for every record.
-    supported: Object.fromEntries(REGEXP_FEATURES.map((name) => [`regexp-${name}`, true])),
+    supported: { "regexp-set-notation": true, "regexp-unicode-property-escapes": true },
     sourcemap: "external",
     sourcesContent: true,
     metafile: true,
@@ -253,21 +253,7 @@ function withPlugin(options: BuildOptions, plugin: Plugin): BuildOptions {
   return { ...options, plugins: [...(options.plugins ?? []), plugin] };
 }
 
-/** Features of regular expressions that all supported versions of Node have. */
-const REGEXP_FEATURES = [
-  "dot-all-flag",
-  "lookbehind-assertions",
-  "match-indices",
-  "named-capture-groups",
-  "set-notation",
-  "sticky-and-unicode-flags",
-  "unicode-property-escapes",
-];
-
-/**
- * It is loaded only here, because the threads that run tasks never need it. It is loaded with
- * `require`, which takes 6 to 13 ms, where `import()` takes 31 to 67 ms (Node 20).
- */
+/** It is loaded only here, because the threads that run tasks never need it. */
 function loadEsbuild(): typeof import("esbuild") {
   return createRequire(import.meta.url)("esbuild") as typeof import("esbuild");
 }

@@ -23,7 +23,6 @@ const SOURCE = `const f = { filter: (it) => it }.filter((a, b, log) => [
 test("gives the same results and calls the same functions, for any operands", async () => {
   const { before, after } = rewritten(SOURCE);
   expect(after.match(/__sheaf\w+\(.*, /g)?.length).toBeGreaterThan(4);
-  expect(after).toContain("...null, ...a");
   const kinds = (log: (text: string, result: unknown) => unknown, n: number) => [
     ...[n, String(n), BigInt(n), null, undefined, Symbol(), new Date(n), new Date(Number.NaN)],
     Object.assign(new Date(n), { valueOf: () => log("own", -n) }),

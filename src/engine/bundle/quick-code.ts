@@ -1,10 +1,9 @@
 /**
- * Rewrites four things that V8 runs slowly, for functions that get no compiled loop:
+ * Rewrites three things that V8 runs slowly, for functions that get no compiled loop:
  *
- *     { ...row, x }     { ...null, ...row, x }                 1,200 ns on Node 20, and then 170
- *     day <= last       __sheafAtMost(day, last)               147 ns for dates, and then 5
+ *     day <= last       __sheafAtMost(day, last)               110 ns for dates, and then 5
  *     Number(text)      Number(__sheafDecimal(text, Number))   a call into V8's runtime, and then none
- *     line.split(",")   __sheafSplit(line, ",")                550 ns for 7 fields, and then 350; in jobs
+ *     line.split(",")   __sheafSplit(line, ",")                280 ns for 7 fields, and then 210; in jobs
  *
  * What always holds: the code means exactly the same, and the source map gives the same places.
  * Only a program that replaces the methods of `Date` or `String` could tell. Packages are not
@@ -55,7 +54,6 @@ export function quickCode(given: MappedCode, isOwn: (source: number) => boolean)
     for (const node of tree.parents.keys()) {
       const source = lines[node.loc!.start.line - 1]?.[0]?.[1];
       const place = source !== undefined && isOwn(source) ? placeOf(node) : "top";
-      if (place !== "top") edits.push(...spreadEdits(node));
       if (place !== "map" && place !== "argument") continue;
       const parent = tree.parents.get(node)!;
       // The test of a loop compares numbers.
@@ -117,13 +115,6 @@ function placesIn(variables: Variables): (node: Node) => Place {
     return places.get(owner)!;
   };
   return placeOf;
-}
-
-function spreadEdits(node: Node): Edit[] {
-  const [first, second] = node.type === "ObjectExpression" ? node.properties : [];
-  return first?.type === "SpreadElement" && second
-    ? [[first.start!, first.start!, "...null, "]]
-    : [];
 }
 
 function comparisonEdits(node: Node, code: string): Edit[] {

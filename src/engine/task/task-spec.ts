@@ -137,8 +137,7 @@ export function taskSpec<Work extends TaskWork>(
   const memoryBytes = settingOf(settings, "memoryBytes");
   const common = { step, work: facts.work, cache, run, settings, memoryBytes, previous };
   const ofKind = { map: { partitions, boundaries }, sample: { partitions }, reduce: {} };
-  // V8 takes a hundred times as long for each property that follows a spread.
-  const spec: TaskSpec = Object.assign(common, attempt, work as TaskWork, ofKind[work.kind]);
+  const spec: TaskSpec = { ...common, ...attempt, ...(work as TaskWork), ...ofKind[work.kind] };
   return spec as Extract<AnyTaskSpec, Pick<Work, "kind">>;
 }
 

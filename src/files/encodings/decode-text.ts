@@ -1,28 +1,13 @@
-/**
- * Decodes bytes to text, with vector instructions in all supported versions of Node.
- */
+/** Checks the bytes of a text, and shortens texts for messages. */
 
-import * as buffer from "node:buffer";
-
-// Absent in a Node that was built without ICU.
-const { transcode } = buffer as { transcode?: typeof buffer.transcode };
-
-/**
- * Decodes valid UTF-8 that is not all ASCII. Before Node 24, `toString("utf8")` decodes only 0.2 to
- * 0.3 GB/s of such text; through UTF-16 it is 3 GB/s or more in all versions.
- */
-export function decodeUtf8(bytes: Buffer): string {
-  return transcode === undefined
-    ? bytes.toString("utf8")
-    : transcode(bytes, "utf8", "ucs2").toString("ucs2");
-}
+import { isUtf8 } from "node:buffer";
 
 /** The escape sequence before Japanese characters in ISO-2022-JP. All bytes there are ASCII. */
 const TO_JAPANESE = "\x1B$";
 
 /** Whether bytes are UTF-8 for certain: they are valid, and not text in ISO-2022-JP. */
 export function isSurelyUtf8(bytes: Buffer): boolean {
-  return buffer.isUtf8(bytes) && !bytes.includes(TO_JAPANESE);
+  return isUtf8(bytes) && !bytes.includes(TO_JAPANESE);
 }
 
 /** The first `charsMax` characters of a text, with an ellipsis for the rest of it. */

@@ -6,7 +6,7 @@
 import { isAscii, isUtf8 } from "node:buffer";
 import type { InputFile } from "../../api/input.ts";
 import type { SheafError } from "../../base/error.ts";
-import { decodeUtf8, invalidUtf8At, isSurelyUtf8 } from "../../files/encodings/decode-text.ts";
+import { invalidUtf8At, isSurelyUtf8 } from "../../files/encodings/decode-text.ts";
 import { detectUtf16 } from "../../files/encodings/detect-encoding.ts";
 import { encodingAdvice } from "../../files/encodings/encoding-advice.ts";
 import { streamedEncoding } from "../../files/encodings/utf8-source.ts";
@@ -58,7 +58,7 @@ export class TextOfFile implements FileDecoder<string> {
     if (isAscii(bytes)) return bytes.toString("latin1");
     const hasMark = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf;
     const content = hasMark ? bytes.subarray(3) : bytes;
-    if (isUtf8(content)) return decodeUtf8(content);
+    if (isUtf8(content)) return content.toString("utf8");
     if (this.#invalid === "replace") return content.toString("utf8");
     throw notUtf8(
       file,

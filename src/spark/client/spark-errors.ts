@@ -15,7 +15,7 @@ const NOISE =
   /^\s+(at |\.\.\. \d+|File "|\^)|^ {4}|^\s*$|^Traceback|^ ?SQLSTATE|^Driver stacktrace|^\S+ \S+ (INFO|DEBUG|WARN) |^(WARNING|Picked up JAVA_|Setting default log|To adjust logging|Using Spark's default)/;
 
 const INSTALL_JAVA =
-  "Spark needs Java 17, which this machine does not have. Install it, for example with " +
+  "Spark needs Java 17 or later, which this machine does not have. Install it, for example with " +
   "`apt install openjdk-17-jre-headless` or `brew install openjdk@17`, or set JAVA_HOME.";
 const INSTALL_PYTHON =
   "Spark needs Python 3.8 or later for Sheaf, and cannot start it. Install it, for example with " +

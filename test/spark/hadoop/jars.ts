@@ -7,11 +7,10 @@ import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { homedir } from "node:os";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import process from "node:process";
 
-/** This folder. `main.ts` runs as a bundle that is elsewhere, but always in the package's root. */
-export const HERE = resolve("test/spark/hadoop");
+export const HERE = import.meta.dirname;
 const POM = join(HERE, "pom.xml");
 const FETCH_MS_MAX = 15 * 60_000;
 
@@ -37,6 +36,6 @@ export function fetchJars(): void {
   if (status === 0) return;
   throw new Error(
     `Maven cannot fetch Hadoop${error === undefined ? "" : ` (${error.message})`}. These tests ` +
-      "need Java 17 and Maven: apt-get install openjdk-17-jre-headless maven",
+      "need Java 25 and Maven 3.10.",
   );
 }

@@ -21,7 +21,7 @@ export function javaHome(): string {
   for (const cwd of PATH.split(delimiter)) {
     if (globSync("java", { cwd }).length > 0) return dirname(dirname(realpathSync(`${cwd}/java`)));
   }
-  throw new Error("These tests need Java 17: apt-get install openjdk-17-jre-headless");
+  throw new Error("These tests need Java 25 on the PATH, or in JAVA_HOME.");
 }
 
 export interface JavaCall {

@@ -5,7 +5,7 @@
   <artifactId>hadoop</artifactId>
   <version>1</version>
   <properties>
-    <hadoop>3.4.2</hadoop>
+    <hadoop>3.5.0</hadoop>
   </properties>
   <dependencies>
     <dependency>

@@ -73,7 +73,7 @@ export function sharedClasses(): string[] {
 export function whyNoSpark(): string | undefined {
   if (process.platform === "win32") return "Sheaf does not start Spark on Windows.";
   if (spawnSync("java", ["-version"]).status !== 0) {
-    return "Java is not installed: apt-get install openjdk-17-jre-headless";
+    return "Java 25 is not installed.";
   }
   if (existsSync(FOLDER) || spawnSync("python3", ["-m", "pip", "--version"]).status === 0) {
     return undefined;

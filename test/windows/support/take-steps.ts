@@ -6,10 +6,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import process from "node:process";
 import { Command, type Ended } from "../../integration/support/command.ts";
-import { setAuthoritiesAside } from "../../support/authorities.ts";
 import type { Steps } from "./steps.ts";
 
-setAuthoritiesAside();
 const [stepsFile, outcomesFile] = process.argv.slice(2);
 const { cwd, steps } = JSON.parse(readFileSync(stepsFile!, "utf8")) as Steps;
 const outcomes: Record<string, Ended> = {};

@@ -10,7 +10,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { ROOT } from "../../docs/support/pages.ts";
-import { authorities } from "../../support/authorities.ts";
 import type { Outcomes, Step } from "./steps.ts";
 
 /** The program; undefined if there is none. */
@@ -28,9 +27,7 @@ export async function onWindows(
     const [asked, told] = [join(folder, "steps.json"), join(folder, "outcomes.json")];
     writeFileSync(asked, JSON.stringify({ cwd, steps }));
     const program = "test/windows/support/take-steps.ts";
-    // The program that starts Node may have to install it.
-    const own = { ...env, ...authorities() };
-    const { code, printed } = await runNode([program, asked, told], own);
+    const { code, printed } = await runNode([program, asked, told], env);
     if (code !== 0) throw new Error(`Node for Windows ended with ${code}:\n${printed}`);
     return JSON.parse(readFileSync(told, "utf8")) as Outcomes;
   } finally {

@@ -182,10 +182,6 @@ function newKeys(): Keys {
   return { privateKey, publicBytes: publicBytesOf(publicKey) };
 }
 
-/**
- * Does not export the key as "jwk": Node 20 can deadlock there, if V8 collects the key's generator
- * as garbage during the export.
- */
 function publicBytesOf(key: KeyObject): Buffer {
   return key.export({ type: "spki", format: "der" });
 }

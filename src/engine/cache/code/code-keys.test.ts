@@ -156,7 +156,7 @@ test("the bundler's rewriting, which other code may turn on, is no edit", () => 
   const code = "rows.map((r) => ({ ...r, a: Number(Number(r.a)) < r.b, c: (r.c >= r.d) <= r.e }));";
   const quick = quickCode({ code, mappings: "AAAA" }, () => true).code;
   const read = (text: string) => functionText(text.slice("rows.map(".length, text.indexOf(");")));
-  expect(quick).toMatch(/null.*Less.*Decimal.*Decimal.*AtLeast/);
+  expect(quick).toMatch(/Less.*Decimal.*Decimal.*AtLeast/);
   expect(read(quick)).toEqual(read(code));
   for (const other of [quick.replace("Less", "Greater"), quick.replace("r.c, r.d", "r.d, r.c")])
     expect(read(other).digest).not.toBe(read(code).digest);

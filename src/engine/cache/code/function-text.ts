@@ -123,12 +123,6 @@ function treeDigest(node: Node): string {
  * depends on the rest of the bundle, and the function means the same either way.
  */
 function asWritten(node: Node): Node {
-  if (node.type === "ObjectExpression") {
-    const properties = node.properties.filter(
-      (each) => each.type !== "SpreadElement" || each.argument.type !== "NullLiteral",
-    );
-    return { ...node, properties };
-  }
   if (node.type !== "CallExpression" || node.callee.type !== "Identifier") return node;
   const [left, right] = node.arguments;
   if (node.callee.name === DECIMAL && left) return asWritten(left);

@@ -337,9 +337,7 @@ export class CodeWriter {
     });
     // The rest of a pattern is a new object already.
     if (parts.length === 1 && parts[0]!.except?.length) return texts[0]!.slice("...".length);
-    // V8 is slow to add properties to the clone that a leading spread makes.
-    const start = parts.length > 1 && parts[0]!.name === undefined ? "...null, " : "";
-    return this.variable(`{ ${start}${texts} }`);
+    return this.variable(`{ ${texts} }`);
   }
 }
 

@@ -209,7 +209,7 @@ test("plainTime reads each time of a 12-hour clock, and no other", () => {
 
 test.each([
   ["2024-03-15 24:00:00", "2024-03-16T00:00:00.000Z"],
-  // Node 20 writes half past midnight so, with `hour12: false`.
+  // Older versions of Node write half past midnight so, with `hour12: false`.
   ["3/15/2024, 24:30:00", "bad"],
   ["2024-03-15 24:00:00.5", "bad"],
   ["2024-03-15 10:00 +25:00", "bad"],

@@ -4,7 +4,6 @@
  */
 
 import { isUtf8 } from "node:buffer";
-import { decodeUtf8 } from "../../../files/encodings/decode-text.ts";
 import { isStreamed } from "../../../files/encodings/utf8-source.ts";
 
 export interface LineDecoder {
@@ -24,7 +23,7 @@ export const UTF8: LineDecoder = {
   name: "UTF-8",
   isSingleByte: false,
   takesAnyByte: false,
-  decode: (bytes) => (isUtf8(bytes) ? decodeUtf8(bytes) : undefined),
+  decode: (bytes) => (isUtf8(bytes) ? bytes.toString("utf8") : undefined),
   replace: (bytes) => bytes.toString("utf8"),
 };
 

@@ -4,8 +4,7 @@
  * each line in order.
  */
 
-import { isAscii, isUtf8 } from "node:buffer";
-import { decodeUtf8 } from "../../../files/encodings/decode-text.ts";
+import { isAscii } from "node:buffer";
 import { NEWLINE } from "./text-bytes.ts";
 
 /**
@@ -55,6 +54,5 @@ export class LineTexts {
  * valid or not.
  */
 function decoded(bytes: Buffer): string {
-  if (isAscii(bytes)) return bytes.toString("latin1");
-  return isUtf8(bytes) ? decodeUtf8(bytes) : bytes.toString("utf8");
+  return bytes.toString(isAscii(bytes) ? "latin1" : "utf8");
 }

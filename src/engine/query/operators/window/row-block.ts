@@ -35,7 +35,7 @@ export class RowBlock extends EncodedRows {
         return { ...column, values: column.values.slice(0, this.count) };
       return column ?? byRow(picked.values[index]!);
     });
-    // Once V8 takes this field for a double, Node 20 keeps failing to optimize a block's readers.
+    // Once V8 takes this field for a double, it may keep failing to optimize a block's readers.
     this.sizeBytes = (this.encoded.position + 8 * this.count * withNested(whole).length) | 0;
   }
 

@@ -33,11 +33,10 @@ export class Spread {
     const fields = (names: Shape, first: number) =>
       names.map((name, at) => `${literal([name], [`values[${first + at}]`]).slice(1, -1)},`);
     const unwanted = except.map((name, at) => `${JSON.stringify(name)}: unwanted${at},`);
-    // V8 is slow to add properties to the clone that a leading spread makes.
     this.#make = compiled<Make>(
       ["record", "values"],
       `const ${except.length === 0 ? "rest" : `{ ${unwanted.join("")} ...rest }`} = record;
-      return { ...null, ${fields(before, 0).join("")} ...rest, ${fields(after, before.length).join("")} };`,
+      return { ${fields(before, 0).join("")} ...rest, ${fields(after, before.length).join("")} };`,
     )!;
   }
 

@@ -11,7 +11,7 @@ import { runFromProgram } from "./support/program.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const CACHE = join(import.meta.dirname, "../../node_modules/.cache/runtimes");
-const PACKAGES = ["@oven/bun-linux-x64@1.5.0", "@deno/linux-x64-glibc@2.9.6"];
+const PACKAGES = ["@oven/bun-linux-x64@1.5.0", "@deno/linux-x64-glibc@2.9.10"];
 const RUNTIMES = {
   Bun: [join(CACHE, "node_modules/@oven/bun-linux-x64/bin/bun")],
   // In a checkout, Deno needs this flag to take bin/sheaf as CommonJS; in node_modules it does not.

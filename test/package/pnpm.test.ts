@@ -9,7 +9,7 @@ import { childEnvironment } from "../support/child-environment.ts";
 import { makeRepository, TOOLS } from "./repository.ts";
 import { type Ended, INSTALL_TIMEOUT_MS, pack, UserProject } from "./user-project.ts";
 
-const PNPM = "pnpm@12.30.1";
+const PNPM = "pnpm@12.31.0";
 
 const project = new UserProject();
 beforeAll(() => {

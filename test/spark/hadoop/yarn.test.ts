@@ -1,5 +1,6 @@
 /** Jobs on Spark on a real YARN, with their input and output on HDFS, in both deploy modes. */
 
+import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -32,8 +33,11 @@ afterAll(async () => {
   folder[Symbol.dispose]();
 });
 
+/** By the name alone, a container may find another version than the driver does. */
+const PYTHON = execFileSync("python3", ["-c", "import sys; print(sys.executable)"]).toString();
+
 function environment(): NodeJS.ProcessEnv {
-  return sparkEnvironment(hadoop.environment);
+  return sparkEnvironment({ ...hadoop.environment, PYSPARK_PYTHON: PYTHON.trim() });
 }
 
 function submit(...words: string[]): Command {

@@ -3,9 +3,10 @@
  * that is a single value, such as a text, is a row with the one column `value`.
  */
 
-import { HIDDEN_ADVICE, hidesData } from "../../api/json/json-loss.ts";
+import { hidesData } from "../../api/json/json-loss.ts";
 import { SheafError } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
+import { isTemporal, TEMPORAL_ADVICE } from "../../base/wording/temporal.ts";
 import { Decimal } from "../../types/decimal.ts";
 import type { Row } from "../rows/make-row.ts";
 
@@ -64,8 +65,15 @@ function kindOfObject(value: object, field: string): ValueKind {
   if (value instanceof Uint8Array) return "bytes";
   if (value instanceof Map) return "map";
   if (value instanceof Set || (ArrayBuffer.isView(value) && "length" in value)) return "list";
-  if (hidesData(value)) throw unwritable(value, field, HIDDEN_ADVICE);
-  return "object";
+  if (JSON.isRawJSON(value))
+    throw unwritable(
+      value,
+      field,
+      "it is raw JSON. For an exact number, use a bigint or a Decimal.",
+    );
+  if (!hidesData(value)) return "object";
+  const advice = isTemporal(value) ? TEMPORAL_ADVICE : "Convert it with map().";
+  throw unwritable(value, field, `its data is not in public fields. ${advice}`);
 }
 
 /** Whether a value of this kind holds other values. */

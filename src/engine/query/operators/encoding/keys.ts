@@ -20,6 +20,7 @@ import { SheafError } from "../../../../base/error.ts";
 import { restNanos, timeValue } from "../../../../base/fine-date.ts";
 import { RECORD_DEPTH_MAX } from "../../../../base/limits.ts";
 import { show } from "../../../../base/wording/show.ts";
+import { isTemporal, TEMPORAL_ADVICE } from "../../../../base/wording/temporal.ts";
 import { Decimal, powerOfTen, shortNumber } from "../../../../types/decimal.ts";
 import { isPlainObject, Unfit, unfitRecord } from "./record-format.ts";
 
@@ -132,9 +133,10 @@ function writeInverted(writer: ByteWriter, part: unknown): boolean {
 }
 
 function noOrder(key: unknown, site: Site): SheafError {
-  const message =
-    `Cannot sort or join by ${show(key)}. A key is a string, a number, a bigint, a boolean, a date, ` +
-    "or an array of these.";
+  const advice = [key].flat().some(isTemporal)
+    ? TEMPORAL_ADVICE
+    : "A key is a string, a number, a bigint, a boolean, a date, or an array of these.";
+  const message = `Cannot sort or join by ${show(key)}. ${advice}`;
   return errorAt(site, new SheafError("VALUE_INVALID", message));
 }
 

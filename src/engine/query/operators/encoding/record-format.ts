@@ -18,6 +18,7 @@ import { RECORD_DEPTH_MAX } from "../../../../base/limits.ts";
 import { cut } from "../../../../base/wording/cut.ts";
 import { withCommas } from "../../../../base/wording/numbers.ts";
 import { show } from "../../../../base/wording/show.ts";
+import { isTemporal, TEMPORAL_ADVICE } from "../../../../base/wording/temporal.ts";
 import { Decimal } from "../../../../types/decimal.ts";
 import { isOfDate } from "../frozen-values.ts";
 
@@ -82,7 +83,8 @@ export class Unfit extends Error {}
 /** Whether it is an object as a literal makes it, also in another realm, such as that of Jest. */
 export function isPlainObject(value: object): boolean {
   const prototype: object | null = Object.getPrototypeOf(value);
-  if (prototype === Object.prototype || prototype === null) return true;
+  if (prototype === Object.prototype) return true;
+  if (prototype === null) return !JSON.isRawJSON(value);
   return Object.getPrototypeOf(prototype) === null && prototype.constructor?.name === "Object";
 }
 
@@ -110,9 +112,9 @@ const ALLOWED =
 
 /** The error for a record that cannot be encoded. It names the field, and shows the line. */
 export function unfitRecord(record: unknown, site: Site): SheafError {
-  const { path, why } = findUnfit(record, "", []) ?? { path: "", why: "changed while it was read" };
+  const found = findUnfit(record, "", []) ?? { path: "", why: "changed while it was read" };
+  const { path, why, advice = ALLOWED } = found;
   const place = path === "" ? "it" : `its field ${cut(path.replace(/^\./, ""), 200)}`;
-  const advice = why.endsWith("a Promise") ? "For an async function, use mapAsync()." : ALLOWED;
   const message = `Cannot pass on a record: ${place} ${why}. ${advice}`;
   return errorAt(site, new SheafError("VALUE_INVALID", message));
 }
@@ -121,7 +123,7 @@ function findUnfit(
   value: unknown,
   path: string,
   around: object[],
-): { readonly path: string; readonly why: string } | undefined {
+): { readonly path: string; readonly why: string; readonly advice?: string } | undefined {
   if (typeof value === "function" || typeof value === "symbol") {
     return { path, why: `is a ${typeof value}` };
   }
@@ -132,12 +134,11 @@ function findUnfit(
   }
   const inner = innerValuesOf(value);
   if (inner === undefined) {
-    const name: unknown = value.constructor?.name;
-    return {
-      path,
-      why:
-        value instanceof Promise ? "is a Promise" : `is of the class ${name || "without a name"}`,
-    };
+    if (value instanceof Promise)
+      return { path, why: "is a Promise", advice: "For an async function, use mapAsync()." };
+    if (JSON.isRawJSON(value)) return { path, why: "is raw JSON" };
+    const why = `is of the class ${value.constructor?.name || "without a name"}`;
+    return isTemporal(value) ? { path, why, advice: TEMPORAL_ADVICE } : { path, why };
   }
   around.push(value);
   for (const [step, each] of inner) {

@@ -85,6 +85,11 @@ test.each([
     "calls randomUUID()",
   ],
   [
+    'import { randomUUIDv7 } from "node:crypto";',
+    "lines.map(() => randomUUIDv7())",
+    "calls randomUUIDv7()",
+  ],
+  [
     "",
     'lines.map(() => Intl.DateTimeFormat("en", { second: "numeric", fractionalSecondDigits: 3 }).format())',
     "format()",

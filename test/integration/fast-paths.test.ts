@@ -911,6 +911,14 @@ test("a function that changes a date of a side fails, also where lookups are joi
   await expect(changed.toArray(OPTIONS)).rejects.toThrow(/frozen/);
 });
 
+test("getOrInsert does not change a side", async () => {
+  const rows = from([{ id: 1 }, { id: 2 }]);
+  const changed = rows
+    .using({ all: rows.asMap("id") })
+    .map((it, { all }) => (all as Map<number, typeof it>).getOrInsert(-it.id, it));
+  await expect(changed.toArray(OPTIONS)).rejects.toThrow(/frozen/);
+});
+
 test("a side that is a map has only the fields that are read, unless a record is used whole", async () => {
   using folder = new RunFolder({ "a.csv": "id,name,bad\n1,a,x\n2,b,y\n" });
   const columns = { id: "int", name: "string", bad: "number" } as const;

@@ -93,6 +93,23 @@ export default from(text(), { path: "in.txt" })
   await expect(outcome(source, { inputs: [] })).rejects.toThrow("the same code in every thread");
 });
 
+test.each(["set", "getOrInsert"])("what %s stores may differ in a thread", async (method) => {
+  const source = `${BY_THREAD}
+const ids = new Map(); ids.${method}("own", threadId);
+const IS_MAIN = ids.get("own") === 0;
+export default from([{ n: 1 }]).sortBy("n").map((r) => ({ v: IS_MAIN ? "main" : r.n }));`;
+  expect((await outcome(source, { inputs: [], slots: 2 })).records).toEqual([{ v: 1 }]);
+});
+
+test("a loop disposes of what it declares with using", async () => {
+  const source = `import { from, text } from "sheaf";
+class Handle { closed = false; [Symbol.dispose]() { this.closed = true; } }
+export default from(text(), { path: "in.txt" })
+  .map(() => { const handle = new Handle(); for (using _ of [handle]); return handle.closed; })
+  .distinct();`;
+  expect((await outcome(source, { inputs: [] })).records).toEqual([true]);
+});
+
 test("a function that no rule relies on may differ in a thread", async () => {
   const source = `import { from, text } from "sheaf";
 import { isMainThread } from "node:worker_threads";

@@ -200,9 +200,14 @@ async function build(
     format: "esm",
     platform: "node",
     target: "node26",
-    // esbuild assumes that Node lacks these features, and would replace a regular expression
-    // literal by `new RegExp(...)`, which would be compiled for every record.
-    supported: { "regexp-set-notation": true, "regexp-unicode-property-escapes": true },
+    supported: {
+      // esbuild assumes that Node lacks these features, and would replace a regular expression
+      // literal by `new RegExp(...)`, which would be compiled for every record.
+      "regexp-set-notation": true,
+      "regexp-unicode-property-escapes": true,
+      // Disposal becomes a call, which every analysis of the code sees.
+      using: false,
+    },
     sourcemap: "external",
     sourcesContent: true,
     metafile: true,

@@ -103,6 +103,10 @@ test.each([
   "const Error = { captureStackTrace: (_, it) => it.n++ }; class A { static n = 0; constructor() { Error.captureStackTrace(this, this.constructor); } } return () => new A();",
   "class A {} A.I = class { static n = 0; }; A.self = A; return () => Object.assign(A.I, { n: 1 });",
   "const list = { add: [].push }; return () => list.add(1);",
+  "const ids = new Map(); return (id) => ids.getOrInsert(id, 1);",
+  "const ids = new Map(); return (id) => ids.getOrInsertComputed(id, () => 1);",
+  "class R { n = 0; [Symbol.dispose]() { this.n++; } } const r = new R(); return () => { using it = r; };",
+  "class R { n = 0; [Symbol.dispose]() { this.n++; } } const all = [new R()]; return () => { for (using it of all); };",
 ])("%s may change something", async (body) => {
   expect(await sourceOf(made(body), "stateless")).toMatchObject({
     reason: expect.stringMatching(/may change/),

@@ -6,7 +6,7 @@
  */
 
 import { types } from "node:util";
-import type { Node } from "@babel/types";
+import type { Node, VariableDeclaration, VariableDeclarator } from "@babel/types";
 import { contentsOf } from "../../base/contents.ts";
 import { isMember } from "../../base/syntax.ts";
 import {
@@ -19,7 +19,9 @@ import type { Variables } from "../query/expressions/syntax/variables.ts";
 import { isObject } from "./platform.ts";
 
 const GIVES_PRIMITIVE =
-  /^(has|hasOwnProperty|includes|indexOf|lastIndexOf|join|valueOf|toJSON|to\w*String|get[A-Z]\w+)$/;
+  /^(has|hasOwnProperty|includes|indexOf|lastIndexOf|join|valueOf|toJSON|to\w*String)$/;
+/** Not of a Map, whose `getOrInsert` changes it. */
+const DATE_GETTER = /^get[A-Z]\w+$/;
 const GIVES_ELEMENT = /^(get|at)$/;
 const GIVES_ELEMENTS = /^(slice|keys|values|toReversed)$/;
 const ITERATES = /^(some|every|find(Last)?(Index)?|filter|map|flatMap|forEach)$/;
@@ -54,7 +56,7 @@ export class ReadOnly {
       const fields = this.#fields(values, name);
       return fields !== undefined && this.holds(parent, fields);
     }
-    if (parent.type === "VariableDeclarator") return this.#pattern(parent.id, values);
+    if (parent.type === "VariableDeclarator") return this.#declared(parent, values);
     if (mutable.length === 0 || ONLY_LOOKS.test(parent.type)) return true;
     if ("callee" in parent && parent.callee === node) return true;
     if (parent.type === "ConditionalExpression" && parent.test === node) return true;
@@ -64,7 +66,7 @@ export class ReadOnly {
     if (parent.type === "ForOfStatement" && parent.left.type === "VariableDeclaration") {
       const items = mutable.map((each) => (types.isMap(each) ? [...each] : contentsOf(each)));
       return (
-        !items.includes(undefined) && this.#pattern(parent.left.declarations[0]!.id, items.flat())
+        !items.includes(undefined) && this.#declared(parent.left.declarations[0]!, items.flat())
       );
     }
     return isCall(parent) && this.#argument(parent.callee, mutable);
@@ -91,6 +93,7 @@ export class ReadOnly {
     const elements = this.#fields(owners, undefined);
     if (elements === undefined) return false;
     if (GIVES_PRIMITIVE.test(name)) return name !== "valueOf" || owners.every(types.isDate);
+    if (DATE_GETTER.test(name)) return owners.every(types.isDate);
     if (GIVES_ELEMENT.test(name)) return this.holds(call, elements);
     const copyHolds = () => this.#mutable(elements).length === 0 || this.holds(call, [elements]);
     // The slice of a buffer shares its bytes.
@@ -105,6 +108,12 @@ export class ReadOnly {
     if (!f.params.every(reads)) return false;
     if (/^find(Last)?$/.test(name)) return this.holds(call, elements);
     return name !== "filter" || copyHolds();
+  }
+
+  /** A `using` declaration calls a method of its value. */
+  #declared(declarator: VariableDeclarator, values: Values): boolean {
+    const { kind } = this.#variables.parents.get(declarator) as VariableDeclaration;
+    return !kind.endsWith("using") && this.#pattern(declarator.id, values);
   }
 
   #pattern(pattern: Node, values: Values): boolean {

@@ -36,7 +36,13 @@ const FILE_FUNCTIONS = [
     "createWriteStream",
   ],
 ].flatMap((name) => [name, `${name}Sync`]);
-const RANDOM_FUNCTIONS = ["randomUUID", "randomBytes", "randomInt", "randomFill", "randomFillSync"];
+const RANDOM_FUNCTIONS = [
+  ...["randomUUID", "randomUUIDv7", "randomBytes", "randomInt", "encapsulate"],
+  ...["randomFill", "generateKey", "generateKeyPair", "generatePrime"].flatMap((it) => [
+    it,
+    `${it}Sync`,
+  ]),
+];
 const PROGRAM_FUNCTIONS = ["exec", "execFile", "spawn", "fork"].flatMap((it) => [it, `${it}Sync`]);
 
 const listeners = new Set<Listener>();

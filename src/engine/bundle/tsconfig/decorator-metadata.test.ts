@@ -27,6 +27,7 @@ describe("withDecoratorMetadata: the type", () => {
     [`\`a\${string}\``, "String"],
     ['"a" | "b"', "String"],
     ["-1", "Number"],
+    ["-1n", "BigInt"],
     ["bigint", "BigInt"],
     ["true | false", "Boolean"],
     ["string | number", "Object"],

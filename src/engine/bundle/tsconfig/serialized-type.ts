@@ -44,7 +44,6 @@ const LITERALS: Readonly<Record<string, string>> = {
   StringLiteral: "String",
   TemplateLiteral: "String",
   NumericLiteral: "Number",
-  UnaryExpression: "Number",
   BigIntLiteral: "BigInt",
   BooleanLiteral: "Boolean",
 };
@@ -54,8 +53,12 @@ export function serializedType(type: TSType | undefined, scope: TypeScope): stri
   switch (type?.type) {
     case "TSTypeOperator":
       return type.operator === "readonly" ? serializedType(type.typeAnnotation, scope) : "Object";
-    case "TSLiteralType":
-      return LITERALS[type.literal.type] ?? "Object";
+    case "TSLiteralType": {
+      const { literal } = type;
+      return (
+        LITERALS[(literal.type === "UnaryExpression" ? literal.argument : literal).type] ?? "Object"
+      );
+    }
     case "TSUnionType":
       return common(type.types, scope, false);
     case "TSIntersectionType":

@@ -352,6 +352,11 @@ test.each([
   expect(opaqueReasons(e)).not.toEqual([]);
 });
 
+test("a loop that disposes of its items is opaque", async () => {
+  const { e } = await lifted("", "(r) => { for (using it of [r.o]); return 1; }");
+  expect(opaqueReasons(e)).toEqual(["has a using declaration"]);
+});
+
 test.each(["r.o ?? [TAG]", "r.n ? new Date(TAG) : r.d"])(
   "each record gets its own %s, although it follows from a varying constant",
   async (value) => {

@@ -18,7 +18,7 @@ function refusals(kind: string, names: readonly string[]): PropertyDescriptorMap
 
 const SETTERS = Object.getOwnPropertyNames(Date.prototype).filter((name) => /^set/.test(name));
 const OF_DATE = refusals("Date", SETTERS);
-const OF_MAP = refusals("Map", ["set", "delete", "clear"]);
+const OF_MAP = refusals("Map", ["set", "getOrInsert", "getOrInsertComputed", "delete", "clear"]);
 const OF_SET = refusals("Set", ["add", "delete", "clear"]);
 const OF_LIST = refusals(
   "list",

@@ -20,7 +20,16 @@ import { counterOf, isShort } from "./counters.ts";
 import { YIELDED } from "./list-drafts.ts";
 import { statementLoop } from "./list-loops.ts";
 import { datesSetIn } from "./local-dates.ts";
-import { type Frame, Inexact, LOOP, type Machine, UNROLLED_MAX, type Value } from "./machine.ts";
+import {
+  DISPOSES,
+  type Frame,
+  Inexact,
+  LOOP,
+  type Machine,
+  UNROLLED_MAX,
+  Unreadable,
+  type Value,
+} from "./machine.ts";
 import type { InlineCall, Name } from "./parsed.ts";
 
 /** Evaluates the rest of the function, and gives its result. */
@@ -77,8 +86,9 @@ export abstract class LoopStatements {
   }
 
   protected bind(target: Node, value: Value): void {
-    const id = target.type === "VariableDeclaration" ? target.declarations[0]!.id : target;
-    bind(this.machine, id, value, this.frame);
+    const isDeclared = target.type === "VariableDeclaration";
+    if (isDeclared && target.kind.endsWith("using")) throw new Unreadable(DISPOSES);
+    bind(this.machine, isDeclared ? target.declarations[0]!.id : target, value, this.frame);
   }
 
   /** If no branch jumps out of the statement, what follows it is evaluated once for all. */

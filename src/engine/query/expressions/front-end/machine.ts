@@ -112,6 +112,8 @@ export class Inexact extends Error {}
 /** Nothing can be said about the function. */
 export class Unreadable extends Error {}
 
+export const DISPOSES = "has a using declaration";
+
 /** See `foreign-calls.ts`. */
 export interface Foreign {
   /** Notes that it is evaluated here, before any later call. */

@@ -6,7 +6,7 @@ import { type Expression, operator, UNDEFINED } from "../expression.ts";
 import { caughtIn } from "./caught.ts";
 import { caughtJsonIn } from "./caught-json.ts";
 import { END, type Jumps, LoopStatements } from "./loop-statements.ts";
-import { Inexact, Unreadable, type Value } from "./machine.ts";
+import { DISPOSES, Inexact, Unreadable, type Value } from "./machine.ts";
 import { type Finishing, isInlineCall, type Name } from "./parsed.ts";
 
 /** The time to evaluate a `switch` grows with the square of its cases. */
@@ -29,7 +29,7 @@ export class Body extends LoopStatements {
   }
 
   protected declareVariables({ kind, declarations }: VariableDeclaration): void {
-    if (kind.endsWith("using")) throw new Unreadable("has a using declaration");
+    if (kind.endsWith("using")) throw new Unreadable(DISPOSES);
     for (const { id, init } of declarations) {
       const keepsValue = kind === "var" && !init;
       if (keepsValue && (id as Name).local && this.frame.isExact)

@@ -167,7 +167,9 @@ function isFilledUnseen(uses: readonly Use[], variables: Variables): boolean {
 
 function mayChange(holder: Node, { parents }: Variables): boolean {
   const parent = parents.get(holder)!;
-  if (isWritten(holder, parents) || MUTATES.test(memberName(parent, holder) ?? "")) return true;
+  const name = memberName(parent, holder) ?? "";
+  if (isWritten(holder, parents) || MUTATES.test(name) || name.startsWith("getOrInsert"))
+    return true;
   // As in `fill(table);`.
   const isArgument = isCall(parent) && parent.callee !== holder;
   return isArgument && parents.get(parent)!.type === "ExpressionStatement";

@@ -43,7 +43,9 @@ async function expectExcluded(job: string, sick: WorkerChanges, how: RegExp): Pr
   const line = stdout.split("\n").find((text) => text.startsWith("w3"));
   expect(line).toMatch(/^w3 +excluded +0\/1 /);
   expect(line).toMatch(how);
-  expect(line).toMatch(/Other workers had fewer problems\. It gets no attempts for \d+ s\.$/);
+  expect(line).toMatch(
+    /Other workers had fewer problems\. It gets no attempts for (\d+ s|1 min)\.$/,
+  );
   const { workers } = JSON.parse((await sheaf(folder.path, "cluster", "--json", ...at)).stdout);
   const stateOf = ({ worker, state }: Record<string, string>) => [worker, state];
   expect(workers.map(stateOf).sort()).toEqual([

@@ -115,6 +115,8 @@ function projectOf(kind: string, paths: readonly string[], settings: Record<stri
     root: import.meta.dirname,
     test: {
       ...TIMEOUTS,
+      // Tests wait for timers and processes half of their time; four at once fill two cores.
+      maxWorkers: 4,
       setupFiles: SETUP_FILES,
       name: `${kind}${"SHEAF_KERNELS" in settings ? " without kernels" : ""}`,
       include: paths.toSorted(),
@@ -144,8 +146,6 @@ export default defineConfig({
     // The quick tier prints only failures and the totals.
     reporters: tier === "quick" ? ["minimal"] : ["default"],
     silent: "passed-only",
-    // Tests wait for timers and processes half of their time; four at once fill two cores.
-    maxWorkers: 4,
     sequence: { sequencer: LongestFirst },
     projects: KINDS.flatMap((kind) => {
       const ofKind = (paths: readonly string[]) => paths.filter((path) => kindOf(path) === kind);

@@ -1,9 +1,9 @@
 /** Each dataset in the table of from-sql.md compiles, and gives the rows that SQLite gives for its SQL. */
 
+import { DatabaseSync } from "node:sqlite";
 import { pathToFileURL } from "node:url";
 import type { Dataset } from "sheaf";
 import { testDataset } from "sheaf/testing";
-import initSqlJs from "sql.js";
 import { afterAll, expect, test } from "vitest";
 import { allPages } from "./support/pages.ts";
 import { SnippetProject } from "./support/snippet-project.ts";
@@ -23,12 +23,14 @@ const inputs = {
   people: ["Anna", "Bo", "Chidi"].map((name, index) => ({ id: index + 1, name })),
 };
 
-const database = new (await initSqlJs()).Database();
-database.run("CREATE TABLE sales (customer, item, amount); CREATE TABLE people (id, name)");
+const database = new DatabaseSync(":memory:", { returnArrays: true });
+database.exec("CREATE TABLE sales (customer, item, amount); CREATE TABLE people (id, name)");
 for (const [table, records] of Object.entries(inputs)) {
   for (const record of records) {
     const values = Object.values(record).map((value) => value ?? null);
-    database.run(`INSERT INTO ${table} VALUES (${values.map(() => "?").join()})`, values);
+    database
+      .prepare(`INSERT INTO ${table} VALUES (${values.map(() => "?").join()})`)
+      .run(...values);
   }
 }
 
@@ -51,5 +53,5 @@ test.each(rows)("$sql", async ({ sql, code, index }) => {
     const texts = values.map((each) => JSON.stringify(each));
     return sql.includes("LIMIT") ? texts : texts.sort();
   };
-  expect(lines(output.map(Object.values))).toEqual(lines(database.exec(sql)[0]!.values));
+  expect(lines(output.map(Object.values))).toEqual(lines(database.prepare(sql).all()));
 });

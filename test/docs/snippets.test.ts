@@ -79,10 +79,7 @@ describe("the types of every snippet", () => {
   test("the published types themselves", () => {
     const known = writtenPages().map(({ path }) => path);
     const others = errors.filter(
-      (error) =>
-        ![...known, "examples/", "types/"].some((start) => error.startsWith(start)) &&
-        // The types of sql.js need those of browsers.
-        !error.includes("node_modules/@types/emscripten/"),
+      (error) => ![...known, "examples/", "types/"].some((start) => error.startsWith(start)),
     );
     expect(others).toEqual([]);
   });

@@ -9,9 +9,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 import { transformSync } from "esbuild";
 import { Client } from "pg";
-import initSqlJs from "sql.js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ROOT, writtenPages } from "../docs/support/pages.ts";
 import { Command } from "../integration/support/command.ts";
@@ -108,26 +108,21 @@ describe.skipIf(NO_POSTGRES !== undefined)(
 );
 
 test("SQLite: customers by country, from several files", async () => {
-  const { Database } = await initSqlJs();
   mkdirSync(join(folder, "shops"));
+  // They stay open, so that their rows are only in the WAL.
+  using open = new DisposableStack();
   for (const [shop, countries] of [
     ["a", "NO,IT,NO"],
     ["b", "IT,AT"],
   ] as const) {
-    const database = new Database();
-    database.run("CREATE TABLE customers (id INTEGER PRIMARY KEY, country TEXT)");
-    for (const country of countries.split(",")) {
-      database.run("INSERT INTO customers (country) VALUES (?)", [country]);
-    }
-    writeFileSync(join(folder, `shops/${shop}.sqlite`), database.export());
-    database.close();
+    const database = open.use(new DatabaseSync(join(folder, `shops/${shop}.sqlite`)));
+    database.exec("PRAGMA journal_mode = WAL");
+    database.exec("CREATE TABLE customers (id INTEGER PRIMARY KEY, country TEXT)");
+    const insert = database.prepare("INSERT INTO customers (country) VALUES (?)");
+    for (const country of countries.split(",")) insert.run(country);
   }
   await run(commandOf("by-country.ts"));
   expect(read("by-country.csv")).toBe("country,count\nAT,1\nIT,2\nNO,2\n");
-  writeFileSync(join(folder, "shops/b.sqlite-wal"), "changes");
-  const words = ["run", "by-country.ts", "shops/*.sqlite", "-o", "with-wal"];
-  const { code, stderr } = await new Command(folder, words).ended();
-  expect([code, stderr]).toEqual([1, expect.stringContaining("b.sqlite-wal has changes")]);
 });
 
 test("an API: each page is read, with retries if the server fails", async () => {

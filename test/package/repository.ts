@@ -13,7 +13,7 @@ import { ROOT } from "./user-project.ts";
 /** The large packages that only checks, tests and generators need: two thirds of all bytes. */
 export const TOOLS = [
   ...["@biomejs/biome", "@bufbuild/buf", "assemblyscript", "axe-core", "oxlint"],
-  ...["oxlint-tsgolint", "playwright-core", "sql.js", "ts-proto", "vitest"],
+  ...["oxlint-tsgolint", "playwright-core", "ts-proto", "vitest"],
 ];
 
 /**

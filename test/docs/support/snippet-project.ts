@@ -23,31 +23,12 @@ import { ROOT } from "./pages.ts";
 const PACKAGES = [
   "@types/node",
   "@types/pg",
-  "@types/sql.js",
   "htmlparser2",
   "pg",
-  "sql.js",
   "typescript",
   "valibot",
   "vitest",
 ];
-
-/**
- * The part of `node:sqlite` that the snippets use, because the types of the oldest supported Node
- * lack it.
- */
-const SQLITE_TYPES = `declare module "node:sqlite" {
-  export class DatabaseSync {
-    constructor(path: string);
-    exec(sql: string): void;
-    prepare(sql: string): {
-      run(...values: unknown[]): { readonly changes: number | bigint };
-      all(...values: unknown[]): unknown[];
-    };
-    close(): void;
-  }
-}
-`;
 
 /** The same for a package of models, which is too large to install for its types. */
 const TRANSFORMERS_TYPES = `declare module "@huggingface/transformers" {
@@ -89,7 +70,6 @@ export class SnippetProject {
     requireBuild();
     this.path = realpathSync(mkdtempSync(join(tmpdir(), "sheaf-docs-")));
     this.write("package.json", '{ "name": "snippets", "private": true, "type": "module" }\n');
-    this.write("sqlite.d.ts", SQLITE_TYPES);
     this.write("transformers.d.ts", TRANSFORMERS_TYPES);
     this.#link(ROOT, "node_modules/sheaf");
     for (const name of PACKAGES) {

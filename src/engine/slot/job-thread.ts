@@ -6,6 +6,9 @@ import { Worker, type WorkerOptions } from "node:worker_threads";
 import { sharedRateTable } from "../task/call-rate.ts";
 import { useDefaultFlags } from "./v8-settings.ts";
 
+/** Node's default of 96 MB is no faster, and would fill most of what is reserved for a thread. */
+const YOUNG_MIB = 48;
+
 /**
  * Starts a thread that V8 ends if its heap reaches `heapLimitMiB`. The thread's stdout and stderr
  * are discarded, so that a job cannot write to the terminal. Throws if the system cannot create
@@ -26,7 +29,7 @@ export function startJobThread(
       ...ownExecArgv(),
       stdout: true,
       stderr: true,
-      resourceLimits: { maxOldGenerationSizeMb: heapLimitMiB },
+      resourceLimits: { maxOldGenerationSizeMb: heapLimitMiB, maxYoungGenerationSizeMb: YOUNG_MIB },
     });
     worker.once(startEnds, restoreFlags).once("exit", restoreFlags);
     worker.stdout.resume();

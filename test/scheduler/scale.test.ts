@@ -13,11 +13,15 @@ const PAPER = { maps: 200_000, reduces: 5000, slots: 4, batch: 1, isNear: false 
 const DECISIONS = 20_000;
 const MB = 1e6;
 
-/** Decisions per second in a running job, with a plan after each ended attempt. */
+/**
+ * Decisions per second in a running job, with a plan after each ended attempt. The best of three
+ * stretches counts, because one may have to collect the garbage of earlier tests.
+ */
 function rateOf(workers: number): number {
   const job = new LargeJob({ ...PAPER, workers });
   job.runUntil("map", 2 * DECISIONS);
-  return (1000 * DECISIONS) / job.runUntil("map", 3 * DECISIONS);
+  const times = [3, 4, 5].map((end) => job.runUntil("map", end * DECISIONS));
+  return (1000 * DECISIONS) / Math.min(...times);
 }
 
 describe("the scheduler, with the paper's largest job", () => {

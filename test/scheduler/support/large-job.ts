@@ -70,10 +70,10 @@ export class LargeJob {
    */
   runUntil(phase: Phase, completed: number): number {
     // The time on the clock would depend on what else the machine does.
-    const before = process.cpuUsage();
+    const before = process.threadCpuUsage();
     const ofPhase = this.job[phase];
     while (ofPhase.completed < completed) this.#step(completed - ofPhase.completed);
-    const { user, system } = process.cpuUsage(before);
+    const { user, system } = process.threadCpuUsage(before);
     return (user + system) / 1000;
   }
 

@@ -25,7 +25,8 @@ export function compileInPlace(): void {
  * reduces.
  */
 export function allocateYoung(): void {
-  change(PRETENURING);
+  allocatesYoung = true;
+  if (startingThreads === 0) setFlagsFromString(NO_PRETENURING);
 }
 
 const COLLECTOR_TRIES_MAX = 1000;
@@ -45,21 +46,12 @@ export function garbageCollector(): () => void {
   throw new Error("V8 does not provide its garbage collector.");
 }
 
-/** A flag with which V8 refuses code that was compiled without it. */
-type Flag = Readonly<Record<"usual" | "ours", string>>;
+/** With this flag, V8 refuses code that was compiled without it. */
+const NO_PRETENURING = "--no-allocation-site-pretenuring";
+const PRETENURING = "--allocation-site-pretenuring";
 
-const PRETENURING: Flag = {
-  usual: "--allocation-site-pretenuring",
-  ours: "--no-allocation-site-pretenuring",
-};
-
-const changed = new Set<Flag>();
+let allocatesYoung = false;
 let startingThreads = 0;
-
-function change(flag: Flag): void {
-  changed.add(flag);
-  if (startingThreads === 0) setFlagsFromString(flag.ours);
-}
 
 /**
  * Sets the usual flags again while a thread starts. V8 uses Node's precompiled modules only with
@@ -68,13 +60,12 @@ function change(flag: Flag): void {
  * nothing.
  */
 export function useDefaultFlags(): () => void {
-  if (startingThreads++ === 0) for (const { usual } of changed) setFlagsFromString(usual);
+  if (startingThreads++ === 0 && allocatesYoung) setFlagsFromString(PRETENURING);
   let isStarting = true;
   return () => {
     if (!isStarting) return;
     isStarting = false;
-    if (--startingThreads > 0) return;
-    for (const { ours } of changed) setFlagsFromString(ours);
+    if (--startingThreads === 0 && allocatesYoung) setFlagsFromString(NO_PRETENURING);
   };
 }
 

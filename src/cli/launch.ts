@@ -9,7 +9,7 @@ import { saveCodeCache, useCodeCache } from "../base/cache/code-cache.ts";
 import { ALL_SLOTS_BYTES } from "../base/limits.ts";
 import { type SlotSizes, slotSizes } from "../base/machine.ts";
 import { startThreadAhead } from "../engine/slot/start-thread.ts";
-import { compileInPlace, heapMiBFor } from "../engine/slot/v8-settings.ts";
+import { heapMiBFor, tuneForSlots } from "../engine/slot/v8-settings.ts";
 import { isDetached } from "./detached.ts";
 
 /**
@@ -63,6 +63,6 @@ function startAhead(argv: readonly string[], { slots, memoryBytes }: SlotSizes):
   const heapMiB = heapMiBFor(slots, memoryBytes);
   // This must be called before the thread starts. run-command.ts calls it too, for a run without
   // this thread.
-  compileInPlace();
+  tuneForSlots();
   startThreadAhead({ heapMiB, argv });
 }

@@ -210,8 +210,11 @@ export class SlotMemory {
   }
 }
 
+/** V8 counts the initial size as external memory, but not what a shared memory grows by. */
 function newMemory(pages: number): WebAssemblyMemory {
-  return new webAssembly.Memory({ initial: pages, maximum: pages, shared: true });
+  const memory = new webAssembly.Memory({ initial: 1, maximum: pages, shared: true });
+  memory.grow(pages - 1);
+  return memory;
 }
 
 /** Tests set SHEAF_KERNELS=off to run everything on the plain path, in JavaScript. */

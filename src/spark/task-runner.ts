@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { assert } from "../base/assert.ts";
 import { receiveBundle } from "../engine/bundle/shipped/shipment-folder.ts";
 import { makeWorkDirectory, removeWorkDirectory } from "../engine/plan/work-directory.ts";
-import { compileInPlace } from "../engine/slot/v8-settings.ts";
+import { tuneForSlots } from "../engine/slot/v8-settings.ts";
 import { decode, type SparkJobSetup, type SparkStepSetup } from "./messages.ts";
 import { type Frame, readFrames, TAG, writeFrame } from "./task/frames.ts";
 import { RunnerJob } from "./task/runner-job.ts";
@@ -28,7 +28,7 @@ let job: RunnerJob | undefined;
 let step: SparkStepSetup | undefined;
 let task: RunningTask | undefined;
 
-compileInPlace();
+tuneForSlots();
 process.once("exit", () => removeWorkDirectory(folder));
 // An executor that ends sends SIGHUP to its Python workers and their children.
 for (const signal of ["SIGHUP", "SIGTERM", "SIGINT"]) process.once(signal, exit);

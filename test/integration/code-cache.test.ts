@@ -33,6 +33,46 @@ test("it gets the functions of a new kind of job, and stays as it is for a known
   );
 });
 
+/** A job whose map makes V8 collect its whole heap about so many times. */
+const collecting = (times: number) => `import { from, text } from "sheaf";
+  export default from(text()).map((line) => {
+    const kept = [];
+    for (let i = 0; i < 4 * ${times}; i++) kept[i % 8] = [Buffer.alloc(4e7), new Array(1e5)];
+    return line + kept.length;
+  });`;
+
+test("a long job leaves as much code as a short one", async () => {
+  using folder = new RunFolder({
+    "a.log": "one\n",
+    "short.ts": collecting(0),
+    "long.ts": collecting(30),
+  });
+  const bytesAfter = async (job: string) => {
+    const env = { ...process.env, SHEAF_CACHE: folder.at(`code-${job}`) };
+    await new Command(folder.path, ["run", `${job}.ts`, "a.log", "-o", job], false, env).ended();
+    const name = readdirSync(env.SHEAF_CACHE).find((each) => each.startsWith("slot-engine"));
+    return statSync(join(env.SHEAF_CACHE, name!)).size;
+  };
+  expect(await bytesAfter("long")).toBeGreaterThan(0.98 * (await bytesAfter("short")));
+});
+
+test("a program whose flags let V8 flush code leaves no incomplete file", () => {
+  using folder = new RunFolder({
+    "a.log": "one\n",
+    "short.ts": collecting(0),
+    "long.ts": collecting(30),
+  });
+  const hasSavedAfter = (job: string) => {
+    const index = JSON.stringify(join(import.meta.dirname, "../../dist/index.cjs"));
+    const script = `require(${index}).run("${job}.ts", { inputs: ["a.log"], output: "${job}" })`;
+    const env = { ...process.env, SHEAF_CACHE: folder.at("code") };
+    execFileSync(process.execPath, ["-e", script], { env, cwd: folder.path });
+    return readdirSync(env.SHEAF_CACHE).some((each) => each.startsWith("slot-engine"));
+  };
+  expect(hasSavedAfter("long")).toBe(false);
+  expect(hasSavedAfter("short")).toBe(true);
+});
+
 test("a file that was saved under other flags of V8 is taken", () => {
   using folder = new RunFolder({});
   const chunks = join(import.meta.dirname, "../../dist/chunks");

@@ -7,7 +7,7 @@
  *
  * What always holds: the name of a cache file depends on the source text, on its path, which stacks
  * show, on the version of V8, and on the flags with which the thread has started. V8 itself
- * compares only the length of the source.
+ * compares only the length of the source. A file is replaced only by one with all its functions.
  */
 
 import { isAscii } from "node:buffer";
@@ -47,6 +47,8 @@ let cache: ReturnType<typeof userCache>;
 let modules: NodeJS.Dict<NodeJS.Module> = {};
 /** Holds one file after the other. New memory for each would cost a thread 5 ms of page faults. */
 let room = Buffer.alloc(0);
+/** Whether V8 has freed the bytecode of functions that have not run for some collections. */
+let hasFlushed = (): boolean => false;
 
 /**
  * From now on, this thread loads the files of Sheaf's build through the cache. Threads with
@@ -58,6 +60,10 @@ export function useCodeCache(role: string): void {
   if (cache === undefined) return;
   ownRole = role;
   tagAtStart = cachedDataVersionTag();
+  // This script is older than those of the cache and never runs, so V8 flushes it first.
+  const oldest = new Script("'oldest'");
+  const { length } = oldest.createCachedData();
+  hasFlushed = () => oldest.createCachedData().length < length;
   const build = dirname(dirname(fileURLToPath(import.meta.url))) + sep;
   // Node calls this handler for ".cjs" files, too.
   const { extensions, cache: loaded } = createRequire(build);
@@ -92,7 +98,10 @@ export function noteUseOfCode(parts: string): void {
   if (cache !== undefined && uses.size < USES_MAX) uses.add(crc32(parts));
 }
 
-/** Stores the code that was compiled so far. Call it when the usual functions have run. */
+/**
+ * Stores the code that was compiled so far. Call it when the usual functions have run. After a flush
+ * it stores nothing, because each later start would have to compile what is missing.
+ */
 export function saveCodeCache(): void {
   for (const each of scripts) {
     const { name, script, uses: seen } = each;
@@ -101,6 +110,7 @@ export function saveCodeCache(): void {
       each.isRenewed = true;
       continue;
     }
+    if (hasFlushed()) return;
     each.uses = [...new Set([...uses, ...(seen ?? [])])].slice(0, USES_MAX);
     const header = new Uint32Array(USES_MAX);
     header.set(each.uses);

@@ -4,7 +4,7 @@
 
 import { saveCodeCache } from "../../base/cache/code-cache.ts";
 import { Worker } from "../../cluster/worker/worker.ts";
-import { compileInPlace } from "../../engine/slot/v8-settings.ts";
+import { tuneForSlots } from "../../engine/slot/v8-settings.ts";
 import type { Dependencies } from "../dependencies.ts";
 import { themeFor } from "../display/theme.ts";
 import { EXIT_BY_SIGNAL, EXIT_DONE, EXIT_FAILED } from "../exit-code.ts";
@@ -25,7 +25,7 @@ export async function workerCommand(
   const interrupts = new Interrupts(dependencies);
   // A node may never exit by itself.
   saveCodeCache();
-  compileInPlace();
+  tuneForSlots();
   try {
     const worker = await Worker.start({ ...options, environment: env, log });
     await worker.run(interrupts.signal);

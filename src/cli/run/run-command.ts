@@ -12,7 +12,7 @@ import { type JobModule, pathOrName } from "../../engine/bundle/module-text.ts";
 import { allPathsOf } from "../../engine/plan/input/given-inputs.ts";
 import type { RunOptions } from "../../engine/plan/options.ts";
 import { sharedSinkFolder } from "../../engine/plan/sink-folder.ts";
-import { compileInPlace } from "../../engine/slot/v8-settings.ts";
+import { tuneForSlots } from "../../engine/slot/v8-settings.ts";
 import { checkUrls } from "../../files/stores/remote-stores.ts";
 import { historyPlace } from "../../history/history-folder.ts";
 import type { RecordedRun } from "../../history/store/recorded-run.ts";
@@ -75,7 +75,7 @@ export async function runCommand(
   }
   const report = flags.report === undefined ? undefined : await import("./run-report.ts");
   report?.checkReport(flags.report!, cwd);
-  compileInPlace();
+  tuneForSlots();
   // The copy of standard input is removed after the run, so its tasks cannot be replayed.
   const hasStandardInput = allPathsOf(call.options.inputs).includes("-");
   const kept = historyPlace(dependencies.env);

@@ -7,15 +7,17 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { thisMachine } from "../../base/machine.ts";
 
-/**
- * For slots: each thread optimises its own code. The slots use all cores, so V8's compiler threads
- * would have to wait, and the slots would run unoptimised code meanwhile. A word count of 500 MB
- * takes 6 % less time with two slots, 12 % less with eight. Applies to threads that start later.
- * For the same reason, each thread collects its young objects without helpers.
- */
-export function compileInPlace(): void {
+/** For a process with slots. Applies to threads that start later. */
+export function tuneForSlots(): void {
+  // The slots use all cores, so V8's own threads would have to wait, and the slots would run slower
+  // code meanwhile. A word count of 500 MB takes 6 % less time with two slots, 12 % less with eight.
   setFlagsFromString("--no-concurrent-recompilation");
   setFlagsFromString("--no-parallel-scavenge");
+  // V8 frees bytecode that has not run for this many collections, and the code cache would lack it.
+  // `--no-flush-bytecode` must not change while another thread collects.
+  setLate("--bytecode-old-age=10000", "--bytecode-old-age=6");
+  // Hundreds of functions run a few times for each batch, which is too seldom to repay Maglev.
+  setLate("--invocation-count-for-maglev=3000", "--invocation-count-for-maglev=400");
 }
 
 /**
@@ -25,8 +27,7 @@ export function compileInPlace(): void {
  * reduces.
  */
 export function allocateYoung(): void {
-  allocatesYoung = true;
-  if (startingThreads === 0) setFlagsFromString(NO_PRETENURING);
+  setLate("--no-allocation-site-pretenuring", "--allocation-site-pretenuring");
 }
 
 const COLLECTOR_TRIES_MAX = 1000;
@@ -46,12 +47,15 @@ export function garbageCollector(): () => void {
   throw new Error("V8 does not provide its garbage collector.");
 }
 
-/** With this flag, V8 refuses code that was compiled without it. */
-const NO_PRETENURING = "--no-allocation-site-pretenuring";
-const PRETENURING = "--allocation-site-pretenuring";
-
-let allocatesYoung = false;
+/** The flags with which V8 refuses code that was compiled without them, each with its default. */
+const lateFlags = new Map<string, string>();
 let startingThreads = 0;
+
+/** Sets such a flag as soon as no thread is starting. */
+function setLate(flag: string, usual: string): void {
+  lateFlags.set(flag, usual);
+  if (startingThreads === 0) setFlagsFromString(flag);
+}
 
 /**
  * Sets the usual flags again while a thread starts. V8 uses Node's precompiled modules only with
@@ -60,12 +64,12 @@ let startingThreads = 0;
  * nothing.
  */
 export function useDefaultFlags(): () => void {
-  if (startingThreads++ === 0 && allocatesYoung) setFlagsFromString(PRETENURING);
+  if (startingThreads++ === 0) for (const usual of lateFlags.values()) setFlagsFromString(usual);
   let isStarting = true;
   return () => {
     if (!isStarting) return;
     isStarting = false;
-    if (--startingThreads === 0 && allocatesYoung) setFlagsFromString(NO_PRETENURING);
+    if (--startingThreads === 0) for (const flag of lateFlags.keys()) setFlagsFromString(flag);
   };
 }
 

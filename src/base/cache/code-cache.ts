@@ -99,8 +99,8 @@ export function noteUseOfCode(parts: string): void {
 }
 
 /**
- * Stores the code that was compiled so far. Call it when the usual functions have run. After a flush
- * it stores nothing, because each later start would have to compile what is missing.
+ * Stores the code that was compiled so far. Call it when the usual functions have run. After a
+ * flush it stores nothing, because each later start would have to compile what is missing.
  */
 export function saveCodeCache(): void {
   for (const each of scripts) {

@@ -9,12 +9,12 @@ import { thisMachine } from "../../base/machine.ts";
 
 /** For a process with slots. Applies to threads that start later. */
 export function tuneForSlots(): void {
-  // The slots use all cores, so V8's own threads would have to wait, and the slots would run slower
-  // code meanwhile. A word count of 500 MB takes 6 % less time with two slots, 12 % less with eight.
+  // The slots use all cores, so each optimises its code and collects its young objects by itself. A
+  // word count of 500 MB takes 6 % less time with two slots, 12 % less with eight.
   setFlagsFromString("--no-concurrent-recompilation");
   setFlagsFromString("--no-parallel-scavenge");
-  // V8 frees bytecode that has not run for this many collections, and the code cache would lack it.
-  // `--no-flush-bytecode` must not change while another thread collects.
+  // V8 frees bytecode that has not run for so many collections, and the code cache would lack it.
+  // `--no-flush-bytecode` would do too, but must not change while a thread collects.
   setLate("--bytecode-old-age=10000", "--bytecode-old-age=6");
   // Hundreds of functions run a few times for each batch, which is too seldom to repay Maglev.
   setLate("--invocation-count-for-maglev=3000", "--invocation-count-for-maglev=400");
@@ -47,7 +47,7 @@ export function garbageCollector(): () => void {
   throw new Error("V8 does not provide its garbage collector.");
 }
 
-/** The flags with which V8 refuses code that was compiled without them, each with its default. */
+/** Flags with which V8 refuses code that was compiled without them, each with its default. */
 const lateFlags = new Map<string, string>();
 let startingThreads = 0;
 

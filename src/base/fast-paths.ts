@@ -37,6 +37,7 @@ export type FastPath =
   | "foreign operands"
   | "fused filters"
   | "hash shuffle"
+  | "hashed strings"
   | "held rows"
   | "ignored nulls"
   | "indexed lists"
@@ -55,6 +56,7 @@ export type FastPath =
   | "lines of several shapes"
   | `logged ${"doubles" | "items" | "numbers" | "times" | "longs" | "texts"}`
   | "longs"
+  | "looked-up bytes"
   | "map fields"
   | "match lists"
   | "medium texts"

@@ -11,6 +11,7 @@ import { errorAt } from "../../../api/defined-in.ts";
 import { SheafError } from "../../../base/error.ts";
 import { noteFastPath } from "../../../base/fast-paths.ts";
 import { show } from "../../../base/wording/show.ts";
+import { addQuickLookups } from "../expressions/quick/sets.ts";
 import { getterOf } from "../physical/graph-builder.ts";
 import { columnNamed, knownFieldsOf } from "./batches/columns.ts";
 import { presentRows } from "./batches/missing-rows.ts";
@@ -140,5 +141,6 @@ export function recordsByKey(
     }
     map.set(key, record);
   }
+  addQuickLookups(map);
   return freezeEntries(map);
 }

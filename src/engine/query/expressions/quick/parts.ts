@@ -52,21 +52,6 @@ function isPlainArray(list: readonly unknown[]): boolean {
   return Array.isArray(list) && list.constructor === Array && list.flat === Array.prototype.flat;
 }
 
-/** `[...new Set(items)]`. */
-export function distinctItems(items: Iterable<unknown>): unknown[] {
-  if (!Array.isArray(items) || items.length > FEW_PARTS) return [...new Set(items)];
-  const all: unknown[] = [];
-  for (let i = 0; i < items.length; i++) {
-    const item: unknown = items[i];
-    // A set has NaN once, and 0 for -0.
-    if (Number.isNaN(item) || Object.is(item, -0)) return [...new Set(items)];
-    let at = 0;
-    while (at < all.length && all[at] !== item) at++;
-    if (at === all.length) all.push(item);
-  }
-  return all;
-}
-
 /** The names of the latest object. V8 finds a property sooner by a string that it has seen. */
 const latestNames = new Array<unknown>(FEW_PARTS).fill("");
 

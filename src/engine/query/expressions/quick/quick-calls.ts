@@ -16,6 +16,7 @@ import {
   quickUtc,
 } from "./parsers.ts";
 import { quickFlat, quickFromEntries, quickJoin, quickSplit } from "./parts.ts";
+import { quickLookup, stringLookupOf } from "./sets.ts";
 import { quickWallTime } from "./wall-clocks.ts";
 
 /** Each with the numbers of arguments that it takes. */
@@ -38,6 +39,10 @@ const QUICK_CALLS = new Map<string, readonly [f: unknown, ...counts: number[]]>(
 export function quickCall({ name, args }: ExpressionOf<"call">): unknown {
   const [f, ...counts] = QUICK_CALLS.get(name) ?? [undefined, -1];
   if (counts.includes(args.length)) return f;
+  const lookup =
+    args.length === 2 && args[0]!.kind === "constant" && stringLookupOf(name, args[0]!.value);
+  const method = lookup && quickLookup(lookup);
+  if (method) return (_: unknown, key: unknown) => method(key);
   if (name === "wallTime" && args[1]!.kind === "constant")
     return quickWallTime(String(args[1]!.value));
   if (FORMATTERS.test(name) && args.length === 2) return sharedFormatters(name);

@@ -288,3 +288,30 @@ test("a batch without nulls keeps its plan after many with some", () => {
   for (let at = 0; at < 12; at++) expect(typeOf(at)).not.toEqual(complete);
   expect(typeOf(-1)).toBe(complete);
 });
+
+test.each([
+  ["looked-up bytes", "SCORES.get(r.word)"],
+  ["looked-up bytes", "SCORES.has(r.word)"],
+  ["looked-up bytes", "typeof TABLE[r.word] + (TABLE[r.word] === 3)"],
+  ["looked-up bytes", "WORDS.includes(r.word)"],
+  ["looked-up bytes", "r.line.split(' ').reduce((sum, it) => sum + (SCORES.get(it) ?? 100), 0)"],
+  ["hashed strings", "r.line.split(' ').filter((it) => STOP.has(it.normalize())).length"],
+  ["hashed strings", "WORDS.includes(r.line.normalize().slice(0, 2))"],
+  ["hashed strings", "new Set(r.line.repeat(6).split(' ')).size"],
+] as const)("strings are found without V8's tables, as %s: %s", async (path, body) => {
+  const module = `var WORDS = ["", "é", "\\ud83d", "undefined", "w1", "w2", "w3", "w5", undefined];
+    var STOP = new Set(WORDS), SCORES = new Map(WORDS.map((it, at) => [it, at]));
+    var TABLE = { "": 1, é: 2, undefined: 3, 7: 4, valueOf: 5, w1: null };`;
+  const words = [
+    "",
+    "é",
+    "\ufffd",
+    ...["7", "07", "constructor", "__proto__", "valueOf"],
+    undefined,
+    ...Array.from({ length: 5000 }, (_, at) => `w${at}`),
+  ];
+  const records = words.map((word, at) => ({ word, line: `${word} w${at % 9}  é${at}` }));
+  const found = counted(path);
+  await expectResults(module, `(r) => ({ found: ${body} })`, records);
+  expect(found.rows).toBeGreaterThan(0);
+});

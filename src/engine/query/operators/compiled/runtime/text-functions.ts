@@ -6,9 +6,12 @@
 import { writeWtf8 } from "../../../../../api/codec/wtf8.ts";
 import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
 import { KeyTable } from "../../../../../base/bytes/key-table.ts";
+import { noteFastPath } from "../../../../../base/fast-paths.ts";
 import type { Expression } from "../../../expressions/expression.ts";
+import type { StringLookup } from "../../../expressions/quick/sets.ts";
 
 type Match = (bytes: Uint8Array, start: number, length: number) => boolean;
+type Lookup = (bytes: Uint8Array, start: number, length: number) => unknown;
 
 /** Undefined unless it is a well-formed string. */
 export function bytesOfConstant(e: Expression): Uint8Array | undefined {
@@ -58,17 +61,17 @@ export const MATCHES: Readonly<Record<string, (part: Uint8Array) => Match>> = {
   },
 };
 
-/** Tests whether the set has a text. */
-export function memberOf(all: ReadonlySet<unknown>): Match {
-  const [table, text, hasMissing] = [new KeyTable(), new ByteWriter(), all.has(undefined)];
-  for (const value of all) {
-    if (typeof value !== "string") continue;
+/** Gives the result of a lookup for a text. */
+export function lookupOfBytes({ keys, results, method }: StringLookup): Lookup {
+  const [table, text, ofMissing] = [new KeyTable(), new ByteWriter(), method(undefined)];
+  for (const key of keys) {
     text.position = 0;
-    writeWtf8(text, value);
+    writeWtf8(text, key);
     table.add(text.bytes, text.position);
   }
+  noteFastPath("looked-up bytes", keys.length);
   return (bytes, start, length) =>
-    length < 0 ? hasMissing : table.find(bytes, start, start + length) >= 0;
+    length < 0 ? ofMissing : results[table.find(bytes, start, start + length) + 1];
 }
 
 /** From this byte on, characters may sort otherwise in UTF-8 than in JavaScript. */

@@ -27,19 +27,15 @@ import {
   compareTexts,
   decimalAt,
   MATCHES,
-  memberOf,
   searchFor,
 } from "../runtime/text-functions.ts";
 import { clockOf, zoneOfGetter } from "../runtime/time-functions.ts";
 import { byteMatcher } from "../substrings/byte-matcher.ts";
 import { BLAME, type Bound } from "./cell-writer.ts";
-import { DecimalWriter } from "./decimal-writer.ts";
 import { type Dependency, EntryMemo, isLookup, PERIODS, PeriodMemo, TICK_MS } from "./memos.ts";
+import { SearchWriter } from "./search-writer.ts";
 
-/** A list of up to so many constants is searched by comparing with each. */
-const COMPARED_MAX = 8;
-
-export class ColumnWriter extends DecimalWriter {
+export class ColumnWriter extends SearchWriter {
   /** For each, `counts` has the number of calls, and the sum. */
   readonly counters: string[] = [];
   readonly #sharedObjects: ReadonlySet<Expression>;
@@ -186,6 +182,8 @@ export class ColumnWriter extends DecimalWriter {
     if (name === "+" && args.length === 2 && args.every((it) => this.type(it).kind === "number"))
       return this.shared(args.map((it) => this.numeric(it)).join(" + "));
     if (name === "in") return this.hasField(args[1]!, args[0]!);
+    if (name === "[]" && args[0]!.kind === "constant")
+      return this.search(name, args[0]!.value, args[1]!);
     const first = this.slot(args[0]!);
     if (name === "+" && args.length === 1 && first?.kind === "text")
       return this.#ofText("Number", args[0]!, []);
@@ -258,7 +256,7 @@ export class ColumnWriter extends DecimalWriter {
     if (name === "Object.hasOwn" && e && rest.length === 1) return this.hasField(e, rest[0]!, true);
     if (e?.kind === "constant" && rest.length === 1) {
       const isTest = name === "test" && e.value instanceof RegExp && !e.value.sticky;
-      return isTest ? this.#test(e.value, rest[0]!) : this.#search(name, e.value, rest[0]!);
+      return isTest ? this.#test(e.value, rest[0]!) : this.search(name, e.value, rest[0]!);
     }
     if (name === "Boolean" && e && rest.length === 0) return this.shared(`!!${this.truth(e)}`);
     if (name === "requireColumns" && this.slot(e!)?.type.kind === "object") return this.require(e!);
@@ -323,19 +321,6 @@ export class ColumnWriter extends DecimalWriter {
     ];
     const found = this.variable(`${search}(${text}.bytes, ${start}, ${start} + ${this.length(e)})`);
     return this.variable(`${found} < 0 ? -1 : ${text}.units(${start}, ${found} - ${start})`);
-  }
-
-  #search(name: string, list: unknown, e: Expression): string | undefined {
-    if (!(name === "includes" && Array.isArray(list)) && !(name === "has" && list instanceof Set))
-      return undefined;
-    const all = list instanceof Set ? list : new Set(list as unknown[]);
-    if (all.size > COMPARED_MAX && this.slot(e)?.kind === "text")
-      return this.shared(`${this.constant(memberOf(all))}(${this.bytes(e)})`);
-    if (all.size === 0 || all.size > COMPARED_MAX || all.has(Number.NaN) || !this.slot(e))
-      return this.shared(`${this.constant(all)}.has(${this.value(e)})`);
-    return this.shared(
-      `(${Array.from(all, (it) => this.value(operator("===", e, constant(it)))).join(" | ")}) > 0`,
-    );
   }
 }
 

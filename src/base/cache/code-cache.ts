@@ -110,7 +110,7 @@ export function saveCodeCache(): void {
       each.isRenewed = true;
       continue;
     }
-    if (hasFlushed()) return;
+    if (hasFlushed()) continue;
     each.uses = [...new Set([...uses, ...(seen ?? [])])].slice(0, USES_MAX);
     const header = new Uint32Array(USES_MAX);
     header.set(each.uses);

@@ -55,7 +55,8 @@ export class MapSide {
 
   #mapOf(records: Vector): ReadonlyMap<unknown, unknown> {
     const frozen = (_: unknown, index: number) => freezeAll(records.at(index), this.#open);
-    return recordsByKey(this.#node, Array.from({ length: records.length }, frozen));
+    const all = Array.from({ length: records.length }, frozen);
+    return recordsByKey(this.#node, all, addQuickLookups);
   }
 
   /** Undefined unless the keys are all strings or all numbers. */
@@ -126,6 +127,7 @@ function indexOf(
 export function recordsByKey(
   { by, site }: MapNode,
   records: readonly unknown[],
+  beforeFreezing?: (map: Map<unknown, unknown>) => void,
 ): Map<unknown, unknown> {
   const keyOf = typeof by === "string" ? getterOf(by) : by;
   const map = new Map<unknown, unknown>();
@@ -141,6 +143,6 @@ export function recordsByKey(
     }
     map.set(key, record);
   }
-  addQuickLookups(map);
+  beforeFreezing?.(map);
   return freezeEntries(map);
 }

@@ -7,6 +7,7 @@ import type { ExpressionOf } from "../expression.ts";
 import { fixedString } from "./fixed-string.ts";
 import { isoString } from "./iso-string.ts";
 import { FORMATTERS, sharedFormatters, withFormatter, withFormatters } from "./locales.ts";
+import { lookupOf } from "./lookups.ts";
 import {
   quickDate,
   quickFloat,
@@ -16,7 +17,6 @@ import {
   quickUtc,
 } from "./parsers.ts";
 import { quickFlat, quickFromEntries, quickJoin, quickSplit } from "./parts.ts";
-import { quickLookup, stringLookupOf } from "./sets.ts";
 import { quickWallTime } from "./wall-clocks.ts";
 
 /** Each with the numbers of arguments that it takes. */
@@ -40,9 +40,8 @@ export function quickCall({ name, args }: ExpressionOf<"call">): unknown {
   const [f, ...counts] = QUICK_CALLS.get(name) ?? [undefined, -1];
   if (counts.includes(args.length)) return f;
   const lookup =
-    args.length === 2 && args[0]!.kind === "constant" && stringLookupOf(name, args[0]!.value);
-  const method = lookup && quickLookup(lookup);
-  if (method) return (_: unknown, key: unknown) => method(key);
+    args.length === 2 && args[0]!.kind === "constant" && lookupOf(name, args[0]!.value);
+  if (lookup) return lookup.ofString;
   if (name === "wallTime" && args[1]!.kind === "constant")
     return quickWallTime(String(args[1]!.value));
   if (FORMATTERS.test(name) && args.length === 2) return sharedFormatters(name);

@@ -4,19 +4,18 @@
  */
 
 import { noteFastPath } from "../../../../base/fast-paths.ts";
-import { isObject } from "../expression.ts";
 
 /** So many items are compared with each other. */
 const FEW_ITEMS = 16;
 const HASHED_ITEMS_MAX = 2 ** 16;
 /** Of a longer string, the length and the last characters are hashed. */
-const HASHED_CHARS_MAX = 32;
+const HASHED_CHARS_MAX = 256;
 /** With more, the strings end alike or were chosen to collide, and V8's table takes over. */
 const PROBES_MAX = 64;
 const SPREAD = 0x9e3779b1;
 
 /** A hash table with linear probing, at most half full. */
-class StringTable {
+export class StringTable {
   /** In the order in which they were first added. */
   readonly strings: string[] = [];
   /** Each has 0, or the place of a string, counted from 1. */
@@ -42,8 +41,8 @@ class StringTable {
   }
 
   /** Counted from 1; 0 if it is missing. */
-  placeOf(text: string): number {
-    const slot = this.#slotOf(text);
+  placeOf(key: unknown): number {
+    const slot = typeof key === "string" ? this.#slotOf(key) : -1;
     return slot < 0 ? 0 : this.#slots[slot]!;
   }
 
@@ -91,57 +90,14 @@ function hashed(items: readonly unknown[]): string[] | undefined {
   return table.strings;
 }
 
-/** How a constant is asked for a key, and what it gives for strings. */
-export interface StringLookup {
-  readonly keys: readonly string[];
-  /** For any other string, and then for each of these. */
-  readonly results: readonly unknown[];
-  readonly method: Method;
-}
-
-type Method = (key: unknown) => unknown;
-
-/**
- * For `has` of a `Set` or a `Map`, `get` of a `Map`, or "[]" of plain data. Undefined if no key is
- * a string.
- */
-export function stringLookupOf(name: string, constant: unknown): StringLookup | undefined {
-  const [all = [], method] = keysAndMethodOf(name, constant) ?? [];
-  const keys = [...all].filter((key) => typeof key === "string");
-  if (method === undefined || keys.length === 0) return undefined;
-  const results = [name === "has" ? false : undefined, ...keys.map((key) => method(key))];
-  return { keys, results, method };
-}
-
-function keysAndMethodOf(name: string, of: unknown): [Iterable<unknown>, Method] | undefined {
-  if (of instanceof Map && (name === "get" || name === "has"))
-    return [of.keys(), Map.prototype[name].bind(of)];
-  if (of instanceof Set && name === "has") return [of, Set.prototype.has.bind(of)];
-  if (name !== "[]" || !isObject(of)) return undefined;
-  const prototype: unknown = Object.getPrototypeOf(of);
-  if (prototype !== null && prototype !== Object.prototype) return undefined;
-  // A key such as "constructor" gives what the prototype has.
-  const names = [of, prototype ?? {}].flatMap((it) => Object.getOwnPropertyNames(it));
-  return [new Set(names), (key) => Reflect.get(of, key as string)];
-}
-
-/** The same method; undefined if the keys collide. */
-export function quickLookup({ keys, results, method }: StringLookup): Method | undefined {
-  const table = new StringTable(keys.length);
-  if (!table.addAll(keys)) return undefined;
-  noteFastPath("hashed strings", keys.length);
-  return (key) => (typeof key === "string" ? results[table.placeOf(key)] : method(key));
-}
-
-/** Gives a map that never changes its own `get` and `has`, if its first key is a string. */
+/** Gives a map that never changes its own `get` and `has`, if all its keys are strings. */
 export function addQuickLookups(map: ReadonlyMap<unknown, unknown>): void {
   if (typeof map.keys().next().value !== "string") return;
-  for (const name of ["get", "has"] as const) {
-    let method: Method | undefined;
-    const value: Method = (key) => {
-      method ??= quickLookup(stringLookupOf(name, map)!) ?? Map.prototype[name].bind(map);
-      return method(key);
-    };
-    Object.defineProperty(map, name, { value });
-  }
+  const table = new StringTable(map.size);
+  if (!table.addAll([...map.keys()])) return;
+  const values = [undefined, ...map.values()];
+  Object.defineProperties(map, {
+    get: { value: (key: unknown) => values[table.placeOf(key)] },
+    has: { value: (key: unknown) => table.placeOf(key) > 0 },
+  });
 }

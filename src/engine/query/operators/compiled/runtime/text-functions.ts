@@ -3,15 +3,9 @@
  * well-formed, so bytes match exactly where strings do. A length of -1 stands for `undefined`.
  */
 
-import { writeWtf8 } from "../../../../../api/codec/wtf8.ts";
-import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
-import { KeyTable } from "../../../../../base/bytes/key-table.ts";
-import { noteFastPath } from "../../../../../base/fast-paths.ts";
 import type { Expression } from "../../../expressions/expression.ts";
-import type { StringLookup } from "../../../expressions/quick/sets.ts";
 
 type Match = (bytes: Uint8Array, start: number, length: number) => boolean;
-type Lookup = (bytes: Uint8Array, start: number, length: number) => unknown;
 
 /** Undefined unless it is a well-formed string. */
 export function bytesOfConstant(e: Expression): Uint8Array | undefined {
@@ -60,19 +54,6 @@ export const MATCHES: Readonly<Record<string, (part: Uint8Array) => Match>> = {
     return (bytes, start, length) => search(bytes, start, start + length) >= 0;
   },
 };
-
-/** Gives the result of a lookup for a text. */
-export function lookupOfBytes({ keys, results, method }: StringLookup): Lookup {
-  const [table, text, ofMissing] = [new KeyTable(), new ByteWriter(), method(undefined)];
-  for (const key of keys) {
-    text.position = 0;
-    writeWtf8(text, key);
-    table.add(text.bytes, text.position);
-  }
-  noteFastPath("looked-up bytes", keys.length);
-  return (bytes, start, length) =>
-    length < 0 ? ofMissing : results[table.find(bytes, start, start + length) + 1];
-}
 
 /** From this byte on, characters may sort otherwise in UTF-8 than in JavaScript. */
 const REORDERED_LEAD = 0xee;

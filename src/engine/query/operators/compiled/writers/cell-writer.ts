@@ -285,6 +285,8 @@ export class CellWriter extends CodeWriter {
 
   protected requireCurrent({ value }: ExpressionOf<"constant">): string {
     const name = `${this.constant(value)}current`;
+    // The code is written for the present value, even if a change is undone before it runs.
+    (value as Snapshot).isCurrent();
     this.cells.set(name, () => (value as Snapshot).isCurrent());
     return this.line(`if (!${name}) throw row;`);
   }

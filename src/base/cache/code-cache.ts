@@ -7,7 +7,7 @@
  *
  * What always holds: the name of a cache file depends on the source text, on its path, which stacks
  * show, on the version of V8, and on the flags with which the thread has started. V8 itself
- * compares only the length of the source. A file is replaced only by one with all its functions.
+ * compares only the length of the source. A thread that has lost bytecode stores nothing.
  */
 
 import { isAscii } from "node:buffer";

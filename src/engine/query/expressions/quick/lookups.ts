@@ -33,7 +33,7 @@ export class Lookup {
     this.#entries = entries;
   }
 
-  isOf({ keys, values = [] }: Entries): boolean {
+  hasEntries({ keys, values = [] }: Entries): boolean {
     return areSame(keys, this.#entries.keys) && areSame(values, this.#entries.values ?? []);
   }
 
@@ -43,9 +43,9 @@ export class Lookup {
     if (this.#ofString !== undefined) return this.#ofString;
     const [[strings, results], { ask }] = [this.#strings(), this.#entries];
     const table = new StringTable(strings.length);
-    const isSpread = table.addAll(strings);
+    const hasAll = table.addAll(strings);
     this.#ofString = (_, key) =>
-      isSpread && typeof key === "string" ? results[table.placeOf(key)] : ask(key);
+      hasAll && typeof key === "string" ? results[table.placeOf(key)] : ask(key);
     return this.#ofString;
   }
 
@@ -84,7 +84,7 @@ export function lookupOf(name: string, constant: unknown): Lookup | undefined {
   if (!entries?.keys.some((key) => typeof key === "string") || entries.keys.length > KEYS_MAX)
     return undefined;
   const known = lookups.getOrInsert(constant, new Map());
-  if (!known.get(name)?.isOf(entries)) known.set(name, new Lookup(entries));
+  if (!known.get(name)?.hasEntries(entries)) known.set(name, new Lookup(entries));
   return known.get(name);
 }
 

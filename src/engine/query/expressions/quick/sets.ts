@@ -90,7 +90,7 @@ function hashed(items: readonly unknown[]): string[] | undefined {
   return table.strings;
 }
 
-/** Gives a map that never changes its own `get` and `has`, if all its keys are strings. */
+/** Replaces `get` and `has` of a map whose keys are all strings. The map must never change. */
 export function addQuickLookups(map: ReadonlyMap<unknown, unknown>): void {
   if (typeof map.keys().next().value !== "string") return;
   const table = new StringTable(map.size);

@@ -12,6 +12,7 @@ import {
   invariantsOf,
   isEndless,
   isLengthOfLoop,
+  isSlowArithmetic,
   type Loop,
   methodOf,
   nextStatesOf,
@@ -325,9 +326,15 @@ export class CodeWriter {
   }
 
   #object({ parts }: ExpressionOf<"object">): string {
+    // After a spread, V8 moves a repeated name to its last place, unless that is computed.
+    const computed = new Set(["__proto__"]);
     const texts = parts.map(({ name, value, except = [] }) => {
       const [key, code] = [JSON.stringify(name), this.value(value)];
-      if (name !== undefined) return `${name === "__proto__" ? `[${key}]` : key}: ${code}`;
+      if (name !== undefined) {
+        const isComputed = computed.has(name);
+        computed.add(name);
+        return `${isComputed ? `[${key}]` : key}: ${code}`;
+      }
       if (except.length === 0) return `...${code}`;
       const rest = this.variable();
       this.line(
@@ -339,9 +346,4 @@ export class CodeWriter {
     if (parts.length === 1 && parts[0]!.except?.length) return texts[0]!.slice("...".length);
     return this.variable(`{ ${texts} }`);
   }
-}
-
-/** NaN marks its variable as not computed yet, so that V8 keeps that an unboxed double. */
-function isSlowArithmetic(e: Expression): boolean {
-  return e.kind === "operator" && (e.name === "%" || e.name === "**");
 }

@@ -174,3 +174,8 @@ export function withoutDefault(e: Expression): Expression {
   const [list, otherwise] = e.kind === "operator" && /^(\?\?|\|\|)$/.test(e.name) ? e.args : [];
   return otherwise?.kind === "array" && otherwise.args.length === 0 ? list! : e;
 }
+
+/** NaN marks such an invariant as not computed yet, so that V8 keeps it an unboxed double. */
+export function isSlowArithmetic(e: Expression): boolean {
+  return e.kind === "operator" && (e.name === "%" || e.name === "**");
+}

@@ -1,6 +1,6 @@
 /** Evaluates the spreads in a list, and `Object.entries` and its kin for literals. */
 
-import type { Node } from "@babel/types";
+import type { Node, ObjectExpression } from "@babel/types";
 import {
   constant,
   type Expression,
@@ -97,4 +97,14 @@ function propertyOf(entry: Expression): Property[] {
   if (more) return [];
   const name = key && nameIn(key);
   return name === undefined || name === "__proto__" || !value ? [] : [{ name, value }];
+}
+
+/** After a leading spread, V8 gives a repeated name its last place, and the standard its first. */
+export function repeatsNameAfterSpread({ properties }: ObjectExpression): boolean {
+  const names = properties.flatMap((it) =>
+    it.type === "SpreadElement" || it.computed
+      ? []
+      : String("name" in it.key ? it.key.name : "value" in it.key && it.key.value),
+  );
+  return properties[0]?.type === "SpreadElement" && new Set(names).size < names.length;
 }

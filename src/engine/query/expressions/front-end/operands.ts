@@ -27,7 +27,7 @@ import { leftOperandOf, presenceOf } from "./choices.ts";
 import { spreadOf } from "./collections.ts";
 import { copyOf, drained, isListing, takeDrained, yieldOf } from "./generators.ts";
 import { inheritedBy, instanceOf } from "./instances.ts";
-import { listOfSegments, SPREADS } from "./literals.ts";
+import { listOfSegments, repeatsNameAfterSpread, SPREADS } from "./literals.ts";
 import { checkReturned } from "./local-dates.ts";
 import {
   type Foreign,
@@ -207,11 +207,9 @@ export class Operands {
         : build.opaque(COMPUTED_NAME, [key, value]);
       return [{ value: entry }];
     });
-    if (isActive)
-      return build.opaque(
-        "makes an object with a method or a prototype",
-        parts.map(({ value }) => value),
-      );
+    const values = parts.map(({ value }) => value);
+    if (isActive) return build.opaque("makes an object with a method or a prototype", values);
+    if (repeatsNameAfterSpread(node)) return build.opaque("repeats a name in an object", values);
     return build.make({ kind: "object", parts }, node);
   }
 

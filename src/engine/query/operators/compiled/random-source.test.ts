@@ -384,6 +384,8 @@ test.each([
   "[r.s + new Date(r.n * 123456789).toISOString(), r.s + (r.m / -7).toFixed(r.n % 5), r.s + String(r.paid)]",
   "[new Date('2024-03-1' + (r.n % 9) + ' 10:00:00' + r.s.slice(9)), r.is ? null : new Date('2024-03-01' + r.s)]",
   "[new Date(('2024-03-10 0' + (r.n % 9) + ':30:00' + r.s.slice(9)).replace(' ', 'T')).getUTCHours()]",
+  "{ const o = { ...r.o, z: 1 }; if (r.n) o.y = r.m; o.z += r.n; return o; }",
+  "({ ...r.o, z: 1, y: r.n, 'z': r.m })",
   "new Tree(r).size()",
   "new Tree(r).depth()",
   "new Tree(r).push(...r.ns)",

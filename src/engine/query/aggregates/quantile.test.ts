@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as fc from "fast-check";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { MeasureNode } from "../../../api/dataset/nodes.ts";
 import { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
 import { KeptValues } from "../operators/shuffle/kept-values.ts";
@@ -17,11 +17,13 @@ test("a quantile is that of the sorted values, also if they are in a file", asyn
   const share = fc.constantFrom(0, 0.1, 0.5, 0.75, 1);
   await fc.assert(
     fc.property(tasks, share, fc.constantFrom(0, 200, 1e6), (lists, share, bytes) => {
+      const warn = vi.fn();
       const room = {
         pieceBytes: 1000,
         bytes,
         openSpill: () => new KeptValues(join(folder, "values"), 0),
         onAlive() {},
+        warn,
       };
       const foldOf = () =>
         quantile.accumulator({ kind: "quantile", share } as MeasureNode, room as never);
@@ -48,10 +50,11 @@ test("a quantile is that of the sorted values, also if they are in a file", asyn
       const at = share * (sorted.length - 1);
       const [low, high] = [sorted[Math.floor(at)]!, sorted[Math.ceil(at)]!];
       expect(reduced.finish()).toBe(interpolate(low, high, at % 1));
+      expect(warn).toHaveBeenCalledTimes(sorted.includes(Number.NaN) ? 1 : 0);
       reduced.close!();
       expect(readdirSync(folder)).toEqual([]);
     }),
-    { numRuns: 60 },
+    { numRuns: 60, examples: [[[[1, Number.NaN], [2]], 0.75, 0]] },
   );
 });
 

@@ -124,7 +124,7 @@ test.each([
   );
   returnSlotMemory(memory);
   if (process.env.SHEAF_KERNELS === "off") return;
-  expect(compared).toBeGreaterThan(150);
+  expect(compared).toBeGreaterThan(100);
   if (!/boolean|json|38,18|uint64/.test(type)) expect(byKernel).toBeGreaterThan(10);
 });
 

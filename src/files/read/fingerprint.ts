@@ -8,10 +8,10 @@
  */
 
 import { closeSync, readSync } from "node:fs";
-import { setImmediate } from "node:timers/promises";
 import { crc32 } from "node:zlib";
 import { type InputFile, isRemote } from "../../api/input.ts";
 import { systemCodeOf } from "../../base/error.ts";
+import { Turns } from "../../base/turns.ts";
 import { contentKindOf, isNamedPacked, KIND_BYTES } from "./content-kind.ts";
 import { isUnsized, openWithoutWaiting } from "./unsized-file.ts";
 
@@ -22,8 +22,6 @@ const END_BYTES = 4096;
  * a local disk, and several messages on a network file system.
  */
 const FINGERPRINTS_MAX = 10_000;
-/** After this time the thread handles other events, such as Ctrl-C. */
-const TURN_MS = 10;
 
 /**
  * The fingerprint of the first `sizeBytes` of an open file. Throws the errors of the system calls.
@@ -58,13 +56,11 @@ function fill(descriptor: number, target: Buffer, position: number): boolean {
 export async function withFingerprints(files: readonly InputFile[]): Promise<InputFile[]> {
   const isAmongNewest = newest(files.filter((file) => !isRemote(file)));
   const fingerprinted: InputFile[] = [];
-  let turnMs = performance.now();
+  const turns = new Turns();
   for (const file of files) {
     const isLookedAt = isAmongNewest(file) || (file.sizeBytes === 0 && !isRemote(file));
     fingerprinted.push(isLookedAt ? withFingerprint(file) : judgedByName(file));
-    if (performance.now() - turnMs < TURN_MS) continue;
-    await setImmediate();
-    turnMs = performance.now();
+    await turns.next();
   }
   return fingerprinted;
 }

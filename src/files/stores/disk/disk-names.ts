@@ -3,6 +3,7 @@
  * again as bytes. `base/paths/path-bytes.ts` describes how such names are written.
  */
 
+import { readdirSync } from "node:fs";
 import { readdir, realpath, stat } from "node:fs/promises";
 import { SheafError } from "../../../base/error.ts";
 import {
@@ -11,6 +12,7 @@ import {
   systemPath,
   textOfBytes,
 } from "../../../base/paths/path-bytes.ts";
+import { DiskCalls } from "./disk-calls.ts";
 
 /** An entry of a folder; links are not followed. */
 export interface FolderEntry {
@@ -26,9 +28,15 @@ export interface Target {
 }
 
 /** The entries of a folder. */
-export async function readFolder(folder: string): Promise<FolderEntry[]> {
+export async function readFolder(
+  folder: string,
+  calls: DiskCalls = new DiskCalls(),
+): Promise<FolderEntry[]> {
   const path = systemPath(folder);
-  const entries = await readdir(path, { withFileTypes: true });
+  const entries = await calls.call(
+    () => readdirSync(path, { withFileTypes: true }),
+    () => readdir(path, { withFileTypes: true }),
+  );
   const named = entries.some(({ name }) => mayHaveLostBytes(name))
     ? await readdir(path, { withFileTypes: true, encoding: "buffer" })
     : entries;

@@ -5,7 +5,7 @@
  */
 
 import type { Stats } from "node:fs";
-import { accessSync } from "node:fs";
+import { accessSync, statSync } from "node:fs";
 import { constants, lstat, readdir, readlink, stat } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { compressionOf } from "../../../api/input.ts";
@@ -33,6 +33,7 @@ import {
 } from "../../input-error.ts";
 import { refuseOtherStore } from "../other-stores.ts";
 import type { Listing } from "../store.ts";
+import { DiskCalls } from "./disk-calls.ts";
 import { asOnDisk } from "./disk-names.ts";
 import { FolderTree } from "./folder-tree.ts";
 import { withoutTextLinks } from "./text-links.ts";
@@ -49,10 +50,11 @@ export async function findLocalFiles(
   refuseOtherStore(pattern);
   const { folder, names } = await namesOf(pattern, cwd, leftOut);
   if (first + names.length > INPUT_FILES_MAX) throw tooMany();
+  const calls = new DiskCalls();
   const files = await inParallel(names, PARALLEL_CALLS, async (name, index): Promise<FoundFile> => {
     const found = join(folder, name);
     const path = portablePath(found);
-    const stats = await statsOf(found);
+    const stats = await statsOf(found, calls);
     repeated.see(path, stats);
     return {
       path,
@@ -119,11 +121,14 @@ function inOrder(tree: FolderTree, names: string[], leftOut: LeftOutNames): read
 }
 
 /** The stats of a file; throws if it cannot be read. */
-async function statsOf(path: string): Promise<Stats> {
+async function statsOf(path: string, calls: DiskCalls): Promise<Stats> {
   const systemName = systemPath(path);
   let stats: Stats;
   try {
-    stats = await stat(systemName);
+    stats = await calls.call(
+      () => statSync(systemName),
+      () => stat(systemName),
+    );
     // After `stat`, the system has the answer at hand.
     if (stats.isFile()) accessSync(systemName, constants.R_OK);
   } catch (error) {

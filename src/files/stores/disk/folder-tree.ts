@@ -14,6 +14,7 @@ import { visibleEntries } from "../../find/hidden-names.ts";
 import type { LeftOutNames } from "../../find/left-out-names.ts";
 import type { Tree, TreeEntry } from "../../find/tree.ts";
 import { unreadable } from "../../input-error.ts";
+import { DiskCalls } from "./disk-calls.ts";
 import { type FolderEntry, readFolder, type Target, targetOf } from "./disk-names.ts";
 
 const PARALLEL_FOLDERS = 16;
@@ -25,6 +26,7 @@ export class FolderTree implements Tree {
   readonly #realPaths = new Map<string, string>();
   /** The target of each link to a file. */
   readonly #linkedFiles = new Map<string, string>();
+  readonly #calls = new DiskCalls();
   #hasLinks = false;
   #entries = 0;
 
@@ -85,7 +87,7 @@ export class FolderTree implements Tree {
     try {
       const realPath = this.#realPaths.get(folder) ?? (await targetOf(path)).path;
       this.#realPaths.set(folder, realPath);
-      const found = await readFolder(path);
+      const found = await readFolder(path, this.#calls);
       const targets = await this.#followLinks(folder, found);
       const entries: TreeEntry[] = [];
       for (const { name, ...entry } of found) {

@@ -31,11 +31,12 @@ let fetched: usize = 0;
  * Lets the cache misses of the next words overlap, also across groups. What follows the last word
  * is no address, but bytes lie before their words. What it reads goes to `spare`.
  */
-function readAhead(at: usize, spare: usize): void {
+function readAhead(at: usize, spare: usize, areItems: bool): void {
   if (at - fetched < 512) return;
   let all: u32 = 0;
   for (let word = at; word < at + 512; word += 8) {
-    const bytes = min<usize>(load<u32>(word), at);
+    const isShort = areItems && load<u8>(word, 7) !== 0;
+    const bytes = select<usize>(0, min<usize>(load<u32>(word), at), isShort);
     all ^= load<u8>(bytes) ^ load<u8>(bytes, 40);
   }
   fetched = at;
@@ -96,7 +97,7 @@ function writeTexts(at: usize, end: usize, limit: usize, to: usize): usize {
     const bytes = 1 + (load<u8>(text) as usize);
     if (to + bytes > limit) break;
     // Short texts are mostly labels, which the caches hold.
-    if (bytes > 12) inline.always(readAhead(at, to));
+    if (bytes > 12) inline.always(readAhead(at, to, false));
     if (count === 0) {
       head = to;
       store<u8>(head, BYTES_SECTION);
@@ -124,7 +125,10 @@ function writeItems(first: usize, end: usize, room: usize, to: usize): usize {
   for (let at = first; at < stop; at += 8) {
     store<u64>(to, load<u64>(at));
     if (load<u8>(at, 7) !== 0) to += load<u8>(at, 7);
-    else to = inline.always(copyBytes(load<u32>(at), load<u32>(at, 4), to));
+    else {
+      inline.always(readAhead(at, to, true));
+      to = inline.always(copyBytes(load<u32>(at), load<u32>(at, 4), to));
+    }
   }
   return to;
 }

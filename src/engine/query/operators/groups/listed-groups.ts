@@ -23,7 +23,9 @@ import { LISTED } from "./group-records.ts";
 type Groups = OperatorOf<"groups">;
 
 /** After so many rows, shorter lists than this cost more than they save. */
-const [TRIAL_ROWS, AVERAGE_LENGTH_MIN] = [128 * 1024, 1.6];
+const [TRIAL_ROWS, AVERAGE_LENGTH_MIN] = [768 * 1024, 1.6];
+/** Equally likely keys that pass the trial already have lists of this length here. */
+const [EARLY_ROWS, EARLY_LENGTH_MIN] = [128 * 1024, 1.1];
 /** The buffer of the shuffle keeps its size, so the table and the lists get half of their room. */
 const ROOM_PARTS = 2;
 
@@ -35,7 +37,8 @@ class Trial {
   lists = 0;
 
   get hasFailed(): boolean {
-    return this.rows > TRIAL_ROWS && this.rows < AVERAGE_LENGTH_MIN * this.lists;
+    const lengthMin = this.rows > TRIAL_ROWS ? AVERAGE_LENGTH_MIN : EARLY_LENGTH_MIN;
+    return this.rows > EARLY_ROWS && this.rows < lengthMin * this.lists;
   }
 }
 

@@ -125,6 +125,7 @@ export type FastPath =
   | "shredded columns"
   | "listed fields"
   | "listed groups"
+  | "asked dates"
   | "shuffled shapes"
   | "listed rows"
   | "window columns"

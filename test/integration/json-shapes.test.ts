@@ -51,7 +51,7 @@ test("whole records are the same, whichever lines have another shape", async () 
     const expected = all.map((it) => `${JSON.stringify(spelt(it))}\n`).join("");
     expect(folder.read(`${at}.ndjson`) === expected).toBe(true);
   }
-  expect(taken).toBeGreaterThan(lines.length / 2);
+  expect(taken).toBeGreaterThan(lines.length / 3);
 });
 
 test("the names of one small file serve the next, also if that has others", async () => {

@@ -76,6 +76,40 @@ test("the reduce tasks count each record of a list", async () => {
   expect(counters.task.MAP_OUTPUT_RECORDS).toBeLessThan(visits.length / 10);
 });
 
+test.each([false, true])(
+  "a function that only asks dates gets stand-ins (sorted: %s)",
+  async (isSorted) => {
+    const asked = counted("asked dates");
+    await expectSame((rows) => {
+      const groups = rows
+        .map(({ id, day }) => {
+          const at = new Date(id % 997 === 5 ? Number.NaN : (id - 20_000) * 7_654_321);
+          return { id, day, last: day, at: id % 89 === 1 ? undefined : at };
+        })
+        .groupBy("day");
+      return (isSorted ? groups.sortBy("id") : groups).flatMap(function* ({ day }, all) {
+        for (const it of all) {
+          const { id, at, last } = it;
+          if (id % 7 !== 0 || !at) continue;
+          const text = Number.isNaN(+at) ? "invalid" : at.toISOString();
+          yield { day, last, text, parts: [at.getUTCDay(), at < it.day, at.getTime() - +last] };
+        }
+      });
+    });
+    expect(asked.rows).toBeGreaterThan(0);
+  },
+);
+
+test("listing goes on while short lists may still grow", async () => {
+  const listed = await expectSame((rows) =>
+    rows
+      .flatMap(({ id }) => [0, 1, 2, 2].map((part) => ({ part, key: 3 * id + part })))
+      .groupBy("key")
+      .flatMap(({ key }, all) => (key % 97 === 0 ? [[...all]] : [])),
+  );
+  expect(listed).toBe(4 * visits.length);
+});
+
 test("listing ends if most groups have one record", async () => {
   const listed = await expectSame((rows) =>
     rows

@@ -280,7 +280,7 @@ export async function tracedUseOf(
   if (!known.parsed.has(text)) await parse([text], known, context);
   const parsed = known.parsed.get(text);
   if (!parsed) return () => "kept";
-  const { touched, kept, globals, results, overridden, assignsOrCopies, merges } =
+  const { touched, kept, asked, globals, results, overridden, assignsOrCopies, merges } =
     parsed.tracedUses[given];
   if (merges && given !== "first") return () => "kept";
   const closures = new Closures(known.read);
@@ -303,6 +303,7 @@ export async function tracedUseOf(
     results.some(({ path, isList }) => isList && path.length === 0);
   return Object.assign(useOf, {
     passesOnExcept: passesOn ? overridden : undefined,
+    asked,
     assignsOrCopies,
     merges,
   });

@@ -18,6 +18,8 @@ export interface TracedUse {
   (wanted: FieldUse): FieldUse;
   /** Set if some items of its result are its records, or copies that may have these fields anew. */
   readonly passesOnExcept?: readonly string[] | undefined;
+  /** The fields of its records in which it cannot tell an `AskedDate` from a `Date`. */
+  readonly asked?: readonly string[] | undefined;
   /** Whether it may assign fields of its records, or copy them by a call. */
   readonly assignsOrCopies?: boolean | undefined;
   /**

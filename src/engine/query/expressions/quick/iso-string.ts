@@ -36,7 +36,11 @@ export function dayText(day: number): string {
 }
 
 function textOf(date: Date): string {
-  const time = getTime.call(date);
+  return isoText(getTime.call(date));
+}
+
+/** The same for a whole number of milliseconds. */
+export function isoText(time: number): string {
   const day = Math.floor(time / DAY_MS);
   const ms = (time - day * DAY_MS) | 0;
   const hours = (ms / 3_600_000) | 0;

@@ -27,7 +27,14 @@ import { mayVary } from "./varying.ts";
 
 const LAYOUT = new Set(["start", "end", "loc", "extra", "errors", "comments"]);
 
-const WHOLE: TracedUses = { touched: [], kept: [[]], globals: [], overridden: [], results: [] };
+const WHOLE: TracedUses = {
+  touched: [],
+  kept: [[]],
+  asked: [],
+  globals: [],
+  overridden: [],
+  results: [],
+};
 
 export class FunctionParser {
   readonly #code: string;

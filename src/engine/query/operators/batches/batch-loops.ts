@@ -19,8 +19,8 @@ import { timeOfNanos, wordsOf } from "../../../../base/longs.ts";
 import { literal } from "../../../../formats/rows/make-row.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
 import type { FieldUse, FieldUses } from "../../expressions/uses.ts";
+import { AskedDate, sharedDate } from "../encoding/asked-date.ts";
 import type { Push } from "../flow-task.ts";
-import { AskedDate, sharedDate } from "./asked-date.ts";
 import { hasObjects, innerOf, isWhole, someOf, withNested } from "./columns.ts";
 import { DistinctRows } from "./distinct-rows.ts";
 

@@ -5,6 +5,7 @@
  */
 
 import { DAY_MS } from "../../../../types/times.ts";
+import { isoText } from "../../expressions/quick/iso-string.ts";
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
@@ -52,40 +53,50 @@ export function sharedDate(time: number): Date {
 }
 
 export class AskedDate {
-  declare readonly time: number;
+  readonly #time: number = Number.NaN;
 
   constructor(time: number) {
-    this.time = time;
+    this.#time = time;
   }
 
   getTime(): number {
-    return this.time;
+    return this.#time;
+  }
+  valueOf(): number {
+    return this.#time;
   }
   getUTCFullYear(): number {
-    return days[2 * placeOf(this.time) + 1]! >> 9;
+    return days[2 * placeOf(this.#time) + 1]! >> 9;
   }
   getUTCMonth(): number {
-    return (days[2 * placeOf(this.time) + 1]! >> 5) & 15;
+    return (days[2 * placeOf(this.#time) + 1]! >> 5) & 15;
   }
   getUTCDate(): number {
-    return days[2 * placeOf(this.time) + 1]! & 31;
+    return days[2 * placeOf(this.#time) + 1]! & 31;
+  }
+  getUTCDay(): number {
+    return ((Math.floor(this.#time / DAY_MS) % 7) + 11) % 7;
   }
   getUTCHours(): number {
-    return Math.floor(sinceMidnight(this.time) / HOUR_MS);
+    return Math.floor(sinceMidnight(this.#time) / HOUR_MS);
   }
   getUTCMinutes(): number {
-    return Math.floor(sinceMidnight(this.time) / MINUTE_MS) % 60;
+    return Math.floor(sinceMidnight(this.#time) / MINUTE_MS) % 60;
+  }
+  getUTCSeconds(): number {
+    return Math.floor(sinceMidnight(this.#time) / 1000) % 60;
   }
   toISOString(): string {
-    return sharedDate(this.time).toISOString();
+    const time = this.#time;
+    return sinceMidnight(time) === 0 ? sharedDate(time).toISOString() : isoText(time);
   }
 }
 
-const OTHERS = ["FullYear", "Month", "Date", "Day", "Hours", "Minutes", "Seconds"] as const;
-for (const part of [...OTHERS, "UTCDay", "UTCSeconds"] as const) {
+const LOCAL_PARTS = ["FullYear", "Month", "Date", "Day", "Hours", "Minutes", "Seconds"] as const;
+for (const part of LOCAL_PARTS) {
   Object.assign(AskedDate.prototype, {
     [`get${part}`](this: AskedDate): number {
-      return sharedDate(this.time)[`get${part}`]();
+      return sharedDate(this.getTime())[`get${part}`]();
     },
   });
 }

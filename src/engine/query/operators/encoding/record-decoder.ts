@@ -23,6 +23,8 @@ export class RecordDecoder {
   /** The shapes of the encoder, by their numbers. It may grow. */
   readonly shapes: readonly Shape[];
   readonly #readers: ReadShape[] = [];
+  /** Those of `readAsked`, for the latest fields. */
+  #asked: { readonly fields: readonly string[]; readonly readers: ReadShape[] } | undefined;
 
   constructor(shapes: readonly Shape[]) {
     this.shapes = shapes;
@@ -35,13 +37,24 @@ export class RecordDecoder {
     if (tag >= SHAPES) {
       reader.position = position + 2;
       const number = ((tag - SHAPES) << 8) | bytes[position + 1]!;
-      return (this.#readers[number] ?? this.#readerOf(number))(this, reader);
+      return (this.#readers[number] ?? this.#readerOf(number, this.#readers, []))(this, reader);
     }
     if (tag === TAG.shortText) {
       reader.position = position + 2 + bytes[position + 1]!;
       return readWtf8(bytes, position + 2, reader.position);
     }
     return isNumberTag(tag) ? readNumber(reader) : this.#readOther(reader, tag);
+  }
+
+  /** The same, but these fields of a record may get an `AskedDate` in place of a date. */
+  readAsked(reader: ByteReader, fields: readonly string[]): unknown {
+    const { bytes, position } = reader;
+    if (bytes[position]! < SHAPES) return this.read(reader);
+    if (this.#asked?.fields !== fields) this.#asked = { fields, readers: [] };
+    reader.position = position + 2;
+    const number = ((bytes[position]! - SHAPES) << 8) | bytes[position + 1]!;
+    const { readers } = this.#asked;
+    return (readers[number] ?? this.#readerOf(number, readers, fields))(this, reader);
   }
 
   /** Moves past a value, mostly without making it. Returns whether it is an object. */
@@ -140,15 +153,15 @@ export class RecordDecoder {
     return Object.fromEntries(values.map((value) => [this.read(reader), value]));
   }
 
-  #readerOf(number: number): ReadShape {
+  #readerOf(number: number, readers: ReadShape[], asked: readonly string[]): ReadShape {
     const shape = this.shapes[number];
     assert(shape !== undefined, "a shape is known before its first record");
     let reads = 0;
     const readPlainly: ReadShape = (decoder, reader) => {
-      if (++reads === PLAIN_READS_MAX) this.#readers[number] = shapeReader(shape) ?? readPlainly;
+      if (++reads === PLAIN_READS_MAX) readers[number] = shapeReader(shape, asked) ?? readPlainly;
       return Object.fromEntries(shape.map((name) => [name, decoder.read(reader)]));
     };
-    this.#readers[number] = readPlainly;
+    readers[number] = readPlainly;
     return readPlainly;
   }
 }

@@ -5,12 +5,17 @@ import { ByteViews } from "../../../../base/bytes/byte-views.ts";
 import type { ByteReader } from "../../../../base/bytes/bytes.ts";
 import { compiled } from "../../../../base/compiled.ts";
 import { literal, rowMaker } from "../../../../formats/rows/make-row.ts";
+import { AskedDate } from "./asked-date.ts";
 import { RecentTexts } from "./recent-texts.ts";
 import { SHAPES, SMALL_NUMBERS, TAG } from "./record-format.ts";
 
 export type ReadShape = (decoder: { read(reader: ByteReader): unknown }, at: ByteReader) => object;
 
-type MakeReader = (views: ByteViews, Texts: typeof RecentTexts) => ReadShape;
+type MakeReader = (
+  views: ByteViews,
+  Texts: typeof RecentTexts,
+  Asked: typeof AskedDate,
+) => ReadShape;
 
 /** Further fields are left to the decoder, since V8 takes long to optimize a large function. */
 const INLINED_FIELDS_MAX = 24;
@@ -18,17 +23,17 @@ const INLINED_FIELDS_MAX = 24;
 /** Each task gets the same function, so that V8 need not optimize it again. */
 const readers = new WeakMap<MakeReader, ReadShape>();
 
-/** Undefined if Node forbids generated code. */
-export function shapeReader(shape: Shape): ReadShape | undefined {
+/** The fields `asked` may get an `AskedDate`. Undefined if Node forbids generated code. */
+export function shapeReader(shape: Shape, asked: readonly string[]): ReadShape | undefined {
   const inlined = shape.slice(0, INLINED_FIELDS_MAX).map((_, index) => index);
   const values = shape.map((_, index) => (index in inlined ? `v${index}` : "decoder.read(reader)"));
   const make = compiled<MakeReader>(
-    ["views", "Texts"],
+    ["views", "Texts", "AskedDate"],
     `${inlined.map((index) => `let texts${index};`).join(" ")}
     return (decoder, reader) => {
       const { bytes } = reader;
       let at = reader.position, tag;
-      ${inlined.map(fieldCode).join("")}
+      ${inlined.map((index) => fieldCode(index, asked.includes(shape[index]!))).join("")}
       reader.position = at;
       return ${literal(shape, values)};
     };`,
@@ -36,12 +41,18 @@ export function shapeReader(shape: Shape): ReadShape | undefined {
   if (make === undefined || readers.has(make)) return make && readers.get(make);
   // It widens the fields of the hidden class.
   rowMaker(shape);
-  return readers.set(make, make(new ByteViews(), RecentTexts)).get(make);
+  return readers.set(make, make(new ByteViews(), RecentTexts, AskedDate)).get(make);
 }
 
 /** Numbers and short texts are read in place. */
-function fieldCode(index: number): string {
+function fieldCode(index: number, isAsked: boolean): string {
   const v = `v${index}`;
+  const ofDate = `else if (tag === ${TAG.date}) {
+        reader.position = at + 1;
+        const time = Math.floor(decoder.read(reader));
+        ${v} = time === time ? new AskedDate(time) : new Date(time);
+        at = reader.position;
+      }`;
   return `
       let ${v};
       tag = bytes[at];
@@ -55,7 +66,7 @@ function fieldCode(index: number): string {
         at += 9;
       } else if (tag === ${TAG.shortText}) {
         ${v} = (texts${index} ??= new Texts()).read(bytes, at + 2, (at += 2 + bytes[at + 1]));
-      } else {
+      } ${isAsked ? ofDate : ""} else {
         reader.position = at;
         ${v} = decoder.read(reader);
         at = reader.position;

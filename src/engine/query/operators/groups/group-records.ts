@@ -7,7 +7,9 @@
 import { WARN } from "../../../../api/dataset/nodes.ts";
 import { errorAt } from "../../../../api/defined-in.ts";
 import { SheafError } from "../../../../base/error.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { rowMaker } from "../../../../formats/rows/make-row.ts";
+import { isSwitchedOff } from "../../../../kernels/slot-memory.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { CONTINUED } from "../aggregate/accumulators.ts";
 import { RecordCopier, readNumber } from "../encoding/record-decoder.ts";
@@ -27,6 +29,13 @@ const NO_LENGTH =
 
 type Warn = (message: () => string) => void;
 
+/** What is the same for all groups. */
+interface Reading {
+  readonly operator: OperatorOf<"groups">;
+  readonly warn: Warn;
+  readonly asked: readonly string[] | undefined;
+}
+
 export async function groupReducer(
   task: FlowTask,
   operator: OperatorOf<"groups">,
@@ -43,6 +52,7 @@ export async function groupReducer(
     return isShared ? copier.copy(value, site) : value;
   };
   const warn = scopeOf(task, site)[WARN]!;
+  const reading = { operator, warn, asked: askedFields(task, operator) };
   let records: GroupRecords | undefined;
   let key: unknown;
   return {
@@ -57,11 +67,21 @@ export async function groupReducer(
       groups.next();
       const isListed = skips(groups, LISTED);
       const given = names ? isListed && makeKey(names.map(() => groups.read())) : groups.read();
-      records = new GroupRecords(groups, operator, isListed ? lengthOfList(groups) : 1, warn);
+      records = new GroupRecords(groups, reading, isListed ? lengthOfList(groups) : 1);
       key = given || makeKey(names!.map(fieldOf.bind(undefined, records.first)));
       return typeof each === "number" ? records : iterableOf(each(key, records, scope), site);
     },
   };
+}
+
+/** Where the function cannot tell an `AskedDate` from a date. A key is taken from a record. */
+function askedFields({ graph, watcher }: FlowTask, { each, grouping }: OperatorOf<"groups">) {
+  if (typeof each === "number" || graph.isOptimized === false || watcher || isSwitchedOff())
+    return undefined;
+  const fields = graph.tracedUses.get(each)?.asked?.filter((it) => !grouping.names?.includes(it));
+  if (!fields?.length) return undefined;
+  noteFastPath("asked dates", fields.length);
+  return fields;
 }
 
 /** Moves past this byte, if it is the next one. */
@@ -84,19 +104,21 @@ class GroupRecords implements IterableIterator<unknown> {
   readonly #operator: OperatorOf<"groups">;
   readonly #count: number;
   readonly #warn: Warn;
+  readonly #asked: Reading["asked"];
   #taken = 0;
   /** How many records the current value still has. */
   #left: number;
   #state: "open" | "ended" | "closed" = "open";
 
-  constructor(groups: ShuffleGroups, operator: OperatorOf<"groups">, left: number, warn: Warn) {
+  constructor(groups: ShuffleGroups, { operator, warn, asked }: Reading, left: number) {
+    this.#asked = asked;
     this.#warn = warn;
     this.#groups = groups;
     this.#operator = operator;
     this.#count = typeof operator.each === "number" ? operator.each : Number.POSITIVE_INFINITY;
     this.#left = left;
     this.#moves();
-    this.first = groups.read();
+    this.first = this.#read();
   }
 
   /** It does not throw, since libraries ask any collection. */
@@ -126,7 +148,11 @@ class GroupRecords implements IterableIterator<unknown> {
       this.#state = "ended";
       return { done: true, value: undefined };
     }
-    return { done: false, value: this.#taken++ === 0 ? this.first : this.#groups.read() };
+    return { done: false, value: this.#taken++ === 0 ? this.first : this.#read() };
+  }
+
+  #read(): unknown {
+    return this.#asked ? this.#groups.readAsked(this.#asked) : this.#groups.read();
   }
 
   /** Moves before the next record; false if there is none. */

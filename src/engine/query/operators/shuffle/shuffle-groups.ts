@@ -146,6 +146,11 @@ export class ShuffleGroups {
     return this.#decoder!.read(this.value);
   }
 
+  /** The same, with `RecordDecoder.readAsked`. */
+  readAsked(fields: readonly string[]): unknown {
+    return this.#decoder!.readAsked(this.value, fields);
+  }
+
   /** Moves past it. */
   skipValue(): void {
     this.#decoder!.skip(this.value);

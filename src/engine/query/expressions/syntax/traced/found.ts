@@ -8,6 +8,8 @@ export interface Found {
   readonly root: Node;
   readonly touched: Path[];
   readonly kept: Path[];
+  /** The values that it needs whole, but only reads as a date or a number. */
+  readonly asked: Path[];
   /** The values whose fields are copied to another object. */
   readonly spread: Path[];
   readonly globals: string[];
@@ -19,6 +21,6 @@ export interface Found {
 }
 
 export function nothingFoundIn(root: Node): Found {
-  const lists = { touched: [], kept: [], spread: [], globals: [], overridden: [] };
+  const lists = { touched: [], kept: [], asked: [], spread: [], globals: [], overridden: [] };
   return { root, ...lists, assignsOrCopies: false, merges: false, isWhole: false };
 }

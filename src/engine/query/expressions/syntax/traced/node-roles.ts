@@ -1,7 +1,7 @@
 /** What the syntax around a value does with it. */
 
 import type { Node } from "@babel/types";
-import { nameOf } from "../function-code.ts";
+import { isCall, memberName, nameOf } from "../function-code.ts";
 
 export function isResult(node: Node, parent: Node): boolean {
   if (parent.type === "ArrowFunctionExpression") return parent.body === node;
@@ -35,6 +35,17 @@ export function isOnlyTested(node: Node, parent: Node): boolean {
   // An object is not falsy, so it is never the result of `&&`.
   if (parent.type === "LogicalExpression") return parent.operator === "&&" && parent.left === node;
   return parent.type === "ExpressionStatement" || ("test" in parent && parent.test === node);
+}
+
+/** The methods of `AskedDate` that make no `Date`. */
+const READS_UTC = /^(getUTC(FullYear|Month|Date|Day|Hours|Minutes|Seconds)|getTime|toISOString)$/;
+
+/** Whether a date here is only taken as a number, or asked for its time or a part of that. */
+export function isOnlyAsked(node: Node, parent: Node, around: Node): boolean {
+  if (parent.type === "BinaryExpression") return /^([<>]=?|-)$/.test(parent.operator);
+  if (parent.type === "UnaryExpression") return parent.operator === "+";
+  const isPlainCall = isCall(around) && around.callee === parent && around.arguments.length === 0;
+  return isPlainCall && READS_UTC.test(memberName(parent, node) ?? "");
 }
 
 /** A method gets its owner. */

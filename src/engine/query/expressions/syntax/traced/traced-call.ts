@@ -34,6 +34,7 @@ import {
 import type { Found } from "./found.ts";
 import {
   isCalled,
+  isOnlyAsked,
   isOnlyTested,
   isPlainLiteral,
   isReplaced,
@@ -193,6 +194,7 @@ export class TracedCall {
     if (tested !== undefined && isCall(parent)) this.uses.globals.push("Object");
     if (tested !== undefined) return void this.uses.touched.push([...flow.path, tested]);
     if (flow.path.length === 0) return this.#keep(flow);
+    if (isOnlyAsked(node, parent, around)) return void this.uses.asked.push(flow.path);
     // A value that is no list stays whole under such a use.
     const items = listOf(this.#into(flow, EACH_ITEM));
     this.uses.touched.push(items.path);

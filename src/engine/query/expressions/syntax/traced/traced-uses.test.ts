@@ -251,3 +251,19 @@ test("tracedUseOf does not trust an Object of a helper's own", async () => {
   const module = "{ const Object = { assign: String }; var h = (it) => { Object.assign(it); }; }";
   expect(await useOf(looped("n", "h(it)"), module)).toBe("*");
 });
+
+test.each([
+  ["f(it.a.getTime(), it.b?.getUTCDay(), it.c - it.d, +it.e, it.f.getDay(), it.g + 1)", "abcde"],
+  ["const { a, b } = { ...it }; if (a && a >= b) yield size(it).toISOString()", "ab"],
+  ["f(it.a - it.b, it.a.time, it.c.getTime(1), it.d.e.getTime())", "b"],
+  ["f(it.a - it.b - it.c); yield it.a; yield { last: it.b }", "c"],
+  ["f(it.a - it.b - it.c, String(it.a), it.b instanceof Date); it.c.setTime(0)", ""],
+  ["f(it.a - it.b); it.c = it.a; seen = it.b", ""],
+  ["if (it.a > 0) yield { ...it }", ""],
+  ["f(it.a - 1, it)", ""],
+  ["f(structuredClone(it).a.getTime())", ""],
+])("with %s, a group's function only asks the dates %j", async (each, names) => {
+  const source = `function* (key, rows) { for (const it of rows) { ${each} } }`;
+  const { functions, context } = await lifted(MODULE, source);
+  expect((await tracedUseOf(functions[0]!, context)).asked!.toSorted()).toEqual([...names]);
+});

@@ -6,9 +6,9 @@
  */
 
 import type { RecordArgument, TracedUses } from "../../front-end/parsed.ts";
-import { AS_LIST } from "../../uses.ts";
+import { AS_LIST, type Path } from "../../uses.ts";
 import { type Flow, isFlat, listOf } from "./flow.ts";
-import { nothingFoundIn } from "./found.ts";
+import { type Found, nothingFoundIn } from "./found.ts";
 import { type FunctionSyntax, type HelperAt, TracedCall } from "./traced-call.ts";
 
 const RECORD: Flow = { path: [], layers: [] };
@@ -32,15 +32,24 @@ export function tracedUsesOf(
   const iterated = uses.spread.filter((path) => touched.has(JSON.stringify([...path, AS_LIST])));
   const nested = traced.results.filter((it) => !isFlat(it)).map(({ path }) => path);
   const results = traced.results.map(({ path, layers }) => ({ path, isList: layers.length > 0 }));
+  const kept = [...uses.kept, ...iterated, ...nested];
   return {
     touched: distinct(uses.touched),
-    kept: distinct([...uses.kept, ...iterated, ...nested]),
+    kept: distinct([...kept, ...uses.asked]),
+    asked: askedFields(uses, [...kept, ...results.map(({ path }) => path)]),
     results: distinct(results),
     globals: distinct(uses.globals),
     overridden: distinct(uses.overridden),
     assignsOrCopies: uses.assignsOrCopies,
     merges: uses.merges,
   };
+}
+
+/** `leaving` are the values that other code may get. A clone would lack a stand-in's methods. */
+function askedFields({ asked, touched, globals }: Found, leaving: readonly Path[]): string[] {
+  if (globals.includes("structuredClone") || leaving.some((path) => path.length === 0)) return [];
+  const needed = [...leaving, ...touched.filter((path) => path.length > 1)].map(([name]) => name);
+  return distinct(asked.map(([name]) => name!)).filter((name) => !needed.includes(name));
 }
 
 /** Each field that is pushed to a list is found again at each mention of that list. */

@@ -8,6 +8,7 @@ import { statSync } from "node:fs";
 import { saveCodeCache, useCodeCache } from "../base/cache/code-cache.ts";
 import { ALL_SLOTS_BYTES } from "../base/limits.ts";
 import { type SlotSizes, slotSizes } from "../base/machine.ts";
+import { enterLoadingMode } from "../engine/slot/loading-mode.ts";
 import { startThreadAhead } from "../engine/slot/start-thread.ts";
 import { heapMiBFor, tuneForSlots } from "../engine/slot/v8-settings.ts";
 import { isDetached } from "./detached.ts";
@@ -29,6 +30,7 @@ export async function launch(): Promise<void> {
   const sizes = slotSizes({ slots: chosen === undefined ? undefined : Number(chosen) });
   if (isDetached()) process.on("SIGHUP", () => {});
   if (hasThreads) startAhead(words, sizes);
+  if (hasThreads) enterLoadingMode();
   useCodeCache(roleOf(words));
   process.once("exit", (code) => {
     if (code === 0) saveCodeCache();

@@ -4,6 +4,8 @@
  */
 
 import { useCodeCache } from "../../base/cache/code-cache.ts";
+import { enterLoadingMode } from "./loading-mode.ts";
 
+enterLoadingMode();
 useCodeCache("slot");
 void import("./slot-thread.ts");

@@ -1,6 +1,6 @@
 /**
- * All V8 settings that Sheaf changes: flags, which apply to the whole process, and the heap limits
- * of its threads. The figures below were measured on two cores.
+ * The V8 settings that Sheaf changes: flags, which apply to the whole process, and the heap limits
+ * of its threads. `loading-mode.ts` has one more. The figures below were measured on two cores.
  */
 
 import { setFlagsFromString } from "node:v8";

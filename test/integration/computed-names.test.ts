@@ -73,3 +73,12 @@ test("a rest pattern leaves out a field whose name is computed", async () => {
   const { text } = await folder.run({ ...OPTIONS, inputs: [] });
   expect(text).toBe('{"kind":"net","net":null,"note":"n0"}\n');
 });
+
+test("a record that assert formats into its message is whole", async () => {
+  const check = "try { assert(r.id > 0, 'bad %j', r); } catch (error) { return [error.message]; }";
+  using folder = folderFor(`rows.flatMap((r) => { ${check} return []; })`);
+  const expected = await folder.run({ ...OPTIONS, inputs: [], optimize: false });
+  const { text } = await folder.run({ ...OPTIONS, inputs: [] });
+  expect(text).toBe(expected.text);
+  expect(text).toContain("note");
+});

@@ -12,6 +12,7 @@ import process from "node:process";
 /** As compilers for Linux and macOS name `v8::Isolate::GetCurrent` and `SetIsLoading`. */
 const GET_CURRENT = "_ZN2v87Isolate10GetCurrentEv";
 const SET_IS_LOADING = "_ZN2v87Isolate12SetIsLoadingEb";
+/** A slot leaves the mode between two attempts. Within one, V8 ignores it after some seconds. */
 const LOADING_MS = 3000;
 
 /** Only for a thread that is Sheaf's own. Without the API or the permission, it does nothing. */

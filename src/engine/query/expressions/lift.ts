@@ -21,6 +21,7 @@ import {
 import { effectsOfReading } from "./front-end/captured.ts";
 import { Closures } from "./front-end/closures.ts";
 import type { FieldsAt, Program } from "./front-end/machine.ts";
+import { isReplacedMethod } from "./front-end/natives.ts";
 import type { ParsedFunction, RecordArgument } from "./front-end/parsed.ts";
 import { evaluateFunction } from "./front-end/passes.ts";
 import { Snapshot } from "./front-end/snapshot.ts";
@@ -303,7 +304,7 @@ export async function tracedUseOf(
     results.some(({ path, isList }) => isList && path.length === 0);
   return Object.assign(useOf, {
     passesOnExcept: passesOn ? overridden : undefined,
-    asked,
+    asked: Reflect.ownKeys(Date.prototype).some(isReplacedMethod) ? [] : asked,
     assignsOrCopies,
     merges,
   });

@@ -20,7 +20,7 @@ function isReplaced(f: unknown): boolean {
   return !Function.prototype.toString.call(f).includes("[native code]");
 }
 
-export function isReplacedMethod(name: string): boolean {
+export function isReplacedMethod(name: PropertyKey): boolean {
   return PROTOTYPES.some((it) => isReplaced(Object.getOwnPropertyDescriptor(it, name)?.value));
 }
 

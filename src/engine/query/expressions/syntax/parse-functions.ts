@@ -221,7 +221,13 @@ class Module {
   }
 
   helperAt(source: string, offset: number): string | undefined {
-    if (this.#mentionsAt(source, offset)?.every((it) => it && isAssert(it, this.#variables!)))
+    // Node formats further arguments into the message.
+    const isPlainAssert = (id: Identifier) => {
+      const call = this.#variables!.parents.get(id)!;
+      const isShort = isCall(call) && call.callee === id && call.arguments.length <= 2;
+      return isShort && isAssert(id, this.#variables!);
+    };
+    if (this.#mentionsAt(source, offset)?.every((it) => it && isPlainAssert(it)))
       return "(value, message) => { if (!value) throw message; }";
     const [only, other] = new Set(this.fixedAt(source, offset));
     const f = only && !other && this.#variables!.fixedValueOf(only.id);

@@ -1,7 +1,7 @@
 /**
- * Stands in for a valid date of which a function only calls the methods that read it
- * (`READS_DATE` in `expressions/field-uses.ts`). V8 makes no object for it, and computes the parts in
- * place, where a `Date` calls into the runtime: 40 ns for a month, and 600 for its ISO text.
+ * Stands in for a valid date that a function only reads (`READS_DATE` in `field-uses.ts`, and
+ * `isOnlyAsked` in `node-roles.ts`). V8 makes it and computes its parts in place, where a `Date`
+ * calls into the runtime: 90 ns to make one, 40 for its month, and 600 for its ISO text.
  */
 
 import { DAY_MS } from "../../../../types/times.ts";

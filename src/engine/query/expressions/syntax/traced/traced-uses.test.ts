@@ -1,6 +1,6 @@
 /** A function of a group gets only the fields that it reads, and cannot tell. */
 
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { lifted } from "../../../../../../test/support/lifted.ts";
 import { tracedUseOf } from "../../lift.ts";
 import { type FieldUse, listUse } from "../../uses.ts";
@@ -266,4 +266,12 @@ test.each([
   const source = `function* (key, rows) { for (const it of rows) { ${each} } }`;
   const { functions, context } = await lifted(MODULE, source);
   expect((await tracedUseOf(functions[0]!, context)).asked!.toSorted()).toEqual([...names]);
+});
+
+test("no date is only asked if the program has replaced one of its methods", async () => {
+  const { functions, context } = await lifted("", "(_, [it]) => [it.a.toISOString()]");
+  const askedNow = async () => (await tracedUseOf(functions[0]!, context)).asked;
+  expect(await askedNow()).toEqual(["a"]);
+  using _ = vi.spyOn(Date.prototype, "toISOString");
+  expect(await askedNow()).toEqual([]);
 });

@@ -11,7 +11,7 @@ import { closeSync, readSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import { type InputFile, isRemote } from "../../api/input.ts";
 import { systemCodeOf } from "../../base/error.ts";
-import { Turns } from "../../base/turns.ts";
+import { Pacer } from "../../base/pacer.ts";
 import { contentKindOf, isNamedPacked, KIND_BYTES } from "./content-kind.ts";
 import { isUnsized, openWithoutWaiting } from "./unsized-file.ts";
 
@@ -56,11 +56,11 @@ function fill(descriptor: number, target: Buffer, position: number): boolean {
 export async function withFingerprints(files: readonly InputFile[]): Promise<InputFile[]> {
   const isAmongNewest = newest(files.filter((file) => !isRemote(file)));
   const fingerprinted: InputFile[] = [];
-  const turns = new Turns();
+  const pacer = new Pacer();
   for (const file of files) {
     const isLookedAt = isAmongNewest(file) || (file.sizeBytes === 0 && !isRemote(file));
     fingerprinted.push(isLookedAt ? withFingerprint(file) : judgedByName(file));
-    await turns.next();
+    if (pacer.isDue()) await pacer.pause();
   }
   return fingerprinted;
 }

@@ -4,7 +4,7 @@
  * or a cold disk, the pool hides the latency of many calls at once.
  */
 
-import { Turns } from "../../../base/turns.ts";
+import { Pacer } from "../../../base/pacer.ts";
 
 /** A call in this thread that takes longer has waited for a device. */
 const QUICK_MS = 0.1;
@@ -14,13 +14,13 @@ const POOLED_CALLS = 128;
 const CREDIT_MS = 10;
 
 export class DiskCalls {
-  readonly #turns = new Turns();
+  readonly #pacer = new Pacer();
   #pooledLeft = POOLED_CALLS;
   #creditMs = 0;
 
   /** Both functions make the same call. */
   async call<T>(inThread: () => T, inPool: () => Promise<T>): Promise<T> {
-    if (this.#pooledLeft === 0) await this.#turns.next();
+    if (this.#pooledLeft === 0 && this.#pacer.isDue()) await this.#pacer.pause();
     if (this.#pooledLeft > 0) {
       this.#pooledLeft--;
       return await inPool();

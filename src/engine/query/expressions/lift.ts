@@ -304,7 +304,7 @@ export async function tracedUseOf(
     results.some(({ path, isList }) => isList && path.length === 0);
   return Object.assign(useOf, {
     passesOnExcept: passesOn ? overridden : undefined,
-    asked: Reflect.ownKeys(Date.prototype).some(isReplacedMethod) ? [] : asked,
+    asked: asked.length > 0 && Reflect.ownKeys(Date.prototype).some(isReplacedMethod) ? [] : asked,
     assignsOrCopies,
     merges,
   });

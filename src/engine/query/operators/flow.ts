@@ -87,12 +87,14 @@ export class Flow {
     if (output !== -1 && files !== undefined) {
       const open = () => files.open(output, task.work.outputs[output]!.location);
       const to = operator.id + (operator.kind === "write" ? 0 : STORE_ID);
-      const connect = async () => {
+      const connect = async (edge: Edge) => {
         const shuffled = operator.kind === "write" ? shapesOf?.(operator.output) : undefined;
-        const sink = await outputSink(task, operator, open, this.#allowsBatches, shuffled);
+        const reading = readingAll(operator.id + STORE_ID);
+        const collecting = (sink: Sink) => this.#collectingFor(sink, reading, edge);
+        const sink = await outputSink(task, operator, open, collecting, shuffled);
         const push = this.#entryOf(sink);
         if (sink instanceof CollectingSink || !sink.takeBatch) return push;
-        if (!sink.firstPiece) return this.#collected(readingAll(operator.id + STORE_ID), push);
+        if (!sink.firstPiece) return this.#collected(reading, push);
         return this.#ways.add(push, this.#ways.changing(operator, sink.firstPiece, push));
       };
       branches.push({ push: await this.#measured(operator.id, to, connect) });
@@ -232,15 +234,21 @@ export class Flow {
   async #shufflePush(operator: Operator, port: number, edge: Edge): Promise<Push> {
     const { task, shuffleSink } = this.#parts;
     const sink = shuffleSink!(operator, port);
-    // An aggregate takes no batches without WebAssembly, or without room for its table.
-    const mayCollect = task.spec.kind === "map" && this.#allowsBatches && "picked" in operator;
-    const timed = mayCollect && takesCollected(sink) ? this.profile.sink(edge, sink) : undefined;
-    this.#collecting =
-      timed && mayCollect ? new CollectingSink(timed, readingOf(operator, port)) : undefined;
-    const next = this.#entryOf(this.#collecting ?? sink);
+    const reading = task.spec.kind === "map" && "picked" in operator && readingOf(operator, port);
+    const next = this.#entryOf(this.#collectingFor(sink, reading, edge));
     const hasFilter = operator.kind === "join" && isFiltered(task.work, operator, port);
-    edge.isCounted = timed !== undefined && !hasFilter;
+    edge.isCounted &&= !hasFilter;
     return hasFilter ? await this.#filterPush(operator, port, next) : next;
+  }
+
+  /** Collects the single records that come along an edge, if its sink takes batches. */
+  #collectingFor(sink: Sink, reading: Reading | false, edge: Edge): Sink {
+    // An aggregate takes no batches without WebAssembly, or without room for its table.
+    const mayCollect = reading && this.#allowsBatches && takesCollected(sink);
+    const collecting = mayCollect && new CollectingSink(this.profile.sink(edge, sink), reading);
+    this.#collecting = collecting || undefined;
+    edge.isCounted = mayCollect;
+    return this.#collecting ?? sink;
   }
 
   async #filterPush(join: OperatorOf<"join">, port: number, next: Push): Promise<Push> {

@@ -13,7 +13,6 @@ import { ExpectedShapes } from "../../../formats/records/expected-shapes.ts";
 import { openRecordWriter } from "../../../formats/records/record-writer.ts";
 import type { Shapes } from "../../../formats/records/shapes.ts";
 import { RunWriter } from "../../shuffle/run-file/run-writer.ts";
-import { STORE_ID } from "../../task/attempt-metrics.ts";
 import { valueTooLarge } from "../../task/emit/emitted-size.ts";
 import { openSink } from "../../task/reduce/reduce-sink.ts";
 import type { OpenFile } from "../../task/task-files.ts";
@@ -22,7 +21,6 @@ import { type Projection, storedProjection } from "../physical/projections.ts";
 import { mappedOf } from "./batches/batch-ways.ts";
 import { asBatch, asColumn } from "./batches/columns.ts";
 import { RowBytes } from "./batches/row-bytes.ts";
-import { CollectingSink, readingAll, takesCollected } from "./collect/collecting-sink.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
 import { StoredRecordsWriter, storedCodecs } from "./encoding/stored-records.ts";
 import { type FlowTask, makerOf, type Push, type Sink } from "./flow-task.ts";
@@ -36,15 +34,11 @@ export async function outputSink(
   task: FlowTask,
   operator: Operator,
   open: () => OpenFile,
-  mayCollect: boolean,
+  collecting: (sink: Sink) => Sink,
   shuffledShapes: readonly unknown[] = [],
 ): Promise<Sink> {
   const destination =
     operator.kind === "write" ? task.work.destinations[operator.output] : undefined;
-  const collecting = (sink: Sink): Sink => {
-    const reading = readingAll(operator.id + STORE_ID);
-    return mayCollect && takesCollected(sink) ? new CollectingSink(sink, reading) : sink;
-  };
   if (destination === undefined || task.work.writesRuns === true)
     return collecting(
       projected(storedProjection(task.graph, operator), runSink(task, operator, open())),

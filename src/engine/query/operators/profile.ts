@@ -115,6 +115,7 @@ export class Profile {
       push: this.pushing(edge, sink.push),
       takeBatch: this.taking(edge, sink.takeBatch.bind(sink)) as BatchSink["takeBatch"],
       finish: () => sink.finish?.(),
+      discard: () => sink.discard?.(),
     };
   }
 

@@ -280,7 +280,7 @@ export interface BatchReader {
   nextBatch(rowsMax: number): Batch | undefined;
   /**
    * The consecutive rows that the latest batch stands for, if a scan filter may have ruled out some
-   * of them. Otherwise its own rows are consecutive.
+   * of them. Otherwise its own rows are consecutive. It may shrink while the batch is taken.
    */
   readonly span?: Int32Array | undefined;
   /** Makes a row of the latest batch the current record, for a message. It does not move on. */

@@ -36,6 +36,8 @@ export type FastPath =
   | "foreign calls"
   | "foreign operands"
   | "fused filters"
+  | "group calls"
+  | "groups as arrays"
   | "hash shuffle"
   | "hashed strings"
   | "held rows"

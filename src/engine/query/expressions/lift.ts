@@ -281,7 +281,7 @@ export async function tracedUseOf(
   if (!known.parsed.has(text)) await parse([text], known, context);
   const parsed = known.parsed.get(text);
   if (!parsed) return () => "kept";
-  const { touched, kept, asked, globals, results, overridden, assignsOrCopies, merges } =
+  const { touched, kept, asked, globals, results, overridden, lists, assignsOrCopies, merges } =
     parsed.tracedUses[given];
   if (merges && given !== "first") return () => "kept";
   const closures = new Closures(known.read);
@@ -305,6 +305,7 @@ export async function tracedUseOf(
   return Object.assign(useOf, {
     passesOnExcept: passesOn ? overridden : undefined,
     asked: asked.length > 0 && Reflect.ownKeys(Date.prototype).some(isReplacedMethod) ? [] : asked,
+    lists,
     assignsOrCopies,
     merges,
   });

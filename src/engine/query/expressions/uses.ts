@@ -20,6 +20,8 @@ export interface TracedUse {
   readonly passesOnExcept?: readonly string[] | undefined;
   /** The fields of its records in which it cannot tell an `AskedDate` from a `Date`. */
   readonly asked?: readonly string[] | undefined;
+  /** Whether it first makes an array of a group's records, and so may get one in their place. */
+  readonly lists?: boolean | undefined;
   /** Whether it may assign fields of its records, or copy them by a call. */
   readonly assignsOrCopies?: boolean | undefined;
   /**

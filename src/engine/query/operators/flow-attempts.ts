@@ -191,7 +191,7 @@ export async function runFlowReduce(
     const shuffles = work.shuffles.map((id) => graph.operators[id]!);
     const reducers: ChannelReducer[] = [];
     for (const operator of shuffles) reducers.push(await channelReducer(task, operator));
-    const readsAhead = !work.isHashed && reducers.some((it) => it.reduceBatch);
+    const readsAhead = !work.isHashed && reducers.some((it) => it.reduceBatch ?? it.skipRest);
     const area = memory.forMerge;
     merged = mergeRuns(regions, { memoryBytes, directory, fileName, area, readsAhead });
     sums.SPILLED_RECORDS += merged.spilledRecords;
@@ -215,7 +215,10 @@ export async function runFlowReduce(
       const reducer = reducers[channel]!;
       const collectors =
         reducer.callsUser && !reducer.reduceBatch ? flow.collectorsAfter(operator) : [];
-      channels.push({ reducer, push, takesBatches: take !== undefined, collectors });
+      const takesBatches = take !== undefined;
+      const callsOn =
+        takesBatches && reducer.skipRest !== undefined && !flow.mayPause && !flow.paced;
+      channels.push({ reducer, push, takesBatches, callsOn, collectors });
       if (take === undefined) continue;
       takes.set(push, (batch, base) => {
         if (push === counted) sums.JOIN_OUTPUT_RECORDS += batch.rows.length;
@@ -229,7 +232,8 @@ export async function runFlowReduce(
       bytesRead: merged.bytesRead,
     });
     const entry = (push: unknown, record: unknown) => (push as Push)(record);
-    const takeBatch: TakeBatch = (batch, base) => takes.get(reader!.key)!(batch, base);
+    const takeBatch: TakeBatch = (batch, base) =>
+      reader!.span ? reader!.callOn(base) : takes.get(reader!.key)!(batch, base);
     await loop.run(reader, flow, takes.size === 0 ? entry : Object.assign(entry, { takeBatch }));
     const written = await files.finish(() => progress.showAlive());
     countFiles(sums, written);

@@ -262,7 +262,7 @@ export class MapLoop {
         if (rows.length > 0) this.#rest = { ...batch, rows };
         return waiting;
       }
-      this.records = first + length;
+      this.records = first + (reader.span?.length ?? length);
       const tookMs = monotonicMs() - began;
       const [isSlow, growth] = [tookMs > BATCH_MS_MAX, 8 * tookMs < BATCH_MS_MAX ? 8 : 2];
       const rows = isSlow ? Math.ceil(length / 2) : Math.max(this.#batchRows, growth * length);

@@ -41,6 +41,7 @@ export interface TracedUses {
   readonly overridden: readonly string[];
   /** See `TracedUse`. */
   readonly asked: readonly string[];
+  readonly lists?: boolean;
   readonly assignsOrCopies?: boolean;
   readonly merges?: boolean;
 }

@@ -10,6 +10,7 @@ import { SheafError } from "../../../../base/error.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { rowMaker } from "../../../../formats/rows/make-row.ts";
 import { isSwitchedOff } from "../../../../kernels/slot-memory.ts";
+import { getterOf } from "../../physical/graph-builder.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { CONTINUED } from "../aggregate/accumulators.ts";
 import { RecordCopier, readNumber } from "../encoding/record-decoder.ts";
@@ -45,14 +46,19 @@ export async function groupReducer(
   const scope = await withSides({ count: task.context.count }, task, operator.sides);
   const makeKey = rowMaker(names ?? []);
   const copier = new RecordCopier();
-  /** A function may change its key, which must not show in the first record. */
-  const fieldOf = (record: unknown, name: string): unknown => {
-    const value = (record as Record<string, unknown> | undefined)?.[name];
-    const isShared = typeof value === "object" && typeof each === "function";
-    return isShared ? copier.copy(value, site) : value;
+  const [getters, fields] = [names?.map(getterOf) ?? [], [] as unknown[]];
+  const keyOf = (record: unknown): object => {
+    for (let at = 0; at < getters.length; at++) {
+      const value = getters[at]!(record);
+      // A function may change its key, which must not show in the first record.
+      const isShared = typeof value === "object" && typeof each === "function";
+      fields[at] = isShared ? copier.copy(value, site) : value;
+    }
+    return makeKey(fields);
   };
   const warn = scopeOf(task, site)[WARN]!;
-  const reading = { operator, warn, asked: askedFields(task, operator) };
+  const { asked, lists } = standInsOf(task, operator);
+  const reading = { operator, warn, asked };
   let records: GroupRecords | undefined;
   let key: unknown;
   return {
@@ -68,20 +74,24 @@ export async function groupReducer(
       const isListed = skips(groups, LISTED);
       const given = names ? isListed && makeKey(names.map(() => groups.read())) : groups.read();
       records = new GroupRecords(groups, reading, isListed ? lengthOfList(groups) : 1);
-      key = given || makeKey(names!.map(fieldOf.bind(undefined, records.first)));
-      return typeof each === "number" ? records : iterableOf(each(key, records, scope), site);
+      key = given || keyOf(records.first);
+      if (typeof each === "number") return records;
+      return iterableOf(each(key, lists ? records.all() : records, scope), site);
     },
   };
 }
 
-/** Where the function cannot tell an `AskedDate` from a date. A key is taken from a record. */
-function askedFields({ graph, watcher }: FlowTask, { each, grouping }: OperatorOf<"groups">) {
-  if (typeof each === "number" || graph.isOptimized === false || watcher || isSwitchedOff())
-    return undefined;
-  const fields = graph.tracedUses.get(each)?.asked?.filter((it) => !grouping.names?.includes(it));
-  if (!fields?.length) return undefined;
-  noteFastPath("asked dates", fields.length);
-  return fields;
+/**
+ * The fields in which the function cannot tell an `AskedDate` from a date, and whether it may get an
+ * array, which V8 spreads several times as fast as an iterator. A key is taken from a record.
+ */
+function standInsOf({ graph, watcher }: FlowTask, { each, grouping }: OperatorOf<"groups">) {
+  const isPlain = graph.isOptimized === false || watcher || isSwitchedOff();
+  const use = typeof each === "number" || isPlain ? undefined : graph.tracedUses.get(each);
+  const fields = use?.asked?.filter((it) => !grouping.names?.includes(it)) ?? [];
+  if (fields.length > 0) noteFastPath("asked dates", fields.length);
+  if (use?.lists) noteFastPath("groups as arrays", 1);
+  return { asked: fields.length > 0 ? fields : undefined, lists: use?.lists === true };
 }
 
 /** Moves past this byte, if it is the next one. */
@@ -124,6 +134,12 @@ class GroupRecords implements IterableIterator<unknown> {
   /** It does not throw, since libraries ask any collection. */
   get length(): undefined {
     return void this.#warn(() => NO_LENGTH);
+  }
+
+  all(): unknown[] {
+    const all = [this.first];
+    while (this.#moves()) all.push(this.#read());
+    return all;
   }
 
   close(): void {

@@ -36,7 +36,10 @@ export interface ChannelReducer {
   reduceBatch?(groups: WholeGroups): ReducedBatch | undefined;
   /** Set if each record is a result, so that `reduceBatch` may also get a piece of a group. */
   readonly passesAll?: boolean;
-  /** Called before the next group begins, to count the records that no function has read. */
+  /**
+   * Called before the next group begins, to count the records that no function has read. A reducer
+   * with it reads only values, and no key of the shuffle.
+   */
   skipRest?(): void;
   /** The key of the latest group, for people. */
   key?(): unknown;

@@ -12,6 +12,7 @@ import {
   valueAt,
 } from "../../../../api/batch.ts";
 import type { RecordReader } from "../../../../api/input.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { RECORD_EXCERPT_CHARS_MAX } from "../../../../base/limits.ts";
 import { show } from "../../../../base/wording/show.ts";
 import { contentOf } from "../../../../files/read/record-content.ts";
@@ -19,9 +20,9 @@ import type { ProgressCells } from "../../../task/progress.ts";
 import type { KeyCount } from "../../../task/task-spec.ts";
 import type { Collector } from "../batches/batch-ways.ts";
 import { asBatch, asColumn } from "../batches/columns.ts";
-import { gathered } from "../batches/gathered.ts";
 import type { Push } from "../flow-task.ts";
 import { HELD_RECORDS_MAX, jsonOf, tooManyHeld } from "../record-units.ts";
+import { BatchedResults } from "./batched-results.ts";
 import type { ChannelReducer } from "./channel.ts";
 import type { ShuffleGroups } from "./shuffle-groups.ts";
 
@@ -31,6 +32,8 @@ export interface ReducedChannel {
   readonly push: Push;
   /** False if the functions after it must see one record at a time. */
   readonly takesBatches: boolean;
+  /** Whether `callOn` may call its function and pass the results on, without a pause. */
+  readonly callsOn: boolean;
   /** They may hold its results until the last group has ended. */
   readonly collectors: readonly Collector[];
 }
@@ -61,8 +64,12 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
   #finished: number | undefined;
   #ordinal = 0;
   #recordsBefore = 0;
+  /** A group with more records is among the largest so far. */
+  #largeRecords = 1;
   readonly batches: BatchReader | undefined;
   #batch: Batch | undefined;
+  /** Set if the latest batch is for `callOn`. It has a row for each call and each result. */
+  span: Int32Array | undefined;
   /** The next result of `#results`, if it was asked for ahead of time. */
   #ahead: IteratorResult<unknown> | undefined;
   /** No batch is tried until `groups.merged` differs from this. */
@@ -78,7 +85,11 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
     this.#progress = options.progress;
     this.#isGuarded = options.isGuarded;
     this.#bytesRead = options.bytesRead;
-    if (channels.some(({ reducer }) => reducer.reduceBatch || reducer.givesBatches))
+    if (
+      channels.some(
+        ({ reducer, callsOn }) => callsOn || reducer.reduceBatch || reducer.givesBatches,
+      )
+    )
       this.batches = this;
     this.#open = channels.flatMap(({ collectors }) => collectors);
     for (const it of this.#open)
@@ -88,7 +99,10 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
   }
 
   /** `key` is then the function that would take the batch's records. */
-  nextBatch(): Batch | undefined {
+  nextBatch(rowsMax: number): Batch | undefined {
+    const callsOn = this.#results !== undefined && this.#channel!.callsOn;
+    this.span = callsOn ? rowRange(0, rowsMax) : undefined;
+    if (this.span !== undefined) return asBatch(NO_COLUMN, this.span);
     if (this.#results instanceof BatchedResults) {
       if (!this.#channel!.takesBatches) return undefined;
       this.#batch = this.#results.nextBatch();
@@ -126,8 +140,33 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
     return false;
   }
 
+  /** Does what `next` and its keys would, until the span is used up or the channel has ended. */
+  callOn(base: number): void {
+    const [groups, progress, { reducer, push }] = [this.#groups, this.#progress, this.#channel!];
+    const end = base + this.span!.length;
+    let [results, ordinal] = [this.#results, base];
+    for (; results !== undefined && ordinal < end; ordinal++) {
+      progress.begin(ordinal);
+      this.value = GROUP;
+      const { done, value } = results.next();
+      if (done !== true) {
+        this.value = value;
+        push(value);
+        continue;
+      }
+      reducer.skipRest!();
+      const hasGroup = groups.nextInMemory();
+      this.#noteSize();
+      results = hasGroup ? reducer.reduce(groups)[Symbol.iterator]() : undefined;
+    }
+    this.#results = results;
+    this.#ordinal = results === undefined ? ordinal - 1 : ordinal;
+    this.span = rowRange(0, this.#ordinal - base);
+    noteFastPath("group calls", this.span.length);
+  }
+
   showRow(row: number): void {
-    this.value = valueAt(asColumn(this.#batch!), row);
+    if (this.span === undefined) this.value = valueAt(asColumn(this.#batch!), row);
   }
 
   laterExcerpt(): (charsMax: number) => string {
@@ -192,11 +231,6 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
     return hasGroup;
   }
 
-  /** A group with more records is among the largest so far. */
-  get #largeRecords(): number {
-    return this.largest[LARGEST_KEYS - 1]?.records ?? 1;
-  }
-
   /** Called when a group has ended. */
   #noteSize(): void {
     const [all, reducer] = [this.#groups.records - this.#recordsBefore, this.#channel?.reducer];
@@ -207,6 +241,7 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
     const charsMax = RECORD_EXCERPT_CHARS_MAX;
     this.largest.push({ key: hot ? show(hot.key, charsMax) : this.#keyText(charsMax), records });
     this.largest.sort((a, b) => b.records - a.records).splice(LARGEST_KEYS);
+    this.#largeRecords = this.largest[LARGEST_KEYS - 1]?.records ?? 1;
   }
 
   /** If the group may be skipped, its function runs to its end before any result goes on. */
@@ -256,40 +291,4 @@ function allOf(results: Iterable<unknown>): unknown[] {
   const held: unknown[] = [];
   for (const result of results) if (held.push(result) > HELD_RECORDS_MAX) throw tooManyHeld();
   return held;
-}
-
-/** Gives the rows of batches one by one, or all that are left of a batch. */
-class BatchedResults implements Iterator<unknown> {
-  readonly #batches: Iterator<Batch>;
-  #column = NO_COLUMN;
-  #row = 0;
-  #end = 0;
-
-  constructor(batches: Iterator<Batch>) {
-    this.#batches = batches;
-  }
-
-  #hasRows(): boolean {
-    while (this.#row === this.#end) {
-      const { done, value: batch } = this.#batches.next();
-      if (done) return false;
-      // Results are counted by their rows, so these may have no gaps.
-      const isDense = batch.rows.at(-1) === batch.rows.length - 1;
-      this.#column = isDense ? asColumn(batch) : gathered(asColumn(batch), batch.rows);
-      [this.#row, this.#end] = [0, batch.rows.length];
-    }
-    return true;
-  }
-
-  next(): IteratorResult<unknown> {
-    if (!this.#hasRows()) return { done: true, value: undefined };
-    return { done: false, value: valueAt(this.#column, this.#row++) };
-  }
-
-  nextBatch(): Batch | undefined {
-    if (!this.#hasRows()) return undefined;
-    const rows = rowRange(this.#row, this.#end);
-    this.#row = this.#end;
-    return asBatch(this.#column, rows);
-  }
 }

@@ -3,6 +3,7 @@
  */
 
 import { readInt } from "../../../../api/codec/int.ts";
+import { assert } from "../../../../base/assert.ts";
 import { ByteReader } from "../../../../base/bytes/bytes.ts";
 import { currentSlotMemory } from "../../../../kernels/slot-memory.ts";
 import { GroupedSource } from "../../../shuffle/groups/group.ts";
@@ -38,6 +39,10 @@ export class ShuffleGroups {
   #shapeRecords = 0;
   readonly merge: GroupedBatches | undefined;
   readonly #whole: WholeGroups | undefined;
+  /** After `nextInMemory`: the current one of the whole groups or -1, and its unread records. */
+  #group = -1;
+  #record = 0;
+  #end = 0;
 
   constructor({ records, batches }: GroupedRecords, progress: ProgressCells) {
     this.merge = batches;
@@ -54,6 +59,7 @@ export class ShuffleGroups {
   /** Moves before the first record of the next group; false if there is none. */
   nextGroup(): boolean {
     const { source, value } = this;
+    assert(this.#group < 0, "the groups in memory are read to their end");
     if (!source.nextGroup()) return false;
     if (source.keyBytes[0] === 0) {
       this.#readShapes();
@@ -79,6 +85,28 @@ export class ShuffleGroups {
     if (this.endGroup() !== this.channel) return false;
     this.groups++;
     return this.source.nextGroup();
+  }
+
+  /**
+   * As `nextInChannel`, for a reducer that reads all values and no key. A kernel finds the groups
+   * that are in memory, so the source stays before them meanwhile. Call it until it returns false.
+   */
+  nextInMemory(): boolean {
+    const whole = this.#whole;
+    if (whole === undefined) return this.nextInChannel();
+    if (this.#group >= 0 && ++this.#group === whole.count) {
+      this.merge!.skipTo(this.merge!.unread[0] + this.#end * PLACE_WORDS);
+      this.#group = -1;
+    }
+    if (this.#group < 0) {
+      if (this.endGroup() !== this.channel) return false;
+      if (this.wholeGroups(Number.POSITIVE_INFINITY)!.count === 0) return this.nextInChannel();
+      this.value.reset(whole.bytes, 0, whole.bytes.length);
+      this.#group = this.#record = 0;
+    }
+    this.#end = whole.starts[this.#group + 1]!;
+    this.groups++;
+    return true;
   }
 
   /** Changes when the merge has other records in memory. */
@@ -129,6 +157,13 @@ export class ShuffleGroups {
   /** Moves to the next record of the group; false after the last. */
   next(): boolean {
     const { source } = this;
+    if (this.#group >= 0) {
+      if (this.#record === this.#end) return false;
+      source.records++;
+      this.#decoder = this.#whole!.decoderAt(this.#record);
+      this.value.position = this.#whole!.values[this.#record++]!;
+      return true;
+    }
     if (!source.next()) return false;
     this.reset(source.valueBytes, source.valueStart, source.valueEnd);
     return true;

@@ -87,6 +87,10 @@ export class WholeGroups {
     return 0;
   }
 
+  decoderAt(record: number): RecordDecoder {
+    return this.#decoders[this.#tasks[record]!]!;
+  }
+
   /** The decoder of all these records; undefined if their map tasks have different shapes. */
   readonly decoderOf = (records: Int32Array): RecordDecoder | undefined => {
     const [tasks, decoders] = [this.#tasks, this.#decoders];
@@ -100,7 +104,7 @@ export class WholeGroups {
 
   readonly decodersOf = (records: Int32Array): RecordDecoder[] => {
     const all: RecordDecoder[] = [];
-    for (let i = 0; i < records.length; i++) all.push(this.#decoders[this.#tasks[records[i]!]!]!);
+    for (let i = 0; i < records.length; i++) all.push(this.decoderAt(records[i]!));
     return all;
   };
 }

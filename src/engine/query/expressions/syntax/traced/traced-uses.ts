@@ -9,6 +9,7 @@ import type { RecordArgument, TracedUses } from "../../front-end/parsed.ts";
 import { AS_LIST, type Path } from "../../uses.ts";
 import { type Flow, isFlat, listOf } from "./flow.ts";
 import { type Found, nothingFoundIn } from "./found.ts";
+import { listsRecords } from "./listed-argument.ts";
 import { type FunctionSyntax, type HelperAt, TracedCall } from "./traced-call.ts";
 
 const RECORD: Flow = { path: [], layers: [] };
@@ -33,12 +34,14 @@ export function tracedUsesOf(
   const nested = traced.results.filter((it) => !isFlat(it)).map(({ path }) => path);
   const results = traced.results.map(({ path, layers }) => ({ path, isList: layers.length > 0 }));
   const kept = [...uses.kept, ...iterated, ...nested];
+  const lists = given === "all" && listsRecords(f);
   return {
     touched: distinct(uses.touched),
     kept: distinct([...kept, ...uses.asked]),
     asked: askedFields(uses, [...kept, ...results.map(({ path }) => path)]),
     results: distinct(results),
-    globals: distinct(uses.globals),
+    globals: distinct([...uses.globals, ...(lists ? ["Array"] : [])]),
+    lists,
     overridden: distinct(uses.overridden),
     assignsOrCopies: uses.assignsOrCopies,
     merges: uses.merges,

@@ -3,6 +3,7 @@
 import { globSync, readFileSync } from "node:fs";
 import * as fc from "fast-check";
 import { type Dataset, from, outputs, parquet, run } from "sheaf";
+import { testDataset } from "sheaf/testing";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import { counted, IN_THIS_THREAD } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
@@ -15,7 +16,7 @@ const visits = Array.from({ length: 30_000 }, (_, id) => ({
   page: `page ${id % 11}`,
 }));
 type Visit = (typeof visits)[number];
-type Each = (key: object, all: Iterable<Visit>) => Iterable<object>;
+type Each = (key: object, all: ArrayIterator<Visit>) => Iterable<object>;
 
 const folder = new RunFolder();
 const columns = { id: "int", user: "int?", at: "date", page: "string" } as const;
@@ -28,6 +29,11 @@ afterAll(() => folder[Symbol.dispose]());
 const FUNCTIONS: Record<string, Each> = {
   list: (_, all) => [...all].slice(1, 3),
   none: () => [],
+  helpers: (_, all) =>
+    all
+      .filter(({ id }) => id % 2 === 0)
+      .take(2)
+      .map(({ at }, nth) => ({ nth, at })),
   first: (key, [first]) => [{ key, id: first!.id }],
   *reused(_, all) {
     const total = { sum: 0, at: new Date(0) };
@@ -70,6 +76,28 @@ test("gives the bytes and counts the records of the plain path", async () => {
   const examples = [{ name: "list", key: "user", isSorted: false, partitions: 1 } as const];
   await fc.assert(property, { numRuns: 12, examples: [examples as never] });
   expect(arrays.rows).toBeGreaterThan(0);
+});
+
+test("iterator helpers and groupBy get the fields that they read", async () => {
+  const query = (rows: Dataset<Visit>) =>
+    rows.groupBy("user").flatMap((key, all) => {
+      const first = all.next().value!.id;
+      const byPage = Object.groupBy(all.drop(1).toArray(), ({ page }) => page);
+      return Object.entries(byPage).map(([page, them]) => {
+        const bySecond = Map.groupBy(them!, ({ at }) => at.getUTCSeconds() % 2);
+        return JSON.stringify([key, first, page, bySecond.get(0)?.map(({ id }) => id)]);
+      });
+    });
+  const { output } = await testDataset(query(from(visits)), {});
+  expect((await query(table).toArray(IN_THIS_THREAD)).sort()).toEqual(output.toSorted());
+});
+
+test.each<[string, Each]>([
+  ["toArray", (_, all) => [...all, ...all.toArray()]],
+  ["another helper", (_, all) => [...all.toArray(), ...all.map((it) => it)]],
+])("%s refuses records that were read before", async (_, each) => {
+  const running = table.groupBy("page").flatMap(each).toArray(IN_THIS_THREAD);
+  await expect(running).rejects.toThrow("can be read only once");
 });
 
 test("ends where the groups of another channel begin", async () => {

@@ -20,7 +20,7 @@ import { functionTree, isCall, memberName, ownCodeOf } from "./function-code.ts"
 import { isAssert, isFixedImport } from "./imports.ts";
 import { endOfDraft, frameOf } from "./pushed-lists.ts";
 import { lentMentionsOf } from "./set-dates.ts";
-import type { HelperAt } from "./traced/traced-call.ts";
+import type { HelperAt } from "./traced/found.ts";
 import { tracedUsesOf } from "./traced/traced-uses.ts";
 import { type Variable, Variables } from "./variables.ts";
 import { mayVary } from "./varying.ts";

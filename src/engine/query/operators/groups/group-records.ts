@@ -76,7 +76,7 @@ export async function groupReducer(
       records = new GroupRecords(groups, reading, isListed ? lengthOfList(groups) : 1);
       key = given || keyOf(records.first);
       if (typeof each === "number") return records;
-      return iterableOf(each(key, lists ? records.all() : records, scope), site);
+      return iterableOf(each(key, lists ? records.toArray() : records, scope), site);
     },
   };
 }
@@ -108,7 +108,7 @@ function lengthOfList(groups: ShuffleGroups): number {
   return length;
 }
 
-class GroupRecords implements IterableIterator<unknown> {
+class GroupRecords extends Iterator<unknown, undefined> {
   readonly first: unknown;
   readonly #groups: ShuffleGroups;
   readonly #operator: OperatorOf<"groups">;
@@ -121,6 +121,7 @@ class GroupRecords implements IterableIterator<unknown> {
   #state: "open" | "ended" | "closed" = "open";
 
   constructor(groups: ShuffleGroups, { operator, warn, asked }: Reading, left: number) {
+    super();
     this.#asked = asked;
     this.#warn = warn;
     this.#groups = groups;
@@ -136,9 +137,12 @@ class GroupRecords implements IterableIterator<unknown> {
     return void this.#warn(() => NO_LENGTH);
   }
 
-  all(): unknown[] {
-    const all = [this.first];
+  /** Only a function calls it, whose group has no `#count`. */
+  override toArray(): unknown[] {
+    this[Symbol.iterator]();
+    const all = this.#taken++ === 0 ? [this.first] : [];
     while (this.#moves()) all.push(this.#read());
+    this.#state = "ended";
     return all;
   }
 
@@ -151,7 +155,7 @@ class GroupRecords implements IterableIterator<unknown> {
     while (this.#groups.next()) this.#skipHead();
   }
 
-  [Symbol.iterator](): this {
+  override [Symbol.iterator](): this {
     if (this.#state === "open") return this;
     throw this.#misuse(
       "can be read only once. To read them twice, keep them: const all = [...records].",
@@ -199,4 +203,16 @@ class GroupRecords implements IterableIterator<unknown> {
       new SheafError("USER_CODE", `The records of a group ${how}`),
     );
   }
+}
+
+// A helper such as `map` would take records that were read before for an empty group.
+for (const name of Object.getOwnPropertyNames(Iterator.prototype)) {
+  if (Object.hasOwn(GroupRecords.prototype, name)) continue;
+  const helper: (...args: unknown[]) => unknown = Reflect.get(Iterator.prototype, name);
+  Object.defineProperty(GroupRecords.prototype, name, {
+    writable: true,
+    value(this: GroupRecords, ...args: unknown[]): unknown {
+      return helper.apply(this[Symbol.iterator](), args);
+    },
+  });
 }

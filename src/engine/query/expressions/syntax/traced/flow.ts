@@ -2,8 +2,11 @@
 
 import type { Path } from "../../uses.ts";
 
-/** A list stands for any iterable. An object has the value in the field after the dot. */
-export type Container = "list" | "map" | `.${string}`;
+/**
+ * A list stands for any iterable. An object has the value in the field after the dot, and a table,
+ * which has no prototype, in all its fields.
+ */
+export type Container = "list" | "map" | "table" | `.${string}`;
 
 interface Layer {
   readonly container: Container;
@@ -55,7 +58,7 @@ type Method = readonly [names: RegExp, params: readonly Part[], result?: Part];
 
 const VISITED = ["item", undefined, "whole"] as const;
 const LIST_METHODS: readonly Method[] = [
-  [/^(slice|splice|reverse|toReversed|toArray|values)$/, [], "whole"],
+  [/^(slice|splice|reverse|toReversed|toArray|values|take|drop)$/, [], "whole"],
   [/^entries$/, [], "entries"],
   [/^(at|pop|shift)$/, [], "item"],
   [/^(push|unshift)$/, []],

@@ -1,7 +1,17 @@
-/** What the trace of a function and its helpers has found so far. See `TracedUses`. */
+/** What the trace of a function and its helpers reads, and has found so far. See `TracedUses`. */
 
 import type { Node } from "@babel/types";
 import type { Path } from "../../uses.ts";
+import type { Variables } from "../variables.ts";
+
+export interface FunctionSyntax {
+  readonly text: string;
+  readonly root: Node;
+  readonly variables: Variables;
+}
+
+/** The source of the function that the free name at this offset of a source always means. */
+export type HelperAt = (source: string, offset: number) => string | undefined;
 
 export interface Found {
   /** The function that an operator calls. */

@@ -2,8 +2,8 @@
 
 import type { Node } from "@babel/types";
 import { isCall } from "../function-code.ts";
+import type { FunctionSyntax } from "./found.ts";
 import { globalCalledBy } from "./standard-calls.ts";
-import type { FunctionSyntax } from "./traced-call.ts";
 
 /** Each of these evaluates all its parts, and only once. */
 const STRAIGHT = new Set([

@@ -4,6 +4,7 @@ import type { Node } from "@babel/types";
 import { isMember } from "../../../../../base/syntax.ts";
 import { isCall, memberName, nameOf } from "../function-code.ts";
 import type { Variables } from "../variables.ts";
+import { containerOf, contentOf, type Flow, listOf, partOf, within } from "./flow.ts";
 import { isPlainLiteral } from "./node-roles.ts";
 
 /** A call whose result has the fields of one of its arguments. */
@@ -22,6 +23,20 @@ export function globalCalledBy(call: Node, { named }: Variables): string | undef
   const owner = isMember(callee) ? callee.object : callee;
   if (owner.type !== "Identifier" || named.get(owner)) return undefined;
   return owner === callee ? owner.name : `${owner.name}.${memberName(callee, owner)}`;
+}
+
+/**
+ * What a global function such as `Map.groupBy` gives for a list or a table as its first argument.
+ * Undefined if it is not known.
+ */
+export function rearrangedBy(name: string | undefined, flow: Flow): Flow | undefined {
+  if (containerOf(flow) === "table") {
+    if (name === "Object.values") return listOf(contentOf(flow));
+    return name === "Object.entries" ? partOf(flow, "entries") : undefined;
+  }
+  if (name === "Array.from" || name === "Iterator.from") return flow;
+  if (name === "Map.groupBy") return within("map", listOf(contentOf(flow)));
+  return name === "Object.groupBy" ? within("table", listOf(contentOf(flow))) : undefined;
 }
 
 /** The name in `"name" in node` or `Object.hasOwn(node, "name")`. */

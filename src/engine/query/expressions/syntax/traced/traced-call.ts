@@ -31,7 +31,7 @@ import {
   partOf,
   within,
 } from "./flow.ts";
-import type { Found } from "./found.ts";
+import type { Found, FunctionSyntax, HelperAt } from "./found.ts";
 import {
   isCalled,
   isOnlyAsked,
@@ -41,20 +41,11 @@ import {
   isResult,
   namesIn,
 } from "./node-roles.ts";
-import { copyOf, globalCalledBy, nameTestedIn } from "./standard-calls.ts";
+import { copyOf, globalCalledBy, nameTestedIn, rearrangedBy } from "./standard-calls.ts";
 
 /** It ends a loop such as `node = node.next`. */
 const PATH_LENGTH_MAX = 3;
 const FLOWS_MAX = 1000;
-
-export interface FunctionSyntax {
-  readonly text: string;
-  readonly root: Node;
-  readonly variables: Variables;
-}
-
-/** The source of the function that the free name at this offset of a source always means. */
-export type HelperAt = (source: string, offset: number) => string | undefined;
 
 type Arguments = readonly (Flow | undefined)[];
 
@@ -107,8 +98,9 @@ export class TracedCall {
       return;
     }
     const [parts, variable] = [partsOfPattern(target), this.#variables.named.get(target)];
-    if (parts && container?.startsWith(".")) {
-      for (const [name, it] of parts) if (`.${name}` === container) this.#bind(it, contentOf(flow));
+    if (parts && (container === "table" || container?.startsWith("."))) {
+      for (const [name, it] of parts)
+        if (container === "table" || `.${name}` === container) this.#bind(it, contentOf(flow));
       return;
     }
     if (parts && !container) {
@@ -177,6 +169,7 @@ export class TracedCall {
     if (parent.type === "ObjectProperty" && isFieldsLiteral(around))
       return this.#follow(around, within(`.${nameOf(parent.key, parent.computed)}`, flow), origin);
     if (container?.startsWith(".")) return this.#followObject(node, parent, flow);
+    if (container === "table") return this.#followTable(node, parent, flow);
     if (container) return this.#followList(node, parent, flow);
     if (this.#passToCopier(node, parent, flow)) return this.#follow(parent, flow, origin);
     if (parent.type === "SpreadElement" && isPlainLiteral(around)) {
@@ -300,6 +293,26 @@ export class TracedCall {
     this.#follow(parent, contentOf(object));
   }
 
+  #followTable(node: Node, parent: Node, table: Flow): void {
+    if (isMember(parent) && parent.object === node && this.#isOnlyRead(parent))
+      this.#follow(parent, contentOf(table));
+    else if (!this.#passToGlobal(node, parent, table)) this.#keep(table);
+  }
+
+  /** False unless the node is the first argument of a function that `rearrangedBy` knows. */
+  #passToGlobal(node: Node, call: Node, flow: Flow): boolean {
+    const name = globalCalledBy(call, this.#variables);
+    const result = rearrangedBy(name, flow);
+    if (!result || !isCall(call) || call.arguments[0] !== node) return false;
+    this.uses.globals.push(name!.split(".")[0]!);
+    const [, f] = call.arguments;
+    const isMapped = f !== undefined && name === "Array.from";
+    if (isMapped) this.#callbacks.set(f, "map");
+    else this.#follow(call, result);
+    if (f) this.#callBack(f, [contentOf(flow)]);
+    return true;
+  }
+
   /** Or a `Map`. */
   #followList(node: Node, parent: Node, whole: Flow): void {
     const list = containerOf(whole) === "map" ? partOf(whole, "entries") : whole;
@@ -308,13 +321,7 @@ export class TracedCall {
       return this.#bind(parent.left, item);
     if (parent.type === "SpreadElement" && around.type === "ArrayExpression")
       return this.#follow(around, list);
-    const isFrom = globalCalledBy(parent, this.#variables) === "Array.from";
-    if (isCall(parent) && parent.arguments[0] === node && isFrom) {
-      this.uses.globals.push("Array");
-      const [, f] = parent.arguments;
-      this.#callbacks.set(f, "map");
-      return f ? this.#callBack(f, [item]) : this.#follow(parent, list);
-    }
+    if (this.#passToGlobal(node, parent, list)) return;
     if (!isMember(parent) || parent.object !== node) return this.#keep(list);
     const name = memberName(parent, node) ?? "";
     if (this.#isOnlyRead(parent))

@@ -8,9 +8,9 @@
 import type { RecordArgument, TracedUses } from "../../front-end/parsed.ts";
 import { AS_LIST, type Path } from "../../uses.ts";
 import { type Flow, isFlat, listOf } from "./flow.ts";
-import { type Found, nothingFoundIn } from "./found.ts";
+import { type Found, type FunctionSyntax, type HelperAt, nothingFoundIn } from "./found.ts";
 import { listsRecords } from "./listed-argument.ts";
-import { type FunctionSyntax, type HelperAt, TracedCall } from "./traced-call.ts";
+import { TracedCall } from "./traced-call.ts";
 
 const RECORD: Flow = { path: [], layers: [] };
 const ARGUMENTS = { all: [undefined, listOf(RECORD)], each: [undefined, RECORD], first: [RECORD] };

@@ -79,6 +79,7 @@ export type FastPath =
   | "refused rows"
   | "replaced bytes"
   | "scanned keys"
+  | "scattered texts"
   | "side columns"
   | "blanked columns"
   | "computed decimals"

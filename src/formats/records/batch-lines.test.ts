@@ -1,5 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { counted } from "../../../test/support/fast-paths.ts";
 import { placedColumns } from "../../../test/support/placed-columns.ts";
 import { type Batch, type Column, valueAt } from "../../api/batch.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
@@ -97,6 +98,20 @@ test("a batch gives the lines of its records, in the same blocks", async () => {
     }),
     { numRuns: 150 },
   );
+});
+
+test("the texts of a large dictionary are read ahead, which changes no block", () => {
+  const scattered = counted("scattered texts");
+  const texts = Array.from({ length: 9000 }, (_, n) => (n % 50 === 0 ? undefined : `text, ${n}`));
+  const rows = Int32Array.from({ length: 1000 }, (_, row) => row);
+  // The kernel stops at each number with an exponent.
+  const numbers = doubles("number")(Array.from(rows, (row) => (row % 64 === 0 ? 1e30 : row)));
+  const columns = [numbers, textColumn([texts, Array.from(rows, (row) => (row * row) % 9000)])];
+  for (const encoder of encodersOf(["a", "b"])) {
+    const [batched, single] = bothWays(encoder, { names: ["a", "b"], columns, rows }, 3000);
+    expect(batched).toEqual(single);
+  }
+  expect(scattered.rows).toBe(4 * rows.length);
 });
 
 test("texts that are longer than the kernel's room are written whole", () => {

@@ -13,6 +13,7 @@ import {
   withoutNull,
 } from "../../api/batch.ts";
 import { ByteWriter } from "../../base/bytes/bytes.ts";
+import { noteFastPath } from "../../base/fast-paths.ts";
 import { code } from "../../kernels/generated/lines.ts";
 import { WRITTEN_LINES_SCRATCH as SCRATCH } from "../../kernels/scratch.ts";
 import { encodedColumn } from "../rows/encoded-column.ts";
@@ -50,6 +51,7 @@ export type LineCell = Column | Skip | Written;
 
 interface Functions {
   write(...numbers: number[]): number;
+  readAhead(cell: number, rows: number, rowsEnd: number): void;
   readonly stoppedRow: { readonly value: number };
   readonly stoppedCell: { readonly value: number };
 }
@@ -72,6 +74,8 @@ const KINDS = {
 const CELL_NUMBERS = 6;
 /** Lines are moved to the part when they have this size, so they stay in the processor's caches. */
 const MOVED_BYTES = 64 * 1024;
+/** The texts of a larger dictionary, such as a join's table, are read ahead for so many rows. */
+const [CACHED_TEXTS_MAX, AHEAD_ROWS] = [8192, 256];
 /** The latest time that a `Date` can have. */
 const TIME_MAX = 8.64e15;
 
@@ -81,6 +85,8 @@ export class BatchLines {
   readonly #beforeBytes: readonly number[];
   readonly #plan: Int32Array;
   readonly #missing: readonly [bytes: number, length: number];
+  /** The indices of the batch's cells that are read ahead. */
+  readonly #scattered: number[] = [];
   readonly #lines = new ByteWriter(0);
 
   constructor(style: LineStyle) {
@@ -102,6 +108,7 @@ export class BatchLines {
     placed.enter(rows);
     const plan = this.#place(placed, cells, rows);
     if (plan === undefined) return false;
+    if (this.#scattered.length > 0) noteFastPath("scattered texts", rows.length);
     const kernel = placed.memory.kernel<Functions>(code)!;
     const scratch = Buffer.from(placed.memory.buffer, SCRATCH.offset, SCRATCH.bytes);
     const lines = this.#lines;
@@ -110,14 +117,19 @@ export class BatchLines {
     const limit = SCRATCH.offset + SCRATCH.bytes;
     lines.bytes = scratch;
     lines.position = 0;
-    for (let row = placed.rows, cell = plan; row < rowsEnd;) {
+    for (let row = placed.rows, cell = plan, ahead = row; row < rowsEnd;) {
+      if (row >= ahead) {
+        ahead = this.#scattered.length === 0 ? rowsEnd : Math.min(rowsEnd, row + 4 * AHEAD_ROWS);
+        for (const at of this.#scattered)
+          kernel.readAhead(plan + 4 * CELL_NUMBERS * at, row, ahead);
+      }
       const full = Math.min(MOVED_BYTES, blocks.blockBytes - part.position);
       const [out, stop] = [SCRATCH.offset + lines.position, SCRATCH.offset + full];
       const end = kernel.write(
         plan,
         cell,
         row,
-        rowsEnd,
+        ahead,
         out,
         stop,
         limit,
@@ -130,7 +142,7 @@ export class BatchLines {
       lines.position = end - SCRATCH.offset;
       row = kernel.stoppedRow.value;
       cell = kernel.stoppedCell.value;
-      const isBetweenLines = row === rowsEnd || (cell === plan && hasEndedLine);
+      const isBetweenLines = row === ahead || (cell === plan && hasEndedLine);
       if (!isBetweenLines) {
         const index = (cell - plan) / (4 * CELL_NUMBERS);
         const field = fields[index]!;
@@ -152,6 +164,7 @@ export class BatchLines {
   /** Puts the columns and the kernel's plan into the slot's memory. Returns the plan's address. */
   #place(placed: PlacedColumns, cells: readonly LineCell[], rows: Int32Array): number | undefined {
     let before = placed.place(this.#befores);
+    this.#scattered.length = 0;
     if (before === undefined) return undefined;
     for (const [index, bytes] of this.#beforeBytes.entries()) {
       const cell = cells[index];
@@ -195,7 +208,11 @@ export class BatchLines {
       return [KINDS.skip, placed.placeColumn(cell.codes), placed.place(cell.lacks)];
     if (cell.kind === "written") return [KINDS.raw, ...placed.placeTexts(cell.texts)];
     const column = withoutNull(cell);
-    if (column.kind === "text") return [KINDS.text, ...placed.placeTexts(column)];
+    if (column.kind === "text") {
+      const [bytes, places, codes] = placed.placeTexts(column);
+      if (codes && column.places.length > 2 * CACHED_TEXTS_MAX) this.#scattered.push(index);
+      return [KINDS.text, bytes, places, codes];
+    }
     if (column.kind !== "values") return [KINDS[column.kind], placed.placeRows(column.values), 0];
     const { decimals, longs, days, flags } = column;
     if (flags) return [KINDS.boolean, placed.placeRows(flags)];

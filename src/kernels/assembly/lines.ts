@@ -204,6 +204,20 @@ export function write(
   return out;
 }
 
+/** Keeps the compiler from removing the loop of `readAhead`. */
+export let touched: u32 = 0;
+
+/** Loads the texts of a cell with codes. Cache misses overlap in this loop, and not in `write`. */
+export function readAhead(cell: usize, rows: usize, rowsEnd: usize): void {
+  const bytes = load<u32>(cell, VALUES);
+  const places = load<u32>(cell, PLACES);
+  const codes = load<u32>(cell, CODES);
+  let sum: u32 = 0;
+  for (; rows < rowsEnd; rows += 4)
+    sum ^= load<u8>(bytes + load<u32>(places + (load<u32>(codes + (load<u32>(rows) << 2)) << 3)));
+  touched = sum;
+}
+
 /** Writes a `Decimal` as its `toString` does. */
 function writeScaled(at: usize, digits: f64, scale: u32): usize {
   store<u8>(at, 0x2d);

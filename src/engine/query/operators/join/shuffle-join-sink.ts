@@ -144,7 +144,8 @@ class Sender {
     }
     toTargets(buckets, ends);
     entries.scatter(buckets);
-    const bytesMax = CHUNK_BYTES_MAX + Buffer.byteLength(JSON.stringify(entries.layout));
+    const layout = JSON.stringify(entries.layout);
+    const bytesMax = CHUNK_BYTES_MAX + Buffer.byteLength(layout);
     const send = (bucket: number, start: number, end: number, hot?: HotKey, slice = 0): void => {
       if (start === end) return;
       writer.begin();
@@ -153,7 +154,7 @@ class Sender {
       writer.endGroup();
       writer.key.writeByte(this.#sideOf(slice > 0 ? hot : undefined));
       const fits = end - start <= BATCH_ROWS_MAX;
-      if (fits) writeChunk(writer.value, entries, start, end);
+      if (fits) writeChunk(writer.value, entries, start, end, layout);
       if (end - start === 1 || (fits && writer.value.position <= bytesMax))
         return writer.send(end - start, hot && (hot.slicesBefore + slice) % writer.partitions);
       send(bucket, start, (start + end) >> 1, hot, slice);

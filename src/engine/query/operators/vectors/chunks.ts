@@ -18,11 +18,12 @@ export function writeChunk(
   vector: Vector,
   first = 0,
   end: number = vector.length,
+  layout: string = JSON.stringify(vector.layout),
 ): void {
   const start = to.position;
   to.reserve(HEADER_BYTES);
   to.position += HEADER_BYTES;
-  to.writeText(JSON.stringify(vector.layout));
+  to.writeText(layout);
   to.bytes[start] = TAG.chunk;
   to.bytes.writeUInt32LE(end - first, start + 1);
   to.bytes.writeUInt32LE(to.position - start - HEADER_BYTES, start + 5);

@@ -114,12 +114,13 @@ test.each([1, 3, 40])("groups of about %i rows are computed as columns", async (
             ...over([of, of.running(), of.running({ ties: true }), ...moving][frame]!),
             ...{ rank: of.rank(), dense: of.denseRank() },
             ...{ lag: of.lag(({ id }) => `#${id}`), lead: of.lead(money, 2) },
+            ...{ before: of.lag("v", 2), next: of.lead(({ t }) => new Date(t!)) },
             // It has no batch form, and its results end a batch within a group.
             large: of.max(({ id }) => "x".repeat(id % 40 ? 1 : 6000)),
           };
         }),
     );
-    expect(taken).toBeGreaterThan(2 * 13 * all.length);
+    expect(taken).toBeGreaterThan(2 * 15 * all.length);
   }
 });
 

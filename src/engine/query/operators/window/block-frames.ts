@@ -1,7 +1,7 @@
 /**
- * The batch form of ranks, counts, sums, averages and chosen values, for the groups that lie whole
- * within a block. One loop finds the frame of each row, and another its result. `frames.ts` defines
- * the results.
+ * The batch form of ranks, counts, sums, averages, shifted and chosen values, for the groups that
+ * lie whole within a block. One loop finds the frame of each row, and another its result.
+ * `frames.ts` defines the results.
  */
 
 import { ADDEND_MAX } from "../../../../api/aggregates/exact-sum.ts";
@@ -37,8 +37,9 @@ export function blockResults(
     return { kind: "number", values: ranksOf(marks, first, end, frame !== "rank"), mayLack: false };
   const isShifted = frame === "lag" || frame === "lead";
   const isTotal = /^(count|sum|average)$/.test(measure.kind);
-  if (isShifted || !(isTotal || /^(first|last|min|max)$/.test(measure.kind))) return undefined;
+  if (!isShifted && !isTotal && !/^(first|last|min|max)$/.test(measure.kind)) return undefined;
   findGroups(marks, first, end, frame === "peers" ? MARK.other : MARK.first);
+  if (isShifted) return shiftedOf(input, first, end, frame === "lag" ? -distance : distance);
   if (frame === "running" || frame === "rows")
     endAtRows(first, end, frame === "rows" ? Math.min(distance, end) : end);
   if (frame === "range" || frame === "duration") {
@@ -71,6 +72,17 @@ function findGroups(marks: Uint8Array, first: number, end: number, mark: number)
     highs[row] = high;
     high ^= (high ^ row) & ~((marks[row]! - mark) >> 31);
   }
+}
+
+/** `lag` and `lead` of numbers and dates. */
+function shiftedOf(input: Column, first: number, end: number, offset: number): Column | undefined {
+  if (input.kind !== "number" && input.kind !== "date") return undefined;
+  const values = new Float64Array(end);
+  for (let row = first; row < end; row++) {
+    const other = row + offset;
+    values[row] = other >= lows[row]! && other < highs[row]! ? input.values[other]! : Number.NaN;
+  }
+  return { kind: input.kind, values, mayLack: true };
 }
 
 function endAtRows(first: number, end: number, distance: number): void {

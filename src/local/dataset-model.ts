@@ -22,6 +22,7 @@ import { priorities } from "../engine/query/operators/draw.ts";
 import { RecordCopier } from "../engine/query/operators/encoding/record-decoder.ts";
 import { freezeAll, OpenValues } from "../engine/query/operators/frozen-values.ts";
 import { checkGroupKey } from "../engine/query/operators/groups/groups.ts";
+import { SinglePass } from "../engine/query/operators/groups/single-pass.ts";
 import { recordsByKey } from "../engine/query/operators/map-side.ts";
 import { iterableOf, settled } from "../engine/query/operators/narrow.ts";
 import { checkWindowed } from "../engine/query/operators/window/window.ts";
@@ -176,7 +177,12 @@ export class DatasetModel {
         return groups.flatMap(([key, group]) =>
           typeof each === "number"
             ? group.slice(0, each)
-            : [...iterableOf(each(this.#copier.copy(key, site), group.values(), scope), site)],
+            : [
+                ...iterableOf(
+                  each(this.#copier.copy(key, site), new ModelGroup(group, site), scope),
+                  site,
+                ),
+              ],
         );
       }
       case "join": {
@@ -285,4 +291,21 @@ function joined(
     (record) => !isWhole(record) || !seen.has(identityOf(picker(otherKey)(record))),
   );
   return [...results, ...alone.map((record) => [undefined, record])];
+}
+
+class ModelGroup extends SinglePass {
+  protected readonly site: Site;
+  readonly #records: ArrayIterator<unknown>;
+
+  constructor(records: readonly unknown[], site: Site) {
+    super();
+    this.site = site;
+    this.#records = records.values();
+  }
+
+  next(): IteratorResult<unknown, undefined> {
+    const next = this.#records.next();
+    if (next.done) this.state = "ended";
+    return next;
+  }
 }

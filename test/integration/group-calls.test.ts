@@ -98,6 +98,8 @@ test.each<[string, Each]>([
 ])("%s refuses records that were read before", async (_, each) => {
   const running = table.groupBy("page").flatMap(each).toArray(IN_THIS_THREAD);
   await expect(running).rejects.toThrow("can be read only once");
+  const testing = testDataset(from(visits).groupBy("page").flatMap(each), {});
+  await expect(testing).rejects.toThrow("can be read only once");
 });
 
 test("ends where the groups of another channel begin", async () => {

@@ -4,9 +4,7 @@
  * group need not fit in memory.
  */
 
-import { WARN } from "../../../../api/dataset/nodes.ts";
-import { errorAt } from "../../../../api/defined-in.ts";
-import { SheafError } from "../../../../base/error.ts";
+import { type Site, WARN } from "../../../../api/dataset/nodes.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { rowMaker } from "../../../../formats/rows/make-row.ts";
 import { isSwitchedOff } from "../../../../kernels/slot-memory.ts";
@@ -21,6 +19,7 @@ import type { ChannelReducer } from "../shuffle/channel.ts";
 import type { ShuffleGroups } from "../shuffle/shuffle-groups.ts";
 import { withSides } from "../sides.ts";
 import { firstRecordsInBatches } from "../sort/sort.ts";
+import { SinglePass } from "./single-pass.ts";
 
 /** The first byte of a list. No record and no key begins with it. */
 export const LISTED: number = TAG.chunk;
@@ -108,7 +107,7 @@ function lengthOfList(groups: ShuffleGroups): number {
   return length;
 }
 
-class GroupRecords extends Iterator<unknown, undefined> {
+class GroupRecords extends SinglePass {
   readonly first: unknown;
   readonly #groups: ShuffleGroups;
   readonly #operator: OperatorOf<"groups">;
@@ -118,7 +117,6 @@ class GroupRecords extends Iterator<unknown, undefined> {
   #taken = 0;
   /** How many records the current value still has. */
   #left: number;
-  #state: "open" | "ended" | "closed" = "open";
 
   constructor(groups: ShuffleGroups, { operator, warn, asked }: Reading, left: number) {
     super();
@@ -132,6 +130,10 @@ class GroupRecords extends Iterator<unknown, undefined> {
     this.first = this.#read();
   }
 
+  protected get site(): Site {
+    return this.#operator.site;
+  }
+
   /** It does not throw, since libraries ask any collection. */
   get length(): undefined {
     return void this.#warn(() => NO_LENGTH);
@@ -142,12 +144,12 @@ class GroupRecords extends Iterator<unknown, undefined> {
     this[Symbol.iterator]();
     const all = this.#taken++ === 0 ? [this.first] : [];
     while (this.#moves()) all.push(this.#read());
-    this.#state = "ended";
+    this.state = "ended";
     return all;
   }
 
   close(): void {
-    this.#state = "closed";
+    this.state = "closed";
   }
 
   skipRest(): void {
@@ -155,17 +157,10 @@ class GroupRecords extends Iterator<unknown, undefined> {
     while (this.#groups.next()) this.#skipHead();
   }
 
-  override [Symbol.iterator](): this {
-    if (this.#state === "open") return this;
-    throw this.#misuse(
-      "can be read only once. To read them twice, keep them: const all = [...records].",
-    );
-  }
-
   next(): IteratorResult<unknown, undefined> {
-    if (this.#state === "closed") throw this.#misuse("were read after the next group had begun.");
+    if (this.state === "closed") throw this.misuse("were read after the next group had begun.");
     if (this.#taken === this.#count || (this.#taken > 0 && !this.#moves())) {
-      this.#state = "ended";
+      this.state = "ended";
       return { done: true, value: undefined };
     }
     return { done: false, value: this.#taken++ === 0 ? this.first : this.#read() };
@@ -196,23 +191,4 @@ class GroupRecords extends Iterator<unknown, undefined> {
     for (let i = 0; i < values; i++) groups.skipValue();
     return lengthOfList(groups);
   }
-
-  #misuse(how: string): SheafError {
-    return errorAt(
-      this.#operator.site,
-      new SheafError("USER_CODE", `The records of a group ${how}`),
-    );
-  }
-}
-
-// A helper such as `map` would take records that were read before for an empty group.
-for (const name of Object.getOwnPropertyNames(Iterator.prototype)) {
-  if (Object.hasOwn(GroupRecords.prototype, name)) continue;
-  const helper: (...args: unknown[]) => unknown = Reflect.get(Iterator.prototype, name);
-  Object.defineProperty(GroupRecords.prototype, name, {
-    writable: true,
-    value(this: GroupRecords, ...args: unknown[]): unknown {
-      return helper.apply(this[Symbol.iterator](), args);
-    },
-  });
 }

@@ -46,6 +46,16 @@ test("a filter skips row groups and pages, but no row that another branch needs"
   expect(whole.stderr).toMatch(/scan t.parquet +120,000 /);
 });
 
+test("words that go to a shuffle as bytes count as the rows of their flatMap", async () => {
+  using folder = new RunFolder({
+    "job.js": `import { from, words } from "sheaf";
+      export default from(Array.from({ length: 9000 }, (_, n) => "a b c " + n))
+        .flatMap((line) => words(line))
+        .groupBy((word) => ({ word })).count();`,
+  });
+  expect((await analyzed(folder)).stderr).toMatch(/flatMap +job.js:3 +27,000 /);
+});
+
 test("a filter skips partitions, and a function that is opaque gets all records", async () => {
   using folder = new RunFolder({
     "t/year=2023/a.csv": "id\n1\n",

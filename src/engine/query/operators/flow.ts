@@ -55,8 +55,8 @@ export class Flow {
   readonly #parts: FlowParts;
   readonly #kinds: ReadonlySet<Operator["kind"]>;
   readonly #endings = new Endings(this.profile);
-  /** The function that each measuring one calls. */
-  readonly #unmeasured = new Map<Push, Push>();
+  /** The function that each measuring one calls, and its edge. */
+  readonly #unmeasured = new Map<Push, readonly [Push, Edge]>();
   readonly #ways: BatchWays;
   /** See `batches/careful-batches.ts`. */
   readonly #isCareful: boolean;
@@ -138,7 +138,7 @@ export class Flow {
       edge.isCounted ? push : profile.pushing(edge, push),
       this.#ways.takerOf(push),
     ];
-    this.#unmeasured.set(counting, push);
+    this.#unmeasured.set(counting, [push, edge]);
     return this.#ways.add(counting, take && profile.taking(edge, take));
   }
 
@@ -264,8 +264,8 @@ export class Flow {
     const [{ task }, ways] = [this.#parts, this.#ways];
     const scope = await withSides(scopeOf(task, operator.site), task, operator.sides);
     const sink = this.#collecting;
-    const takeWords =
-      sink && sink.entry === (this.#unmeasured.get(next) ?? next) ? sink.takeWords : undefined;
+    const [entry, outgoing] = this.#unmeasured.get(next) ?? [next];
+    const takeWords = sink?.entry === entry ? sink.wordsTaker(outgoing) : undefined;
     const { pacer } = task.progress;
     if (pacer && operator.kind === "flatMap") this.#paced ??= new PacedResults(pacer);
     const plain = narrowPush(
@@ -287,10 +287,8 @@ export class Flow {
     const looksUp = operator.sides.some(({ node }) => node.kind === "map");
     const mayPay = operator.kind === "filter" || looksUp || ways.takerOf(next) !== undefined;
     const later = mayPay && laterFunctions(this.#parts, operator);
-    const stages = later
-      ? narrowBatches(task, operator, scope, later, this.profile, needsCare)
-      : [];
-    if (stages.length === 0) return ways.add(push, uses && asRecords);
+    const stages = later && narrowBatches(task, operator, scope, later, this.profile, needsCare);
+    if (!stages || stages.length === 0) return ways.add(push, uses && asRecords);
     return ways.add(push, ways.staged(operator, stages, next, asRecords));
   }
 

@@ -115,21 +115,22 @@ export class CollectedRows {
 
   /**
    * Adds a row for each word, without making its string. All leaves must be the word or nothing.
-   * False if it has taken none.
+   * Returns their number; undefined if it has not taken them.
    */
-  addWords(words: FoundWords): boolean {
+  addWords(words: FoundWords): number | undefined {
     const texts = this.#texts;
     const length = words.textLength ?? Number.POSITIVE_INFINITY;
     const isShort = texts.length > 0 && length * texts.length <= ROW_CHARS_MAX;
     const first = isShort && this.count + length < BATCH_ROWS_USUAL ? words.find() : -1;
-    if (first === -1) return false;
+    if (first === -1) return undefined;
     const row = this.count;
     for (let i = 0; i < texts.length; i++) this.count = texts[i]!.addWords(row, words, first);
     words.return();
+    const count = this.count - row;
     this.chars += length * texts.length;
     // It leaves room for the words of a longer text.
     if (this.chars > BATCH_CHARS_MAX || this.count + 2 * length >= BATCH_ROWS_USUAL) this.#onFull();
-    return true;
+    return count;
   }
 
   encode(): void {

@@ -106,8 +106,14 @@ export class CollectingSink implements Sink {
   }
 
   /** Takes all that a `flatMap` has returned in the place of `entry`, if `words` has made it. */
-  readonly takeWords = (results: unknown): boolean =>
-    this.#takesWords && results instanceof FoundWords && this.rows?.addWords(results) === true;
+  wordsTaker(bypassed: { rows: number } = { rows: 0 }): (results: unknown) => boolean {
+    return (results) => {
+      const mayTake = this.#takesWords && results instanceof FoundWords;
+      const count = mayTake ? this.rows?.addWords(results) : undefined;
+      bypassed.rows += count ?? 0;
+      return count !== undefined;
+    };
+  }
 
   check(record: unknown): void {
     this.#sink.check(record);

@@ -118,12 +118,10 @@ export interface Groups<K, T, Used> {
   /** The first records of each group. */
   take(count: number): Dataset<T>;
   /**
-   * Calls `f` for each group. `records` is a single-pass iterator, with helpers such as `take` and
-   * `toArray`, and may exceed memory.
+   * Calls `f` for each group. `records` is a single-pass iterator, and may exceed memory.
+   * `Iterator.from(records)` gives it the type with helpers such as `take`, at no cost.
    */
-  flatMap<U>(
-    f: (key: K, records: ReturnType<T[]["values"]>, scope: Scope<Used>) => Iterable<U>,
-  ): Dataset<U>;
+  flatMap<U>(f: (key: K, records: Iterable<T>, scope: Scope<Used>) => Iterable<U>): Dataset<U>;
 }
 
 /**

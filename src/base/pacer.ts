@@ -40,9 +40,11 @@ export class Pacer {
     if (this.#left > 0) return false;
     const nowMs = performance.now();
     this.#stride = nowMs - this.#readMs < FAST_MS ? Math.min(STRIDE_MAX, 2 * this.#stride) : 1;
-    this.#left = this.#stride;
     this.#readMs = nowMs;
-    return nowMs >= this.#endMs;
+    const isDue = nowMs >= this.#endMs;
+    // An inner loop may only end, and leave the pause to an outer one.
+    this.#left = isDue ? 0 : this.#stride;
+    return isDue;
   }
 
   async pause(): Promise<void> {

@@ -16,7 +16,7 @@ const visits = Array.from({ length: 30_000 }, (_, id) => ({
   page: `page ${id % 11}`,
 }));
 type Visit = (typeof visits)[number];
-type Each = (key: object, all: ArrayIterator<Visit>) => Iterable<object>;
+type Each = (key: object, all: Iterable<Visit>) => Iterable<object>;
 
 const folder = new RunFolder();
 const columns = { id: "int", user: "int?", at: "date", page: "string" } as const;
@@ -30,7 +30,7 @@ const FUNCTIONS: Record<string, Each> = {
   list: (_, all) => [...all].slice(1, 3),
   none: () => [],
   helpers: (_, all) =>
-    all
+    (all as IteratorObject<Visit>)
       .filter(({ id }) => id % 2 === 0)
       .take(2)
       .map(({ at }, nth) => ({ nth, at })),
@@ -80,7 +80,8 @@ test("gives the bytes and counts the records of the plain path", async () => {
 
 test("iterator helpers and groupBy get the fields that they read", async () => {
   const query = (rows: Dataset<Visit>) =>
-    rows.groupBy("user").flatMap((key, all) => {
+    rows.groupBy("user").flatMap((key, records) => {
+      const all = Iterator.from(records);
       const first = all.next().value!.id;
       const byPage = Object.groupBy(all.drop(1).toArray(), ({ page }) => page);
       return Object.entries(byPage).map(([page, them]) => {
@@ -92,13 +93,21 @@ test("iterator helpers and groupBy get the fields that they read", async () => {
   expect((await query(table).toArray(IN_THIS_THREAD)).sort()).toEqual(output.toSorted());
 });
 
-test.each<[string, Each]>([
+test.each<[string, (key: object, all: IteratorObject<Visit>) => Visit[]]>([
   ["toArray", (_, all) => [...all, ...all.toArray()]],
   ["another helper", (_, all) => [...all.toArray(), ...all.map((it) => it)]],
 ])("%s refuses records that were read before", async (_, each) => {
-  const running = table.groupBy("page").flatMap(each).toArray(IN_THIS_THREAD);
+  const running = table
+    .groupBy("page")
+    .flatMap(each as never)
+    .toArray(IN_THIS_THREAD);
   await expect(running).rejects.toThrow("can be read only once");
-  const testing = testDataset(from(visits).groupBy("page").flatMap(each), {});
+  const testing = testDataset(
+    from(visits)
+      .groupBy("page")
+      .flatMap(each as never),
+    {},
+  );
   await expect(testing).rejects.toThrow("can be read only once");
 });
 
@@ -146,4 +155,37 @@ test.each<[string, (groups: typeof byId) => Dataset<object>, string]>([
   const [fast, plain] = await inBothPaths(() => running().catch(({ cause }) => cause.origin));
   expect(fast).toMatchObject({ excerpt, ordinal: expect.any(Number) });
   expect(fast).toEqual(plain);
+});
+
+const sleep = (ms: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+
+test("slow groups after quick ones let the caller's timers run", async () => {
+  const [calls, stop] = [counted("group calls"), new AbortController()];
+  let slow = 0;
+  const query = byId.flatMap(({ id }) => {
+    if (id >= 21_000 && slow++ === 0) setTimeout(() => stop.abort());
+    if (id >= 21_000) sleep(1);
+    return [id];
+  });
+  await expect(query.toArray({ partitions: 1, signal: stop.signal })).rejects.toThrow("cancel");
+  expect(calls.rows).toBeGreaterThan(21_000);
+  expect(slow).toBeLessThan(100);
+});
+
+test("each record that a function reads counts as progress", async () => {
+  folder.write(
+    "slow.js",
+    `import { from, parquet } from "sheaf";
+    const groups = from(parquet(), { path: ${JSON.stringify(folder.at("a.parquet"))} })
+      .filter(({ id }) => id < 150)
+      .groupBy(({ id }) => ({ n: id % 10 }));
+    const sleep = ${sleep};
+    export default groups.flatMap(({ n }, all) => {
+      for (const { id } of all) if (n === 5 && id >= 0) sleep(150);
+      return [{ n }];
+    });`,
+  );
+  const options = { output: folder.at("slow.ndjson"), taskTimeoutMs: 1000, maxAttempts: 1 };
+  await run(folder.at("slow.js"), { ...options, partitions: 1, slots: 1 });
+  expect(folder.read("slow.ndjson").split("\n")).toHaveLength(11);
 });

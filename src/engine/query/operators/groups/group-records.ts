@@ -32,6 +32,7 @@ type Warn = (message: () => string) => void;
 /** What is the same for all groups. */
 interface Reading {
   readonly operator: OperatorOf<"groups">;
+  readonly progress: FlowTask["progress"];
   readonly warn: Warn;
   readonly asked: readonly string[] | undefined;
 }
@@ -57,7 +58,7 @@ export async function groupReducer(
   };
   const warn = scopeOf(task, site)[WARN]!;
   const { asked, lists } = standInsOf(task, operator);
-  const reading = { operator, warn, asked };
+  const reading = { operator, progress: task.progress, warn, asked };
   let records: GroupRecords | undefined;
   let key: unknown;
   return {
@@ -110,33 +111,30 @@ function lengthOfList(groups: ShuffleGroups): number {
 class GroupRecords extends SinglePass {
   readonly first: unknown;
   readonly #groups: ShuffleGroups;
-  readonly #operator: OperatorOf<"groups">;
+  readonly #reading: Reading;
   readonly #count: number;
-  readonly #warn: Warn;
-  readonly #asked: Reading["asked"];
   #taken = 0;
   /** How many records the current value still has. */
   #left: number;
 
-  constructor(groups: ShuffleGroups, { operator, warn, asked }: Reading, left: number) {
+  constructor(groups: ShuffleGroups, reading: Reading, left: number) {
     super();
-    this.#asked = asked;
-    this.#warn = warn;
+    const { each } = reading.operator;
     this.#groups = groups;
-    this.#operator = operator;
-    this.#count = typeof operator.each === "number" ? operator.each : Number.POSITIVE_INFINITY;
+    this.#reading = reading;
+    this.#count = typeof each === "number" ? each : Number.POSITIVE_INFINITY;
     this.#left = left;
     this.#moves();
     this.first = this.#read();
   }
 
   protected get site(): Site {
-    return this.#operator.site;
+    return this.#reading.operator.site;
   }
 
   /** It does not throw, since libraries ask any collection. */
   get length(): undefined {
-    return void this.#warn(() => NO_LENGTH);
+    return void this.#reading.warn(() => NO_LENGTH);
   }
 
   /** Only a function calls it, whose group has no `#count`. */
@@ -159,6 +157,7 @@ class GroupRecords extends SinglePass {
 
   next(): IteratorResult<unknown, undefined> {
     if (this.state === "closed") throw this.misuse("were read after the next group had begun.");
+    this.#reading.progress.showAlive();
     if (this.#taken === this.#count || (this.#taken > 0 && !this.#moves())) {
       this.state = "ended";
       return { done: true, value: undefined };
@@ -167,7 +166,8 @@ class GroupRecords extends SinglePass {
   }
 
   #read(): unknown {
-    return this.#asked ? this.#groups.readAsked(this.#asked) : this.#groups.read();
+    const { asked } = this.#reading;
+    return asked ? this.#groups.readAsked(asked) : this.#groups.read();
   }
 
   /** Moves before the next record; false if there is none. */
@@ -182,7 +182,7 @@ class GroupRecords extends SinglePass {
 
   /** Moves past what a value has before its records, and returns their number. */
   #skipHead(): number {
-    const [groups, { names }] = [this.#groups, this.#operator.grouping];
+    const [groups, { names }] = [this.#groups, this.#reading.operator.grouping];
     if (!skips(groups, LISTED)) {
       if (names === undefined) groups.skipValue();
       return 1;

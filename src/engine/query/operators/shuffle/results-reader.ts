@@ -32,7 +32,7 @@ export interface ReducedChannel {
   readonly push: Push;
   /** False if the functions after it must see one record at a time. */
   readonly takesBatches: boolean;
-  /** Whether `callOn` may call its function and pass the results on, without a pause. */
+  /** Whether `callOn` may call its function and pass the results on: no operator has to wait. */
   readonly callsOn: boolean;
   /** They may hold its results until the last group has ended. */
   readonly collectors: readonly Collector[];
@@ -140,12 +140,12 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
     return false;
   }
 
-  /** Does what `next` and its keys would, until the span is used up or the channel has ended. */
+  /** Does what `next` and its keys would, until the span, the channel or a time slice ends. */
   callOn(base: number): void {
     const [groups, progress, { reducer, push }] = [this.#groups, this.#progress, this.#channel!];
     const end = base + this.span!.length;
     let [results, ordinal] = [this.#results, base];
-    for (; results !== undefined && ordinal < end; ordinal++) {
+    for (; results !== undefined && ordinal < end && !progress.pacer?.isDue(); ordinal++) {
       progress.begin(ordinal);
       this.value = GROUP;
       const { done, value } = results.next();

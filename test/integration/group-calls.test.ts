@@ -150,6 +150,15 @@ test.each<[string, (groups: typeof byId) => Dataset<object>, string]>([
     (groups) => groups.flatMap((key) => [key]).map(({ id }) => refuse(id)),
     "{ id: 20000 }",
   ],
+  ...[20_000, 29_999].map((id): [string, (groups: typeof byId) => Dataset<object>, string] => [
+    `the record ${id}, which a join has collected,`,
+    (groups) =>
+      groups
+        .flatMap((key) => [key])
+        .join(table, "id", "id")
+        .map(([left]) => refuse(left.id - id + 20_000)),
+    `{ id: ${id} }`,
+  ]),
 ])("a failure of %s has the plain path's record", async (_, query, excerpt) => {
   const running = () => run(query(byId), { ...OPTIONS, output: folder.at("failed.ndjson") });
   const [fast, plain] = await inBothPaths(() => running().catch(({ cause }) => cause.origin));

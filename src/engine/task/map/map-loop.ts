@@ -169,13 +169,12 @@ export class MapLoop {
     }
   }
 
-  /** Wraps an error together with the current record. */
+  /** Wraps an error together with the record that is blamed, which may be an earlier one. */
   #failureOf(error: unknown): RecordFailure {
-    const ordinal = this.records - 1;
-    const origin = this.#origin(ordinal);
+    const { ordinal, records } = this.#parts.progress.read();
     // `begin` is called as soon as a record is decoded.
-    const isDecoded = this.#parts.progress.read().ordinal === ordinal;
-    return isDecoded ? new RecordFailure(origin, error) : new UndecodableRecord(origin, error);
+    if (records < this.records) return new UndecodableRecord(this.#origin(this.records - 1), error);
+    return new RecordFailure(this.#origin(ordinal), error);
   }
 
   /** Operations that an async map has not awaited must not emit during the next record. */

@@ -98,7 +98,7 @@ export function takeRepeated(
 
 /** Holds single records while it is open, and passes them on as batches. */
 export interface Collector {
-  /** With `show`, an error stays at the current ordinal, and `show` gets the record that failed. */
+  /** `show` gets the record that has failed, if the reader can no longer show it. */
   open(show?: (record: unknown) => void): void;
   close(): void;
 }

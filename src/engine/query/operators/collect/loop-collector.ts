@@ -72,8 +72,9 @@ export class LoopCollector implements Collector {
     try {
       this.#take(batch, ordinal);
     } catch (error) {
-      show(valueAt(asColumn(batch), this.#progress.read().ordinal - ordinal));
-      this.#progress.blame(ordinal);
+      const row = this.#progress.read().ordinal - ordinal;
+      show(valueAt(asColumn(batch), row));
+      this.#progress.blame(this.#ordinals[row]!);
       throw error;
     }
   }

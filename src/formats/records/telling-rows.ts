@@ -121,9 +121,9 @@ function ofNumbers(values: Float64Array, rows: Int32Array, step: number): number
 }
 
 function isMultiple(value: number, step: number): boolean {
-  return (
-    Math.abs(value) < 2 ** 53 && (step === 1 ? Math.floor(value) === value : value % step === 0)
-  );
+  // The remainder of two doubles takes a call.
+  const floor = step === 1 ? Math.floor(value) : Math.floor(value / step) * step;
+  return floor === value && Math.abs(value) < 2 ** 53;
 }
 
 /** For texts or lists: the first that is there, and the first that is missing. */

@@ -12,7 +12,9 @@ export const SLICED_CHARS_MIN = 13;
 /** NaN unless the value is a date that one number holds. */
 export function timeOf(value: unknown): number {
   if (!(value instanceof Date)) return Number.NaN;
-  if (isOfDate(Object.getPrototypeOf(value))) return value.getTime();
+  // After a property was read, V8 knows the prototype without a call.
+  const { getTime } = value;
+  if (isOfDate(Object.getPrototypeOf(value))) return getTime.call(value);
   return value instanceof FineDate && restNanos(value) === 0 ? timeValue(value) : Number.NaN;
 }
 

@@ -174,16 +174,11 @@ export class DatasetModel {
         const { each, site } = node;
         const groups = groupsOf(sorted(await this.shuffled(node.parent), node.orders), node.key);
         const scope = await this.#scope(node.sides);
-        return groups.flatMap(([key, group]) =>
-          typeof each === "number"
-            ? group.slice(0, each)
-            : [
-                ...iterableOf(
-                  each(this.#copier.copy(key, site), new ModelGroup(group, site), scope),
-                  site,
-                ),
-              ],
-        );
+        return groups.flatMap(([key, group]) => {
+          if (typeof each === "number") return group.slice(0, each);
+          const results = each(this.#copier.copy(key, site), new ModelGroup(group, site), scope);
+          return [...iterableOf(results, site)];
+        });
       }
       case "join": {
         const all = joined(node, await this.records(node.left), await this.records(node.right));

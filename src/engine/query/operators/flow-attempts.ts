@@ -216,9 +216,9 @@ export async function runFlowReduce(
       const collectors =
         reducer.callsUser && !reducer.reduceBatch ? flow.collectorsAfter(operator) : [];
       const takesBatches = take !== undefined;
-      const callsOn =
+      const loopsOverGroups =
         takesBatches && reducer.skipRest !== undefined && !flow.mayPause && !flow.paced;
-      channels.push({ reducer, push, takesBatches, callsOn, collectors });
+      channels.push({ reducer, push, takesBatches, loopsOverGroups, collectors });
       if (take === undefined) continue;
       takes.set(push, (batch, base) => {
         if (push === counted) sums.JOIN_OUTPUT_RECORDS += batch.rows.length;
@@ -233,7 +233,7 @@ export async function runFlowReduce(
     });
     const entry = (push: unknown, record: unknown) => (push as Push)(record);
     const takeBatch: TakeBatch = (batch, base) =>
-      reader!.span ? reader!.callOn(base) : takes.get(reader!.key)!(batch, base);
+      reader!.span ? reader!.loopOverGroups(base) : takes.get(reader!.key)!(batch, base);
     await loop.run(reader, flow, takes.size === 0 ? entry : Object.assign(entry, { takeBatch }));
     const written = await files.finish(() => progress.showAlive());
     countFiles(sums, written);

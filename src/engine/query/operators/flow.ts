@@ -245,8 +245,8 @@ export class Flow {
   #collectingFor(sink: Sink, reading: Reading | false, edge: Edge): Sink {
     // An aggregate takes no batches without WebAssembly, or without room for its table.
     const mayCollect = reading && this.#allowsBatches && takesCollected(sink);
-    const collecting = mayCollect && new CollectingSink(this.profile.sink(edge, sink), reading);
-    this.#collecting = collecting || undefined;
+    this.#collecting = undefined;
+    if (mayCollect) this.#collecting = new CollectingSink(this.profile.sink(edge, sink), reading);
     edge.isCounted = mayCollect;
     return this.#collecting ?? sink;
   }
@@ -264,8 +264,8 @@ export class Flow {
     const [{ task }, ways] = [this.#parts, this.#ways];
     const scope = await withSides(scopeOf(task, operator.site), task, operator.sides);
     const sink = this.#collecting;
-    const [entry, outgoing] = this.#unmeasured.get(next) ?? [next];
-    const takeWords = sink?.entry === entry ? sink.wordsTaker(outgoing) : undefined;
+    const [entry, outgoing] = this.#unmeasured.get(next) ?? [];
+    const takeWords = outgoing && sink?.entry === entry ? sink?.wordsTaker(outgoing) : undefined;
     const { pacer } = task.progress;
     if (pacer && operator.kind === "flatMap") this.#paced ??= new PacedResults(pacer);
     const plain = narrowPush(

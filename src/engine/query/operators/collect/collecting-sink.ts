@@ -106,7 +106,7 @@ export class CollectingSink implements Sink {
   }
 
   /** Takes all that a `flatMap` has returned in the place of `entry`, if `words` has made it. */
-  wordsTaker(bypassed: { rows: number } = { rows: 0 }): (results: unknown) => boolean {
+  wordsTaker(bypassed: { rows: number }): (results: unknown) => boolean {
     return (results) => {
       const mayTake = this.#takesWords && results instanceof FoundWords;
       const count = mayTake ? this.rows?.addWords(results) : undefined;

@@ -32,8 +32,8 @@ export interface ReducedChannel {
   readonly push: Push;
   /** False if the functions after it must see one record at a time. */
   readonly takesBatches: boolean;
-  /** Whether `callOn` may call its function and pass the results on: no operator has to wait. */
-  readonly callsOn: boolean;
+  /** Whether `loopOverGroups` may run: it has a function of groups, and no operator has to wait. */
+  readonly loopsOverGroups: boolean;
   /** They may hold its results until the last group has ended. */
   readonly collectors: readonly Collector[];
 }
@@ -64,11 +64,9 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
   #finished: number | undefined;
   #ordinal = 0;
   #recordsBefore = 0;
-  /** A group with more records is among the largest so far. */
-  #largeRecords = 1;
   readonly batches: BatchReader | undefined;
   #batch: Batch | undefined;
-  /** Set if the latest batch is for `callOn`. It has a row for each call and each result. */
+  /** Set if the latest batch is for `loopOverGroups`, with a row for each call and each result. */
   span: Int32Array | undefined;
   /** The next result of `#results`, if it was asked for ahead of time. */
   #ahead: IteratorResult<unknown> | undefined;
@@ -85,12 +83,9 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
     this.#progress = options.progress;
     this.#isGuarded = options.isGuarded;
     this.#bytesRead = options.bytesRead;
-    if (
-      channels.some(
-        ({ reducer, callsOn }) => callsOn || reducer.reduceBatch || reducer.givesBatches,
-      )
-    )
-      this.batches = this;
+    const hasBatches = ({ reducer, loopsOverGroups }: ReducedChannel) =>
+      loopsOverGroups || reducer.reduceBatch || reducer.givesBatches;
+    if (channels.some(hasBatches)) this.batches = this;
     this.#open = channels.flatMap(({ collectors }) => collectors);
     for (const it of this.#open)
       it.open((record) => {
@@ -100,8 +95,8 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
 
   /** `key` is then the function that would take the batch's records. */
   nextBatch(rowsMax: number): Batch | undefined {
-    const callsOn = this.#results !== undefined && this.#channel!.callsOn;
-    this.span = callsOn ? rowRange(0, rowsMax) : undefined;
+    const loopsOverGroups = this.#results !== undefined && this.#channel!.loopsOverGroups;
+    this.span = loopsOverGroups ? rowRange(0, rowsMax) : undefined;
     if (this.span !== undefined) return asBatch(NO_COLUMN, this.span);
     if (this.#results instanceof BatchedResults) {
       if (!this.#channel!.takesBatches) return undefined;
@@ -118,7 +113,7 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
     if (channel?.reducer.reduceBatch === undefined || !channel.takesBatches) return undefined;
     if (!isInGroup) this.#noteSize();
     // A group that is among the largest is reduced alone, which gives its key.
-    const recordsMax = channel.reducer.key ? this.#largeRecords : Number.POSITIVE_INFINITY;
+    const recordsMax = channel.reducer.key ? this.#largeRecords() : Number.POSITIVE_INFINITY;
     const whole = isInGroup ? groups.restOfGroup() : groups.wholeGroups(recordsMax);
     if (whole === undefined || whole.count === 0) return undefined;
     const [batch, count = 0] = channel.reducer.reduceBatch(whole) ?? [];
@@ -141,7 +136,7 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
   }
 
   /** Does what `next` and its keys would, until the span, the channel or a time slice ends. */
-  callOn(base: number): void {
+  loopOverGroups(base: number): void {
     const [groups, progress, { reducer, push }] = [this.#groups, this.#progress, this.#channel!];
     const end = base + this.span!.length;
     let [results, ordinal] = [this.#results, base];
@@ -231,17 +226,21 @@ export class ResultsReader implements RecordReader<Push, unknown>, BatchReader {
     return hasGroup;
   }
 
+  /** A group with more records is among the largest so far. */
+  #largeRecords(): number {
+    return this.largest[LARGEST_KEYS - 1]?.records ?? 1;
+  }
+
   /** Called when a group has ended. */
   #noteSize(): void {
     const [all, reducer] = [this.#groups.records - this.#recordsBefore, this.#channel?.reducer];
     const hot = all > 0 ? reducer?.hotKey?.() : undefined;
     const records = hot?.records ?? (reducer?.key ? all : 0);
     this.#recordsBefore += all;
-    if (records <= this.#largeRecords) return;
+    if (records <= this.#largeRecords()) return;
     const charsMax = RECORD_EXCERPT_CHARS_MAX;
     this.largest.push({ key: hot ? show(hot.key, charsMax) : this.#keyText(charsMax), records });
     this.largest.sort((a, b) => b.records - a.records).splice(LARGEST_KEYS);
-    this.#largeRecords = this.largest[LARGEST_KEYS - 1]?.records ?? 1;
   }
 
   /** If the group may be skipped, its function runs to its end before any result goes on. */

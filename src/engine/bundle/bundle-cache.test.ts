@@ -1,7 +1,9 @@
 import { mkdirSync, rmSync, statSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { crc32 } from "node:zlib";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { JobFolder } from "../../../test/support/job-folder.ts";
+import { userCache } from "../../base/cache/user-cache.ts";
 import { BundleCache } from "./bundle-cache.ts";
 import { bundleJob } from "./bundle-job.ts";
 
@@ -46,6 +48,16 @@ test.each<[string, (lib: string) => void]>([
   expect(read()?.paths.sort()).toEqual(Object.keys(FILES).map((name) => join(path, name)));
   change(join(path, "lib"));
   expect(read()).toBeUndefined();
+});
+
+test.each(["job", "bundle"])("an older %s entry is neither read nor replaced", async (prefix) => {
+  const { path } = await root.folder(FILES);
+  const name = `${prefix}-${crc32(join(path, "job.ts"))}`;
+  const old = Buffer.from(JSON.stringify(["sources", { code: "", map: "", hash: "" }]));
+  userCache()!.write(name, () => old);
+  const { code } = await bundleJob("job.ts", path);
+  expect(new BundleCache(join(path, "job.ts")).read()?.bundled.code).toBe(code);
+  expect(userCache()!.read(name)).toEqual(old);
 });
 
 const WITH_PACKAGES = {

@@ -20,6 +20,8 @@ import { type JobBundle, RUNTIME_TOKENS } from "./job-bundle.ts";
 import { CONFIG_FILES, PackageStamps, type Stamps, stampsHold } from "./package-stamps.ts";
 import type { OwnConfig, OwnConfigs } from "./tsconfig/own-config.ts";
 
+/** All versions share the cache, so a change to the layout of an entry needs the next number. */
+const ENTRY_PREFIX = "bundle-v3";
 /** With these properties, a tsconfig depends on further files, or a name may mean another file. */
 const NEEDS_PARSING = /"(extends|references|paths|baseUrl)"/;
 /** esbuild tries these endings for an import, also in the place of `.js`. */
@@ -60,7 +62,7 @@ export class BundleCache {
   /** `entry` is the absolute path of the job's file. */
   constructor(entry: string) {
     this.#entry = entry;
-    this.#name = `job-${crc32(entry)}`;
+    this.#name = `${ENTRY_PREFIX}-${crc32(entry)}`;
     this.#sources = this.#cache && sourcesOf(entry);
   }
 

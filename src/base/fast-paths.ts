@@ -113,6 +113,7 @@ export type FastPath =
   | "substring states"
   | "table cells"
   | "templated cells"
+  | "temporal numbers"
   | "document bytes"
   | "unwrapped cells"
   | "tied rows"

@@ -21,8 +21,8 @@ import {
   type StateStore,
   type Turns,
 } from "./loops.ts";
-import { quickCall } from "./quick/quick-calls.ts";
-import { givesPrimitive, isMethod, OWN_FUNCTIONS, SELECTS } from "./standard.ts";
+import { calleeOf, operandsOfCall } from "./quick/quick-calls.ts";
+import { givesPrimitive, isMethod, SELECTS } from "./standard.ts";
 import { childrenOf, chosenItemsOf, has } from "./walk.ts";
 
 /** A variable that has its value wherever these conditions hold. */
@@ -143,8 +143,8 @@ export class CodeWriter {
       case "call": {
         if (chosenItemsOf(e) && !has(e, "count")) return this.#pushed(e, this.variable("[]"));
         if (this.escape && isMethod(e.name)) this.#present(e.args[0]!);
-        const args = all(e.args);
-        const own = quickCall(e) ?? OWN_FUNCTIONS.get(e.name);
+        const args = all(operandsOfCall(e));
+        const own = calleeOf(e);
         const code =
           isMethod(e.name) && !own
             ? `${args[0]}.${e.name}(${args.slice(1)})`

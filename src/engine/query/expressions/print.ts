@@ -6,6 +6,8 @@ import { type Expression, type ExpressionOf, INPUT, isObject, yieldedBy } from "
 import { CALLBACK } from "./front-end/machine.ts";
 import { isEndless, partsOf } from "./loops.ts";
 import { isMethod } from "./standard.ts";
+import { temporalMemberOf } from "./temporal-classes.ts";
+import { classOfValue, TEMPORAL_GETTERS } from "./temporal-members.ts";
 import { childrenOf, field, has, nodesOf, pathsOf } from "./walk.ts";
 
 const CHARS_MAX = 240;
@@ -104,10 +106,13 @@ function wholeText(e: Expression, outer: number): string {
       return textOf(e.args[0]!, outer);
     case "operator":
       return operatorText(e, outer);
-    case "call":
+    case "call": {
       if (e.name === "spread") return `[...${list(e.args)}]`;
-      if (!isMethod(e.name)) return `${e.name}(${list(e.args)})`;
-      return `${textOf(e.args[0]!, TIGHT + 1)}.${e.name}(${list(e.args.slice(1))})`;
+      const name = isMethod(e.name) ? e.name : temporalMemberOf(e.name);
+      if (name === undefined) return `${e.name}(${list(e.args)})`;
+      const member = `${textOf(e.args[0]!, TIGHT + 1)}.${name}`;
+      return TEMPORAL_GETTERS.has(name) ? member : `${member}(${list(e.args.slice(1))})`;
+    }
     case "variable":
       return VARIABLES[e.name] ?? e.name;
     case "loop": {
@@ -143,7 +148,7 @@ function valueText(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(cut(value, STRING_CHARS_MAX));
   if (typeof value === "bigint") return `${value}n`;
   if (value instanceof RegExp) return `/${cut(value.source, STRING_CHARS_MAX)}/${value.flags}`;
-  if (!isObject(value) || value instanceof Decimal) return String(value);
+  if (!isObject(value) || value instanceof Decimal || classOfValue(value)) return String(value);
   if (value instanceof Date)
     return (value.toJSON() ?? "Invalid Date").replace("T00:00:00.000Z", "");
   if (value instanceof Set) return `Set(${value.size})`;

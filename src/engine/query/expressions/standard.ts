@@ -3,17 +3,14 @@
  * deterministic, and change nothing. To add one, add its name to a line below.
  */
 
-import { dayIn, monthIn, weekIn } from "../../../api/calendar.ts";
-import { Decimal } from "../../../types/decimal.ts";
-import { BINARY } from "./operations.ts";
-import { formatted, formattedParts } from "./quick/locales.ts";
-import { matching } from "./quick/matching.ts";
-import { isNoJson } from "./quick/parsers.ts";
-import { allMatches } from "./quick/parts.ts";
-import { distinctItems } from "./quick/sets.ts";
-import { quickSorted, quickSortedBy } from "./quick/sorts.ts";
-import { parsedQuery, queryParameter, urlParameter, urlPart } from "./quick/urls.ts";
-import { wallTime } from "./quick/wall-clocks.ts";
+import { dayIn } from "../../../api/calendar.ts";
+import { OWN_FUNCTIONS } from "./own-functions.ts";
+import {
+  TEMPORAL_CLASSES,
+  TEMPORAL_GETTERS,
+  TEMPORAL_MEMBER,
+  TEMPORAL_METHODS,
+} from "./temporal-members.ts";
 import {
   arrayOf,
   BIGINT,
@@ -29,6 +26,7 @@ import {
   orNull,
   PLAIN_PATTERN,
   STRING,
+  TEMPORAL,
   union,
   type ValueType,
 } from "./value-type.ts";
@@ -109,35 +107,10 @@ signatures.set("new Date", [
 export const DATE_SETTERS =
   /^set(Time|(UTC)?(FullYear|Month|Date|Hours|Minutes|Seconds|Milliseconds))$/;
 
-/** What a setter would return, without changing the date. */
-function timeAfter(date: Date, setter: "setTime", ...args: [number]): number {
-  return new Date(date.getTime())[setter](...args);
-}
 define(undefined, "timeAfter", NUMBER);
-
-/** See `compiled/rewrites/table-cells.ts`. */
-const remembered = (memo: { of(cell: unknown): unknown }, cell: unknown) => memo.of(cell);
 define(undefined, "remembered", DATA, never);
-
-/** The values of a `for` loop's counter. */
-function range(first: number, bound: number, test: string, step: number): number[] {
-  const all: number[] = [];
-  for (let i = first; BINARY[test]!(i, bound); i += step) all.push(i);
-  return all;
-}
 define(undefined, "range", arrayOf(NUMBER), printable);
-
-/** The list of a loop that only its exit ends. */
-function turns(): Iterable<number> {
-  return { [Symbol.iterator]: () => ({ next: () => ({ value: 0 }) }) };
-}
 define(undefined, "turns", arrayOf(NUMBER), never);
-
-/** `++value` or `--value`; with 0, the result of `value++`. */
-function stepped(given: number, amount: number): number {
-  let value = given;
-  return amount > 0 ? ++value : amount < 0 ? --value : value++;
-}
 define(undefined, "stepped", (it) => (isCoercible(it) ? NUMBER : DATA), printable);
 
 for (const name of ["Intl.DateTimeFormat", "Intl.NumberFormat"])
@@ -147,90 +120,24 @@ define(undefined, "formatted", STRING, never);
 const PART = new Map(Object.entries({ type: STRING, value: STRING }));
 define(undefined, "formattedParts", arrayOf({ kind: "object", fields: PART }), never);
 
-function isDate(value: unknown): boolean {
-  return value instanceof Date;
-}
 define(undefined, "isDate isNoJson", BOOLEAN, always);
-
-/** Only a speculative expression has it, so no plan moves it. */
-const now = () => Date.now();
 define(undefined, "now", NUMBER);
 
-const spread = (items: Iterable<unknown>) => [...items];
 const isIterable = (it: ValueType) => /^(array|set|string)$/.test(formOf(it)) && !it.isNullable;
 const itemsOf = (it: ValueType) =>
   arrayOf(it.kind === "string" ? STRING : formOf(it) === "map" ? DATA : elementOf(it));
 define(undefined, "spread", itemsOf, (args) => args.every(isIterable));
 
-/** What `[first, ...rest]` gives, and the methods that change a list which nothing else has. */
-const rest = (items: Iterable<unknown>, first: number) => [...items].slice(first);
-const reversed = (list: readonly unknown[]) => list.slice().reverse();
 define(undefined, "rest", itemsOf, ([it]) => isIterable(it!));
 const sameList = (it: ValueType) => (formOf(it) === "array" ? arrayOf(elementOf(it)) : DATA);
 define(undefined, "sorted sortedBy reversed matching distinctItems", sameList, never);
 
-/** Only a compiled loop can show that nothing else refers to a record. */
-function requireColumns(): never {
-  throw new TypeError("The record is an object.");
-}
-define(undefined, "requireColumns", BOOLEAN, never);
-
-/** Stands for a frozen object. A map with it is compiled only if no later function has effects. */
-const requireUnchanged = () => true;
-define(undefined, "requireUnchanged", BOOLEAN, never);
-
-/** A record with one more key and value. See `compiled/rewrites/keyed-records.ts`. */
-function withEntry(): never {
-  throw new TypeError("The record is needed whole.");
-}
+define(undefined, "requireColumns requireUnchanged requireCurrent", BOOLEAN, never);
 define(undefined, "withEntry", DATA, never);
-
-/** Takes a `Snapshot`. A compiled loop asks it once for each batch. */
-function requireCurrent(snapshot: { isCurrent(): boolean }): void {
-  if (!snapshot.isCurrent()) throw new TypeError("A captured value has changed.");
-}
-define(undefined, "requireCurrent", BOOLEAN, never);
-
 define(undefined, "wallTime", NUMBER, never);
 define(undefined, "urlPart", STRING, never);
 define(undefined, "urlParameter queryParameter", orNull(STRING), never);
 
-/** Those, and the exports of Sheaf that functions call for each record. */
-export const OWN_FUNCTIONS: ReadonlyMap<string, unknown> = new Map(
-  Object.entries({
-    timeAfter,
-    range,
-    turns,
-    stepped,
-    spread,
-    rest,
-    sorted: quickSorted,
-    sortedBy: quickSortedBy,
-    reversed,
-    matching,
-    remembered,
-    allMatches,
-    distinctItems,
-    requireColumns,
-    requireCurrent,
-    requireUnchanged,
-    withEntry,
-    decimalFrom: Decimal.from,
-    formatted,
-    formattedParts,
-    isDate,
-    isNoJson,
-    now,
-    wallTime,
-    urlPart,
-    urlParameter,
-    parsedQuery,
-    queryParameter,
-    dayIn,
-    weekIn,
-    monthIn,
-  }),
-);
 define(undefined, "dayIn weekIn monthIn", STRING, ([, at, more], [zone]) => {
   const isValid = at?.kind === "date" && !at.isNullable && !at.mayBeInvalid;
   try {
@@ -239,6 +146,20 @@ define(undefined, "dayIn weekIn monthIn", STRING, ([, at, more], [zone]) => {
     return false;
   }
 });
+
+for (const name of TEMPORAL_CLASSES) {
+  define(undefined, `Temporal.${name}.from`, TEMPORAL, never);
+  define(undefined, `Temporal.${name}.compare`, NUMBER, never);
+  signatures.set(`new Temporal.${name}`, [{ on: undefined, result: TEMPORAL, isTotal: never }]);
+}
+for (const unit of ["Milliseconds", "Nanoseconds"])
+  define(undefined, `Temporal.Instant.fromEpoch${unit}`, TEMPORAL, never);
+for (const [name, result] of [...TEMPORAL_GETTERS, ...TEMPORAL_METHODS])
+  define(undefined, TEMPORAL_MEMBER + name, result, never);
+define("date", "toTemporalInstant", TEMPORAL, never);
+define(undefined, "numberBy", NUMBER, always);
+define(undefined, "textBy", STRING, always);
+define(undefined, "valueBy", DATA, never);
 
 define("string", "includes startsWith endsWith", BOOLEAN);
 define("string", "indexOf lastIndexOf charCodeAt", NUMBER);

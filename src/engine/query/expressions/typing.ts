@@ -7,6 +7,7 @@ import type { Expression, ExpressionOf } from "./expression.ts";
 import { type Fact, factsOf, isSameValue, narrowed } from "./facts.ts";
 import { itemTypeOf, typeOfLoop } from "./loop-types.ts";
 import { isMethod, SELECTS, SIGNATURES } from "./standard.ts";
+import { TEMPORAL_MEMBER } from "./temporal-members.ts";
 import type { Path } from "./uses.ts";
 import {
   ANY,
@@ -266,7 +267,8 @@ export class Inference {
     const type = typeof result === "function" ? result(...args) : result;
     if (!args.every(isPlain)) {
       this.#hidden(e.args);
-      return on === undefined && isPrimitive(type) ? type : ANY;
+      const isOfReceiver = on !== undefined || e.name.startsWith(TEMPORAL_MEMBER);
+      return !isOfReceiver && isPrimitive(type) ? type : ANY;
     }
     const values = e.args.map((it) =>
       it.kind === "constant" && !it.source ? it.value : undefined,

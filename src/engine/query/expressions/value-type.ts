@@ -3,6 +3,7 @@
  * reader may give a decimal as a number, a string or a `Decimal`.
  */
 
+import { isTemporal } from "../../../base/wording/temporal.ts";
 import { Decimal } from "../../../types/decimal.ts";
 
 export type ValueType = {
@@ -33,7 +34,7 @@ export type ValueType = {
   | {
       readonly kind: "data";
       /** What it is, if that is known. A "missing" value is null or undefined. */
-      readonly form?: "array" | "set" | "map" | "table" | "regexp" | "missing";
+      readonly form?: "array" | "set" | "map" | "table" | "regexp" | "temporal" | "missing";
       /** The type of the values in an array, a set, a map or a lookup table. */
       readonly element?: ValueType;
       /** Set for the result of a regular expression. */
@@ -55,6 +56,7 @@ export const BOOLEAN: ValueType = { kind: "boolean" };
 export const MISSING: ValueType = { ...DATA, kind: "data", form: "missing", isCoercible: true };
 /** A regular expression without parentheses, and so without captures. */
 export const PLAIN_PATTERN: ValueType = { kind: "data", form: "regexp" };
+export const TEMPORAL: ValueType = { kind: "data", form: "temporal" };
 /** A named group of a match. */
 const GROUP: ValueType = nullable(STRING);
 
@@ -195,6 +197,7 @@ export function typeOfValue(value: unknown): ValueType {
   if (value instanceof RegExp)
     return value.source.includes("(") ? { kind: "data", form: "regexp" } : PLAIN_PATTERN;
   if (value instanceof Set) return { kind: "data", form: "set" };
+  if (isTemporal(value)) return TEMPORAL;
   const form = Array.isArray(value) ? "array" : value instanceof Map ? "map" : "table";
   let element: ValueType | undefined;
   for (const each of form === "table" ? Object.values(value) : (value as unknown[]).values())

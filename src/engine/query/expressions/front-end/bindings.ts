@@ -93,7 +93,10 @@ export function captured(
 const standardNames = new WeakMap<object, string | undefined>();
 
 function standardNameOf(f: object): string | undefined {
-  const isIt = (name: string) => !isMethod(name) && globalNamed(name) === f;
+  // The first look at `Temporal` takes half a millisecond.
+  const mayBe = (name: string) =>
+    !name.includes("Temporal.") || Function.prototype.toString.call(f).includes("[native code]");
+  const isIt = (name: string) => !isMethod(name) && mayBe(name) && globalNamed(name) === f;
   if (!standardNames.has(f)) standardNames.set(f, [...SIGNATURES.keys()].find(isIt));
   return standardNames.get(f);
 }

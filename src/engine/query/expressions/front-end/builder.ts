@@ -31,6 +31,7 @@ import {
 } from "../walk.ts";
 import { isFlat } from "./captured.ts";
 import { withHoistedLists } from "./hoisted-lists.ts";
+import { temporalCallOf } from "./temporal.ts";
 import { urlPartOf, withoutQueries, withoutUrls } from "./urls.ts";
 
 /** These give a part of their first operand. */
@@ -163,7 +164,7 @@ export class Builder {
     const count = name === "length" && of.kind !== "array" ? lengthOfLiterals(of) : undefined;
     if (count) return sequence([of], count);
     if (of.kind !== "array" && of.kind !== "object")
-      return this.make(urlPartOf(of, name) ?? field(of, name));
+      return this.make(urlPartOf(of, name) ?? temporalCallOf(of, name) ?? field(of, name));
     const part =
       of.kind === "array" && name === "length" ? constant(of.args.length) : partOf(of, name, ANY);
     if (part) this.step(of);

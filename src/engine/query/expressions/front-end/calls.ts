@@ -5,6 +5,7 @@ import { isMember } from "../../../../base/syntax.ts";
 import { Decimal } from "../../../../types/decimal.ts";
 import { call, callOf, constant, type Expression, UNDEFINED } from "../expression.ts";
 import { loop, type Turn, turnOf, variable } from "../loops.ts";
+import { OWN_FUNCTIONS } from "../own-functions.ts";
 import { FORMATTERS, isFormatter } from "../quick/locales.ts";
 import {
   DATE_SETTERS,
@@ -12,7 +13,6 @@ import {
   ITERATES,
   isMethod,
   MUTATES,
-  OWN_FUNCTIONS,
   SIGNATURES,
 } from "../standard.ts";
 import { ANY_EFFECTS, NO_EFFECTS, READS_ACTIVE, UNSEEN } from "../uses.ts";
@@ -27,10 +27,11 @@ import { isOwnList, methodLoop, reduced } from "./list-loops.ts";
 import { ofLiteral, SPREADS } from "./literals.ts";
 import { setInPlace, withWallTime } from "./local-dates.ts";
 import { type Frame, Inexact, isExpression, type Machine, type Value } from "./machine.ts";
-import { isNative, isReplacedMethod } from "./natives.ts";
+import { isNative, isReplacedMethod, isTemporalNative } from "./natives.ts";
 import { assigned } from "./object-drafts.ts";
 import { type Listed, receiverOf } from "./parsed.ts";
 import { ofTable, selectionMethod } from "./selections.ts";
+import { temporalCallOf } from "./temporal.ts";
 import { replaced, unrolled } from "./unrolled-methods.ts";
 import { urlParameterOf } from "./urls.ts";
 
@@ -221,6 +222,10 @@ export function callMethod(
   ];
   if (name === "matchAll" && listsMatches(machine, args, maker, frame))
     return build.make(call("allMatches", ...args), maker);
+  const temporal = temporalCallOf(receiver, name, args.slice(1));
+  if (temporal) return build.make(temporal, maker);
+  if (name === "toTemporalInstant" && !isTemporalNative())
+    return build.opaque(callOf(name), args, ANY_EFFECTS);
   const parameter = urlParameterOf(receiver, name, args.slice(1));
   if (parameter) return parameter;
   if (/^format(ToParts)?$/.test(name) && args.length === 2 && givesFormatter(receiver))

@@ -8,8 +8,10 @@ import { contentsOf } from "../../../../base/contents.ts";
 import { Decimal } from "../../../../types/decimal.ts";
 import { isObject, type Source } from "../expression.ts";
 import { isFormatter } from "../quick/locales.ts";
+import { classOfValue } from "../temporal-members.ts";
 import { ANY_EFFECTS, type Effects, type Path, READS, READS_ACTIVE } from "../uses.ts";
 import { ANY_KEY, below, belowExcept, MAP_KEY, MAP_VALUE, OWN_CLASS } from "./changeable.ts";
+import { isTemporalNative } from "./natives.ts";
 
 /** An object or a function from outside. `name` is how the code reaches it. */
 export interface Captured {
@@ -25,8 +27,9 @@ const DEPTH_MAX = 8;
 /** Each thread checks a constant, so a larger one is read as the function does it. */
 const OBJECTS_MAX = 50_000;
 
-/** No method changes one. */
-function isDecimal(value: object): boolean {
+/** Whether it is a decimal or a value of `Temporal`, which no method changes. */
+function isImmutable(value: object): boolean {
+  if (classOfValue(value)) return isTemporalNative();
   return !types.isProxy(value) && Object.getPrototypeOf(value) === Decimal.prototype;
 }
 
@@ -134,7 +137,7 @@ export function effectsOfReading(root: unknown, changeable: readonly Path[]): Ef
   const visit = (value: unknown, paths: readonly Path[], depth: number): void => {
     if (!isObject(value) || isActive || ++objects > OBJECTS_MAX) return;
     // The front end refuses the methods that use the state of a global pattern.
-    if ((isPattern(value) && !value.sticky) || isFormatter(value) || isDecimal(value)) return;
+    if ((isPattern(value) && !value.sticky) || isFormatter(value) || isImmutable(value)) return;
     const contents = depth < DEPTH_MAX ? contentsOf(value) : undefined;
     isActive = contents === undefined;
     const isRecord = !isActive && Object.getPrototypeOf(value) === Object.prototype;
@@ -165,13 +168,13 @@ export function hasGlobalPattern(value: unknown, depth = 0): boolean {
   return contentsOf(value)?.some((it) => hasGlobalPattern(it, depth + 1)) ?? false;
 }
 
-/** Whether it is a date, a pattern, a formatter, a decimal, or a container of primitives. */
+/** Whether it is a date, a pattern, a formatter, immutable, or a container of primitives. */
 export function isFlat(value: unknown): boolean {
   return (
     isObject(value) &&
     (isPattern(value) ||
       isFormatter(value) ||
-      isDecimal(value) ||
+      isImmutable(value) ||
       contentsOf(value)?.some(isObject) === false)
   );
 }

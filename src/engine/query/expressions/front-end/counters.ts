@@ -28,6 +28,7 @@ export function counterOf(
   const [before, probe] = [frame.locals, variable("number")];
   const first = id === undefined ? undefined : before.get(id);
   if (id === undefined || !first || !isExpression(first) || !test || !update) return undefined;
+  if (!isNumber(first)) return undefined;
   const tested = () => machine.build.region(() => machine.expression(test, frame));
   frame.locals = new Map(before).set(id, probe);
   const goesOn = tested();
@@ -38,7 +39,7 @@ export function counterOf(
   const [left, bound] = goesOn.args;
   const ends = step > 0 ? /^<=?$/ : /^>=?$/;
   if (!step || left !== probe || !ends.test(goesOn.name)) return undefined;
-  if (!isNumber(first) || !isBounded(first) || !isBounded(bound!)) return undefined;
+  if (!isBounded(first) || !isBounded(bound!)) return undefined;
   if (nodesInBody(bound!).has(probe)) return undefined;
   if (Math.abs((numberIn(bound!) - numberIn(first)) / step) < UNROLLED_MAX) return undefined;
   const turn = turnOf(call("range", first, bound!, constant(goesOn.name), constant(step)));

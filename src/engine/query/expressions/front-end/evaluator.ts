@@ -5,7 +5,7 @@
 
 import type { Node } from "@babel/types";
 import { constant, type Expression, operator, type Source, UNDEFINED } from "../expression.ts";
-import { globalNamed } from "../standard.ts";
+import { globalNamed, SIGNATURES } from "../standard.ts";
 import { ANY_EFFECTS, NO_EFFECTS, READS } from "../uses.ts";
 import { has, sizeOf } from "../walk.ts";
 import { bind, bindParameters, captured, nameIn, read } from "./bindings.ts";
@@ -164,8 +164,8 @@ export class Evaluator implements Machine {
       if (guard && path === "process.env") return { kind: "standard", name: path };
       if (of.name === "process.env" && !(name in Object.prototype) && guard?.(name))
         return constant(globalThis.process.env[name]);
-      const isFunction =
-        of.name !== "process" && !of.name.includes(".") && typeof globalNamed(path) === "function";
+      const isOwner = of.name !== "process" && (!of.name.includes(".") || SIGNATURES.has(path));
+      const isFunction = isOwner && typeof globalNamed(path) === "function";
       if (!isFunction) return this.build.opaque(`reads ${path}`, [], READS);
       return { kind: "standard", name: path.replace(/^Number\.(?=parse)/, "") };
     }

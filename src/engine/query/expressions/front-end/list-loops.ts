@@ -16,6 +16,7 @@ import {
   variable,
   withoutDefault,
 } from "../loops.ts";
+import { classesOfStates, temporalClassOf } from "../temporal-classes.ts";
 import { typeOf } from "../typing.ts";
 import { NO_EFFECTS } from "../uses.ts";
 import { ANY } from "../value-type.ts";
@@ -208,17 +209,25 @@ function hasPrimitives(list: Expression): boolean {
   return list.kind === "call" && /^(split|match|range)$/.test(list.name);
 }
 
-/** A state is taken for a number until a turn gives it another value. False if all were right. */
+/**
+ * A state is taken for a number, or a class of `Temporal`, until a turn gives it another value.
+ * False if all were right.
+ */
 function revised(
   states: Map<number, Variable>,
   changed: readonly (readonly [number, Value])[],
   before: ReadonlyMap<number, Value>,
 ): boolean {
   const mayCount = (value: Value) => isExpression(value) && isNumber(value);
-  const misfits = changed.filter(([id, next]) =>
-    states.has(id) ? states.get(id)!.name === "number" && !mayCount(next) : true,
-  );
-  for (const [id] of misfits)
-    states.set(id, variable(!states.has(id) && mayCount(before.get(id)!) ? "number" : "state"));
+  const classOf = (value: Value) => (isExpression(value) ? temporalClassOf(value) : undefined);
+  const fits = (state: Variable, next: Value) =>
+    state.name === "number" ? mayCount(next) : !classOf(state) || classOf(state) === classOf(next);
+  const misfits = changed.filter(([id, next]) => !states.has(id) || !fits(states.get(id)!, next));
+  for (const [id] of misfits) {
+    const first = states.has(id) ? UNDEFINED : before.get(id)!;
+    const state = variable(mayCount(first) ? "number" : "state");
+    if (classOf(first)) classesOfStates.set(state, classOf(first)!);
+    states.set(id, state);
+  }
   return misfits.length > 0;
 }

@@ -2,6 +2,7 @@
 
 import { standIns } from "../../../../base/shipped-folder.ts";
 import { globalNamed } from "../standard.ts";
+import { TEMPORAL_CLASSES } from "../temporal-members.ts";
 
 const PROTOTYPES = [String, Number, BigInt, Date, RegExp, Array, Set, Map].map(
   (it) => it.prototype,
@@ -24,7 +25,18 @@ export function isReplacedMethod(name: PropertyKey): boolean {
   return PROTOTYPES.some((it) => isReplaced(Object.getOwnPropertyDescriptor(it, name)?.value));
 }
 
+/** False for a polyfill, too. */
+export function isTemporalNative(): boolean {
+  const owners = TEMPORAL_CLASSES.flatMap((name): object[] => {
+    const owner = globalThis.Temporal?.[name];
+    return owner ? [owner, owner.prototype] : [];
+  });
+  const members = owners.flatMap((it) => Object.values(Object.getOwnPropertyDescriptors(it)));
+  return owners.length > 0 && !members.some(({ get, value }) => isReplaced(get ?? value));
+}
+
 export function isNative(name: string): boolean {
+  if (name.includes("Temporal.")) return isTemporalNative();
   const f = globalNamed(name);
   return name in NODE_BUILTINS ? f === NODE_BUILTINS[name] : !isReplaced(f);
 }

@@ -4,7 +4,7 @@ import { call, constant, type ExpressionOf, INPUT } from "../expression.ts";
 import { interpret } from "../interpret.ts";
 import { isFormatter } from "./locales.ts";
 import { isNoJson } from "./parsers.ts";
-import { quickCall } from "./quick-calls.ts";
+import { calleeOf } from "./quick-calls.ts";
 
 const other = fc.constantFrom(undefined, null, 7, -0, 2n, true, "", new Date(5), ["1"], {});
 const orOther = (usual: fc.Arbitrary<unknown>) =>
@@ -65,7 +65,7 @@ test.each([
   await fc.assert(
     fc.property(fc.tuple(...(args as readonly fc.Arbitrary<unknown>[])), (values) => {
       const e = call(name, ...values.map(constant)) as ExpressionOf<"call">;
-      const quick = quickCall(e) as (...all: unknown[]) => unknown;
+      const quick = calleeOf(e) as (...all: unknown[]) => unknown;
       expect(quick).toBeDefined();
       expect(outcome(() => quick(...values))).toEqual(outcome(() => interpret(e)));
     }),
@@ -80,7 +80,7 @@ test.each([
   ["new Intl.DateTimeFormat", [locale, ofDates]],
   ["Intl.NumberFormat", [locale, ofNumbers]],
 ] as const)("%s remembers formatters for the options of each record", async (name, args) => {
-  const quick = quickCall(call(name, ...args.map(() => INPUT)) as ExpressionOf<"call">);
+  const quick = calleeOf(call(name, ...args.map(() => INPUT)) as ExpressionOf<"call">);
   const shown = (it: unknown) => (isFormatter(it) ? it.resolvedOptions() : it);
   const all = await fc.sample(fc.tuple(...(args as readonly fc.Arbitrary<unknown>[])), {
     numRuns: 300,

@@ -3,7 +3,8 @@
  * and leaves all but the usual arguments to the standard one. A method's receiver comes first.
  */
 
-import type { ExpressionOf } from "../expression.ts";
+import type { Expression, ExpressionOf } from "../expression.ts";
+import { helperOf, OWN_FUNCTIONS } from "../own-functions.ts";
 import { fixedString } from "./fixed-string.ts";
 import { isoString } from "./iso-string.ts";
 import { FORMATTERS, sharedFormatters, withFormatter, withFormatters } from "./locales.ts";
@@ -35,8 +36,17 @@ const QUICK_CALLS = new Map<string, readonly [f: unknown, ...counts: number[]]>(
   ["flat", [quickFlat, 1]],
 ]);
 
-/** Undefined if the standard function must be called. */
-export function quickCall({ name, args }: ExpressionOf<"call">): unknown {
+/** What generated code calls for `e`. Undefined for the standard function or method. */
+export function calleeOf(e: ExpressionOf<"call">): unknown {
+  return helperOf(e)?.f ?? quickCall(e) ?? OWN_FUNCTIONS.get(e.name);
+}
+
+/** What that gets. */
+export function operandsOfCall(e: ExpressionOf<"call">): readonly Expression[] {
+  return helperOf(e) ? e.args.slice(1) : e.args;
+}
+
+function quickCall({ name, args }: ExpressionOf<"call">): unknown {
   const [f, ...counts] = QUICK_CALLS.get(name) ?? [undefined, -1];
   if (counts.includes(args.length)) return f;
   const lookup =

@@ -82,8 +82,7 @@ export class FunctionParser {
       } else if (this.#isByName) {
         this.#module ??= new Module(this.#code);
         if (this.#module.isOutermost(id.name)) note(id, this.#module.fixedNamed(id.name));
-      } else if ((!STANDARD_GLOBALS.has(id.name) || id.name === "URL") && !fixed.has(id.name)) {
-        // Many programs have a constant of that name.
+      } else if (mayBeDeclared(id.name) && !fixed.has(id.name)) {
         this.#module ??= new Module(this.#code);
         const offset = id.start! - tree.root.start!;
         note(id, this.#module.fixedAt(text, offset));
@@ -263,4 +262,9 @@ class Module {
       all.push(this.#byOffset.get(at + offset));
     return all;
   }
+}
+
+/** Many programs have a constant `URL`, or import a polyfill of `Temporal`. */
+function mayBeDeclared(name: string): boolean {
+  return !STANDARD_GLOBALS.has(name) || name === "URL" || name === "Temporal";
 }

@@ -95,11 +95,11 @@ function namesInData(node: Node): readonly Identifier[] {
 function isStable(id: Identifier, parent: Node): boolean {
   if (id.name === "Date" && "callee" in parent && parent.callee === id)
     return parent.type === "NewExpression" && parent.arguments.length > 0;
-  if (id.name !== "Math" && id.name !== "Date") return STABLE_GLOBALS.has(id.name);
+  if (!/^(Math|Date|Temporal)$/.test(id.name)) return STABLE_GLOBALS.has(id.name);
   const taken = parent.type === "VariableDeclarator" ? partsOfPattern(parent.id) : undefined;
   const names = taken?.map(([name]) => name) ?? [memberName(parent, id)];
   const isTested = parent.type === "BinaryExpression";
-  return isTested || names.every((name) => name !== undefined && !/^(now|random)$/.test(name));
+  return isTested || names.every((name) => name !== undefined && !/^([Nn]ow|random)$/.test(name));
 }
 
 /** The code that gives a variable its value, or fills its object, also through an alias. */

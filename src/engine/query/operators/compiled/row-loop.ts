@@ -31,6 +31,7 @@ import { withoutObjectStates } from "./rewrites/object-states.ts";
 import { withChosenDefaults } from "./rewrites/optional-defaults.ts";
 import { withoutMappedSplits } from "./rewrites/split-lists.ts";
 import { withRememberedCells } from "./rewrites/table-cells.ts";
+import { withoutTemporal } from "./temporal/without-temporal.ts";
 import { BLAME, type Bound } from "./writers/cell-writer.ts";
 import type { ColumnWriter } from "./writers/column-writer.ts";
 
@@ -48,7 +49,8 @@ export const uncut: WeakSet<Expression> = new WeakSet();
  * `uncut`.
  */
 export function bind(given: Expression, input: Slot, key: Expression = given): Bound | undefined {
-  const direct = withoutMappedSplits(simplify(withoutCopies(given), input.type, DATA), input.type);
+  const plain = withoutTemporal(simplify(withoutCopies(given), input.type, DATA));
+  const direct = withoutMappedSplits(plain, input.type);
   const simple = withoutChosenRecords(direct, input.type);
   const fused = fusedLoops(withIndexedSearches(withoutChosenOwners(simple, input)), input);
   const scalar = withoutObjectStates(withoutKeyedRecords(fused, input.type), input);

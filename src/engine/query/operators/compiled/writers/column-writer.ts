@@ -14,6 +14,7 @@ import {
   type ExpressionOf,
   operator,
 } from "../../../expressions/expression.ts";
+import { helperOf } from "../../../expressions/own-functions.ts";
 import { fixedNumber } from "../../../expressions/quick/fixed-string.ts";
 import { quickInteger } from "../../../expressions/quick/parsers.ts";
 import { keptValues } from "../../../expressions/tree.ts";
@@ -253,6 +254,9 @@ export class ColumnWriter extends SearchWriter {
     const compared = this.comparison(whole, asObjects);
     if (compared) return compared;
     const [e, ...rest] = args;
+    const ofBytes =
+      rest.length === 1 && this.slot(rest[0]!)?.kind === "text" && helperOf(whole)?.ofBytes;
+    if (ofBytes) return this.shared(`${this.constant(ofBytes)}(${this.bytes(rest[0]!)})`);
     if (name === "Object.hasOwn" && e && rest.length === 1) return this.hasField(e, rest[0]!, true);
     if (e?.kind === "constant" && rest.length === 1) {
       const isTest = name === "test" && e.value instanceof RegExp && !e.value.sticky;

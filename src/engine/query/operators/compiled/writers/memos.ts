@@ -16,6 +16,7 @@ import {
   isObject,
 } from "../../../expressions/expression.ts";
 import { isOpen, type Loop } from "../../../expressions/loops.ts";
+import { helperOf } from "../../../expressions/own-functions.ts";
 import { periodOfFormat } from "../../../expressions/quick/locales.ts";
 import { SELECTS } from "../../../expressions/standard.ts";
 import { childrenOf, has, isSame, nodesOf, pathOf, transform } from "../../../expressions/walk.ts";
@@ -99,6 +100,8 @@ function inputsOf(e: Loop, found: ReadonlyMap<Expression, Dependency>): readonly
 function periodOfCall(e: Expression, path: Expression): Dependency | undefined {
   if (e.kind !== "call") return undefined;
   const [{ name }, [first]] = [e, e.args];
+  const key = helperOf(e)?.periodMs;
+  if (key !== undefined) return { path, key };
   if (
     /^(day|week|month)In$/.test(name) &&
     first?.kind === "constant" &&

@@ -71,6 +71,13 @@ test.each([
     "a property of a bound function",
     "const f = Object.assign(isNaN.bind(null), { unit: 'm' }); return () => f.unit;",
   ],
+  [
+    "values of Temporal",
+    `const zoned = Temporal.ZonedDateTime.from("2024-10-27T02:30:00.000000001+01:00[Europe/Berlin]");
+    const all = [zoned, zoned.toInstant(), zoned.toPlainDate().withCalendar("hebrew")];
+    const span = Temporal.Duration.from({ days: -1, milliseconds: -1500 });
+    return () => [all.map(String), span.days, span.milliseconds];`,
+  ],
   ["strings that look like code", "const s = '`\\0${\\u2028\\\\\"'; return () => s;"],
 ])("a copy with %s behaves as the original", async (_what, body) => {
   const original = made(body);

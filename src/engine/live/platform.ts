@@ -2,6 +2,7 @@
 
 import { builtinModules } from "node:module";
 import { runInNewContext } from "node:vm";
+import { classOfValue } from "../query/expressions/temporal-members.ts";
 
 /** `path` follows the default export of `module`, or else begins with a global. */
 export interface PlatformName {
@@ -72,7 +73,7 @@ export function codeFromOptions(value: object): string | undefined {
     return `new TextDecoder(${JSON.stringify(encoding)}, ${JSON.stringify({ fatal, ignoreBOM })})`;
   }
   const name = INTL.find((each) => Intl[each].prototype === prototype);
-  if (name === undefined) return undefined;
+  if (name === undefined) return codeOfTemporal(value);
   const { locale, ...options } = (value as Intl.Collator).resolvedOptions();
   if (
     value instanceof Intl.DateTimeFormat &&
@@ -80,6 +81,20 @@ export function codeFromOptions(value: object): string | undefined {
   )
     return undefined;
   return `new Intl.${name}(${JSON.stringify(locale)}, ${JSON.stringify(options)})`;
+}
+
+const DURATION_UNITS =
+  "years months weeks days hours minutes seconds milliseconds microseconds nanoseconds";
+
+function codeOfTemporal(value: object): string | undefined {
+  const name = classOfValue(value);
+  if (name === undefined) return undefined;
+  // The text of a duration has 1,500 milliseconds as 1.5 seconds.
+  if (name === "Duration")
+    return `new Temporal.Duration(${DURATION_UNITS.split(" ").map((it) => Reflect.get(value, it))})`;
+  const text = String(value);
+  const isWhole = (value as Temporal.Instant).equals(text);
+  return isWhole ? `Temporal.${name}.from(${JSON.stringify(text)})` : undefined;
 }
 
 /** The resolved options of a date format may select another pattern than the original ones. */

@@ -80,6 +80,7 @@ export type FastPath =
   | "replaced bytes"
   | "scanned keys"
   | "scattered texts"
+  | "searched texts"
   | "side columns"
   | "blanked columns"
   | "computed decimals"

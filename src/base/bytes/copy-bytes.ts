@@ -10,6 +10,8 @@ import { viewOf } from "./byte-views.ts";
 const LOOP_BYTES_MAX = 48;
 /** Above this length, the native copy is faster than a loop over four bytes at a time. */
 const WORD_LOOP_BYTES_MAX = 128;
+/** A `DataView` takes as long to make as it saves on so many bytes. */
+const VIEW_COST_BYTES = 256;
 /**
  * In shared memory, such as a slot's, V8 copies and fills word by word, or even byte by byte. Node's
  * `fill` with bytes as its value runs at full speed, but takes longer to call.
@@ -64,7 +66,10 @@ export function clearBytes(bytes: Uint8Array, start: number, end: number): void 
 export class ByteCopier {
   readonly target: Buffer;
   readonly #targetView: DataView;
+  /** The last source without a view, and the bytes that have come from it in a row. */
   #source: Uint8Array | undefined;
+  #sourceBytes = 0;
+  #viewed: Uint8Array | undefined;
   #sourceView: DataView | undefined;
 
   constructor(target: Buffer) {
@@ -72,19 +77,23 @@ export class ByteCopier {
     this.#targetView = viewOf(target);
   }
 
+  /** Makes a view only once that would have paid, since the source may change often. */
+  #views(source: Uint8Array, length: number): boolean {
+    this.#sourceBytes = source === this.#source ? this.#sourceBytes + length : length;
+    this.#source = source;
+    if (this.#sourceBytes <= VIEW_COST_BYTES) return false;
+    this.#sourceBytes = 0;
+    this.#viewed = source;
+    this.#sourceView = viewOf(source);
+    return true;
+  }
+
   /** Copies source[start, end) to the target at `position`; returns the position after it. */
   copy(source: Uint8Array, start: number, end: number, position: number): number {
     const length = end - start;
-    if (source !== this.#source) {
-      // A view is created only at the second copy from a source, because in a merge the source
-      // changes often.
-      this.#source = source;
-      this.#sourceView = undefined;
+    if (length > WORD_LOOP_BYTES_MAX || (source !== this.#viewed && !this.#views(source, length)))
       return copyBytes(source, start, end, this.target, position);
-    }
-    if (length > WORD_LOOP_BYTES_MAX) return copyBytes(source, start, end, this.target, position);
-    this.#sourceView ??= viewOf(source);
-    const from = this.#sourceView;
+    const from = this.#sourceView!;
     const to = this.#targetView;
     const last = length - 4;
     if (last < 0) {

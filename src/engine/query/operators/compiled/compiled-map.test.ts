@@ -2,7 +2,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { counted, onFastPath } from "../../../../../test/support/fast-paths.ts";
 import { lifted } from "../../../../../test/support/lifted.ts";
 import { seededNumbers } from "../../../../../test/support/random-source.ts";
-import { rowRange, valueAt, withRows } from "../../../../api/batch.ts";
+import { rowRange, type TextColumn, valueAt, withRows } from "../../../../api/batch.ts";
 import { ProgressCells } from "../../../task/progress.ts";
 import type { ValueType } from "../../expressions/value-type.ts";
 import { asBatch, asColumn } from "../batches/columns.ts";
@@ -314,4 +314,30 @@ test.each([
   const found = counted(path);
   await expectResults(module, `(r) => ({ found: ${body} })`, records);
   expect(found.rows).toBeGreaterThan(0);
+});
+
+test.each(["includes", "startsWith", "endsWith"])("%s of two columns reads bytes", async (name) => {
+  const texts = ["", "a", "é😀", "😀", "is undefined", `${"ab".repeat(150)}é😀`];
+  const records = texts.flatMap((text) => [...texts, undefined].map((part) => ({ text, part })));
+  const searched = counted("searched texts");
+  await expectResults("", `(r) => ({ found: r.text.${name}(r.part) })`, records);
+  expect(searched.rows).toBe(1);
+});
+
+test("a default list or record does not keep a dictionary from being evaluated once", async () => {
+  const { e } = await lifted(
+    "",
+    `(r) => {
+      const [name = "none", share = "0"] = r.code?.split("-") ?? [];
+      return { name, off: r.n * share, digit: (/(?<it>\\d)/.exec(r.code)?.groups ?? {}).it };
+    }`,
+  );
+  const records = Array.from({ length: 300 }, (_, n) => ({
+    n,
+    code: ["a-5", "b", undefined][n % 3],
+  }));
+  const [batch, map] = [batchOf(records), compiledMap(e, host, { mayCopy: true })];
+  const reads = vi.spyOn(batch.columns[1] as TextColumn, "at");
+  expect(valueAt(asColumn(map(batch, 0)!), 3)).toEqual({ name: "a", off: 15, digit: "5" });
+  expect(reads.mock.calls.length).toBeLessThan(20);
 });

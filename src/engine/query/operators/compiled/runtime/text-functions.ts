@@ -55,6 +55,39 @@ export const MATCHES: Readonly<Record<string, (part: Uint8Array) => Match>> = {
   },
 };
 
+type Texts = [
+  one: Uint8Array,
+  start: number,
+  length: number,
+  part: Uint8Array,
+  from: number,
+  size: number,
+];
+
+function hasAt(one: Uint8Array, at: number, part: Uint8Array, from: number, size: number): boolean {
+  for (let i = 0; i < size; i++) if (one[at + i] !== part[from + i]) return false;
+  return true;
+}
+
+/** The same operations for two texts of columns, neither of which is missing. */
+export const MATCHES_OF_TEXTS: Readonly<Record<string, (...both: Texts) => boolean>> = {
+  startsWith: (one, start, length, part, from, size) =>
+    size <= length && hasAt(one, start, part, from, size),
+  endsWith: (one, start, length, part, from, size) =>
+    size <= length && hasAt(one, start + length - size, part, from, size),
+  includes(one, start, length, part, from, size) {
+    if (size === 0) return true;
+    if (length > SEARCHED_BYTES_MAX) {
+      const whole = Buffer.from(one.buffer, one.byteOffset + start, length);
+      return whole.includes(part.subarray(from, from + size));
+    }
+    const first = part[from];
+    for (let at = start; at <= start + length - size; at++)
+      if (one[at] === first && hasAt(one, at, part, from, size)) return true;
+    return false;
+  },
+};
+
 /** From this byte on, characters may sort otherwise in UTF-8 than in JavaScript. */
 const REORDERED_LEAD = 0xee;
 

@@ -270,7 +270,7 @@ export class ColumnWriter extends SearchWriter {
     if (name === "timeAfter") return this.timeAfter(args);
     const kind = e && this.slot(e)?.kind;
     const values = rest.flatMap((it) => (it.kind === "constant" ? [it.value] : []));
-    if (!e || values.length < rest.length) return undefined;
+    if (!e || values.length < rest.length) return this.searchInText(name, args);
     if (kind === "text") return this.#ofText(name, e, values);
     const decimal =
       name === "Number" || name === "toNumber" ? this.decimal(e, asObjects) : undefined;

@@ -59,7 +59,7 @@ export function dependenciesOf(root: Expression, input: Slot): Map<Expression, D
   for (const e of nodesOf(root)) {
     if (e.kind === "variable") continue;
     const all = (e.kind === "loop" ? inputsOf(e, found) : childrenOf(e))
-      .filter(({ kind }) => kind !== "constant")
+      .filter((it) => !isFixed(it))
       .map((it) => ofChild(e, it));
     const [first] = all;
     if (!first || e.kind === "count" || !all.every((it) => it && isSame(it.path, first.path)))
@@ -75,6 +75,11 @@ export function dependenciesOf(root: Expression, input: Slot): Map<Expression, D
     found.set(e, { ...first, key });
   }
   return found;
+}
+
+/** Whether it is a constant, or a literal of such, as in `text?.split(",") ?? []`. */
+function isFixed(e: Expression): boolean {
+  return e.kind === "constant" || (/^(array|object)$/.test(e.kind) && childrenOf(e).every(isFixed));
 }
 
 /**

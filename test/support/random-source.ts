@@ -142,6 +142,7 @@ const BRANCHES: Record<string, string> = {
     r.os.map((it) => { let n = 0; for (let i = 0; i < it.c.length; i++) n += it.c.charCodeAt(i) + <S>.length; return n; }) § r.ns.map((v) => r.os.filter((it) => <B> && it.c + <S> > <S>).length) §
     r.os.flatMap((it) => (<B> ? r.ns.map((v) => it.c?.trim() + v) : [it.c?.trim()])) § Object.entries(r.o ?? {}).map(([k, w]) => typeof w === "number" ? k : w) § Object.values(r.o).indexOf(r.o.d) §
     Object.fromEntries(<S>.split("a").map((w) => w.split("b"))) § [<A>, <A>].flat().includes(<A>) § [r.pair, r.ns].indexOf(Object.values(r).at(-1)) § (() => { const c = { ...r }; return c[<S>] === r.ts || c.os === r.os; })() §
+    <S>.matchAll(/\\w/g).filter((it, v) => <B>).map(([it], v) => [it, <A>]).toArray() § <S>.matchAll(/a|b/g).some((it) => <B>) §
     [...<S>.matchAll(ALL)].length § (() => { const o = {}; for (const [k, w] of Object.entries(<R>)) if (<B>) o[k] = w; return o; })() § (() => { const o = { ...r }; for (const k of ["s", "d"]) delete o[k]; return Object.keys(o); })() §
     Object.entries(r).reduce((o, [k, w]) => { if (k < "e" && <B>) o[k + k] = w; return o; }, {}) § ["s", "n"].reduce((o, k) => Object.assign(o, { [k]: r[k], a: o.a + k }), { a: <A> }) §
     ["s", "n", "m"].reduce((o, k) => { if (<B>) return o; o[k] = <A>; delete o.a; return o; }, { a: 1 }) § ["s", "n", "m"].reduce((o, k) => { o[k] = 1; return <B> ? r.o : { o }; }, {}) §

@@ -17,7 +17,7 @@ import { entryOf, forEachSide, presenceOf } from "./choices.ts";
 import { yielded } from "./collections.ts";
 import { chosenField } from "./computed-keys.ts";
 import { ForeignCalls, referenceTo } from "./foreign-calls.ts";
-import { endsWith, generatorOf, isDrained } from "./generators.ts";
+import { endsWith, generatorOf, isDrained, withStepsInside } from "./generators.ts";
 import { escaped, memberOfInstance } from "./instances.ts";
 import { joined } from "./list-drafts.ts";
 import { speltParts } from "./literals.ts";
@@ -103,9 +103,8 @@ export class Evaluator implements Machine {
     const given = isUnary(callee) ? args.slice(0, 1) : [...args, ...more];
     if (callee.kind === "standard" && !isUnary(callee))
       return this.build.opaque(`is ${callee.name}`, args, ANY_EFFECTS);
-    return this.build.finish(
-      this.build.region(() => this.settle(this.invoke(callee, given, NO_CALL))),
-    );
+    const whole = this.build.region(() => this.settle(this.invoke(callee, given, NO_CALL)));
+    return this.build.finish(withStepsInside(whole));
   }
 
   value(node: Node, frame: Frame): Value {

@@ -4,12 +4,22 @@
  */
 
 import type { Function as FunctionNode, Node, YieldExpression } from "@babel/types";
-import { call, type Expression, resultOf, stepsOf, UNDEFINED, yieldedBy } from "../expression.ts";
+import {
+  call,
+  callOf,
+  type Expression,
+  resultOf,
+  sequence,
+  stepsOf,
+  UNDEFINED,
+  yieldedBy,
+} from "../expression.ts";
 import { NO_EFFECTS } from "../uses.ts";
-import { has } from "../walk.ts";
+import { has, withChildren } from "../walk.ts";
 import { append, YIELDED } from "./list-drafts.ts";
 import { type Frame, Inexact, isExpression, LAZY, type Machine, type Value } from "./machine.ts";
 import { isNative } from "./natives.ts";
+import type { Listed } from "./parsed.ts";
 
 const drainedCalls = new WeakSet<Node>();
 const drainedLists = new WeakSet<Value>();
@@ -76,7 +86,28 @@ export function generatorOf(
     return machine.settle(frame.locals.get(YIELDED)!);
   });
   if (has(list, "opaque", "count")) throw new Inexact(LAZY);
-  return { kind: "opaque", reason: LAZY, args: [list], effects: NO_EFFECTS, isGenerator: true };
+  return iteratorOf(list, LAZY);
+}
+
+function iteratorOf(list: Expression, reason: string): Expression {
+  return { kind: "opaque", reason, args: [list], effects: NO_EFFECTS, isGenerator: true };
+}
+
+/** The value of a method's call, if that may end a chain of `syntax/listed-iterators.ts`. */
+export function endOfChain(machine: Machine, of: Value, node: Listed, follow: () => Value): Value {
+  if (node.endsList === "toArray" && isExpression(of) && !has(of, "opaque")) return of;
+  if (node.endsList !== "returned") return follow();
+  const list = machine.settle(follow());
+  if (has(list, "opaque")) return list;
+  const reason = callOf("matchAll");
+  return has(list, "count") ? machine.build.opaque(reason, [list]) : iteratorOf(list, reason);
+}
+
+/** A generator that is the result of a function takes over the steps before it. */
+export function withStepsInside(e: Expression): Expression {
+  const [steps, list] = [stepsOf(e), yieldedBy(resultOf(e))];
+  if (!list || steps.some((it) => has(it, "opaque", "count"))) return e;
+  return withChildren(resultOf(e), [sequence(steps, list)]);
 }
 
 function givesNothing(given: Expression): boolean {

@@ -4,7 +4,7 @@ import { standIns } from "../../../../base/shipped-folder.ts";
 import { globalNamed } from "../standard.ts";
 import { TEMPORAL_CLASSES } from "../temporal-members.ts";
 
-const PROTOTYPES = [String, Number, BigInt, Date, RegExp, Array, Set, Map].map(
+const PROTOTYPES = [String, Number, BigInt, Date, RegExp, Array, Set, Map, Iterator].map(
   (it) => it.prototype,
 );
 

@@ -25,7 +25,7 @@ import { keyOf, nameIn, remove } from "./bindings.ts";
 import { callMethod, callStandard, extremeOf } from "./calls.ts";
 import { leftOperandOf, presenceOf } from "./choices.ts";
 import { spreadOf } from "./collections.ts";
-import { copyOf, drained, isListing, takeDrained, yieldOf } from "./generators.ts";
+import { copyOf, drained, endOfChain, isListing, takeDrained, yieldOf } from "./generators.ts";
 import { inheritedBy, instanceOf } from "./instances.ts";
 import { listOfSegments, repeatsNameAfterSpread, SPREADS } from "./literals.ts";
 import { checkReturned } from "./local-dates.ts";
@@ -327,7 +327,9 @@ export class Operands {
             (isKnown || of.kind === "standard" || (name === "push" && isExpression(of)));
           const follow = () =>
             isPlain
-              ? callMethod(machine, of, name, values, node, this.#frame)
+              ? endOfChain(machine, of, node, () =>
+                  callMethod(machine, of, name, values, node, this.#frame),
+                )
               : this.#unknown("calls a method that is not known", [of, key, ...values]);
           // An optional call has read its method already.
           if (isOptional(node)) return next(follow());

@@ -74,6 +74,8 @@ export type FieldTarget = Node & { isField?: true };
 export type Listed = Node & {
   /** For `Array.from`: the name, which must turn out to be the global. */
   listedBy?: true | Node;
+  /** For the last call of a chain such as `matchAll().map()`, which gives a list or an iterator. */
+  endsList?: "toArray" | "returned";
 };
 
 /** A statement after which these lists are no longer drafts. */

@@ -155,3 +155,9 @@ export function partsOfPattern(pattern: Node): (readonly [string, Node])[] | und
   });
   return parts.length === pattern.properties.length ? parts : undefined;
 }
+
+export function calledMethodOf(node: Node): string | undefined {
+  return isCall(node) && isMember(node.callee)
+    ? memberName(node.callee, node.callee.object)
+    : undefined;
+}

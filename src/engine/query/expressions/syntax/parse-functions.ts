@@ -5,7 +5,6 @@ import { isMember, withoutBigint } from "../../../../base/syntax.ts";
 import type {
   Finishing,
   Inline,
-  Listed,
   Name,
   ParsedFunction,
   RecordArgument,
@@ -16,8 +15,9 @@ import type { Path } from "../uses.ts";
 import { constructorOf } from "./constructors.ts";
 import { isDraft } from "./drafts.ts";
 import { Escapes } from "./escapes/escapes.ts";
-import { functionTree, isCall, memberName, ownCodeOf } from "./function-code.ts";
+import { calledMethodOf, functionTree, isCall, memberName, ownCodeOf } from "./function-code.ts";
 import { isAssert, isFixedImport } from "./imports.ts";
+import { markListed } from "./listed-iterators.ts";
 import { endOfDraft, frameOf } from "./pushed-lists.ts";
 import { lentMentionsOf } from "./set-dates.ts";
 import type { HelperAt } from "./traced/found.ts";
@@ -71,9 +71,7 @@ export class FunctionParser {
     for (const node of variables.parents.keys()) {
       if (mayBeInline(node, variables)) (node as Inline).isInline = true;
       dropIdleFlag(node);
-      const givesIterator = /^(matchAll|keys|values|entries)$/.test(calledMethodOf(node) ?? "");
-      const listedBy = givesIterator && listerOf(node, variables);
-      if (listedBy) (node as Listed).listedBy = listedBy;
+      markListed(node, variables);
     }
     for (const [node, variable] of variables.named) {
       const id = node as Name;
@@ -132,28 +130,11 @@ function noteLocal(variable: Variable, variables: Variables): void {
       each.local = { ...local, isLent: lent?.includes(each) ?? false };
 }
 
-function calledMethodOf(node: Node): string | undefined {
-  return isCall(node) && isMember(node.callee)
-    ? memberName(node.callee, node.callee.object)
-    : undefined;
-}
-
 /** A literal pattern is new, so its flag "g" means nothing to one `test` or `exec`. */
 function dropIdleFlag(node: Node): void {
   const pattern = isCall(node) && isMember(node.callee) ? node.callee.object : undefined;
   if (pattern?.type === "RegExpLiteral" && /^(test|exec)$/.test(calledMethodOf(node) ?? ""))
     pattern.flags = pattern.flags.replace("g", "");
-}
-
-function listerOf(node: Node, { parents }: Variables): Listed["listedBy"] {
-  const parent = parents.get(node)!;
-  if (parent.type === "SpreadElement")
-    return parents.get(parent)!.type !== "ObjectExpression" || undefined;
-  if (parent.type === "ForOfStatement") return parent.right === node || undefined;
-  const isFirst =
-    isCall(parent) && parent.arguments[0] === node && calledMethodOf(parent) === "from";
-  const owner = isFirst && isMember(parent.callee) ? parent.callee.object : undefined;
-  return owner?.type === "Identifier" ? owner : undefined;
 }
 
 function mayBeInline(node: Node, variables: Variables): boolean {

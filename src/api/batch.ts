@@ -120,10 +120,20 @@ export interface ValueColumn {
   readonly wholes?: BigInt64Array | undefined;
   /** Set if the values are Uint8Arrays with these bytes. */
   readonly binary?: ByteStrings | undefined;
+  /** Set if the values are those of `Temporal` at these times, except where these are NaN. */
+  readonly moments?: Moments | undefined;
   /** Set if the values stand for such decimals. */
   readonly wide?: WideDecimals | undefined;
   /** Set if each value is the exact sum of its row in these arrays, or missing if that has NaN. */
   readonly addends?: readonly Float64Array[] | undefined;
+}
+
+/** See `engine/query/operators/compiled/temporal/moments.ts`. */
+export interface Moments {
+  /** What all have in common, as JSON. */
+  readonly form: string;
+  readonly times: Float64Array;
+  readonly nanos: Float64Array;
 }
 
 /** Any bytes, in the layout of texts. */

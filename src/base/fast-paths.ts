@@ -102,6 +102,7 @@ export type FastPath =
   | "staged texts"
   | "stored shapes"
   | "stored lists"
+  | "stored moments"
   | "stored parts"
   | "keyed records"
   | "read fields"

@@ -1,8 +1,8 @@
 /** Functions may use Temporal and raw JSON. In a record, their values are refused with advice. */
 
-import { from, run } from "sheaf";
+import { type Dataset, from, ndjson, run } from "sheaf";
 import { afterAll, expect, test } from "vitest";
-import { IN_THIS_THREAD } from "../support/fast-paths.ts";
+import { counted, IN_THIS_THREAD } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const folder = new RunFolder();
@@ -24,7 +24,63 @@ test("a function computes with Temporal", async () => {
   ]);
 });
 
+const events = Array.from({ length: 3000 }, (_, n) => ({
+  n,
+  // Every 500th has a spelling that only Temporal reads.
+  at: new Date(1.711e12 + n * 1_234_567).toISOString().replace(n % 500 ? "" : /[-:]/g, ""),
+}));
+folder.write("events.ndjson", events.map((it) => JSON.stringify(it)).join("\n"));
+const table = from(ndjson(), { path: folder.at("events.ndjson") }) as Dataset<(typeof events)[0]>;
+const zoned = (at: string) => Temporal.Instant.from(at).toZonedDateTimeISO("Europe/Berlin");
+const parse = ({ n, at }: (typeof events)[0]) => ({
+  n,
+  at: zoned(at),
+  end: n % 3 ? zoned(at).add({ hours: n }) : n % 2 ? null : undefined,
+});
+type Parsed = ReturnType<typeof parse>;
+const known = new WeakSet<object>();
+
+test.each<[string, (row: Parsed) => boolean, (row: Parsed) => unknown]>([
+  ["reads", ({ at }) => at.dayOfWeek < 6, ({ at, end }) => `${at.toPlainDate()} ${end?.hour}`],
+  ["subtracts", ({ end }) => Boolean(end), ({ at, end }) => at.until(end!).total("hours")],
+  ["tests", () => true, ({ end }) => [end === null, end === undefined, !end].join()],
+  ["prints", () => true, (row) => JSON.stringify(row)],
+  ["keeps", ({ at }) => known.add(at) !== undefined, ({ at }) => known.has(at)],
+])("a later function %s the values of a map", async (how, keep, ask) => {
+  const stored = counted("stored moments");
+  const found = await table.map(parse).filter(keep).map(ask).toArray(IN_THIS_THREAD);
+  expect(found).toEqual(events.map(parse).filter(keep).map(ask));
+  // Beside a function that may have effects, the helper of a job in this thread is opaque.
+  if (how !== "keeps" && how !== "subtracts") expect(stored.rows).toBeGreaterThan(0);
+});
+
+test("a value in two fields stays one object", async () => {
+  const twice = table.map(({ n, at }) => {
+    const one = zoned(at);
+    return { one, other: n < 0 ? undefined : one };
+  });
+  const copied = table.map(parse).map(({ at }) => ({ one: at, other: at }));
+  for (const rows of [twice, copied]) {
+    const found = await rows.map(({ one, other }) => one === other).toArray(IN_THIS_THREAD);
+    expect(found).toEqual(events.map(() => true));
+  }
+});
+
+test("a set of a record is no value of Temporal", async () => {
+  const sets = from(events.map(({ n }) => ({ all: new Set([n]) })));
+  const added = sets.filter(({ all }) => all.add(-1)).map(({ all }) => all.size);
+  expect(await added.toArray(IN_THIS_THREAD)).toEqual(events.map(() => 2));
+});
+
 test.each([
+  ["stored as a column", table.map(parse).write({ format: "parquet" })],
+  [
+    "shuffled as a column",
+    table
+      .map(parse)
+      .groupBy("at" as "n")
+      .count(),
+  ],
   ["written", dated.write({ format: "csv" })],
   ["shuffled", dated.sortBy("text")],
   ["a key", dated.sortBy("day" as "text")],

@@ -171,15 +171,21 @@ export class TemporalSource {
     )();
   }
 
-  /** It stands after `TEMPORAL_MODULE`. */
-  function() {
+  /** A function that stands after `TEMPORAL_MODULE`, and the same in two that follow each other. */
+  functions(): [whole: string, first: string, second: string] {
     const type = this.#pick<Class>(
       ...(["Instant", "ZonedDateTime", "PlainDateTime", "PlainDate"] as const),
       this.#pick("ZonedDateTime", "PlainDate"),
       this.#pick("PlainTime", "PlainYearMonth"),
     );
     const value = this.value(type, this.#below(3));
-    return `(r) => { const a = ${value}; return { answer: ${this.#question(type)} }; }`;
+    const answer = `return { answer: ${this.#question(type)} };`;
+    const moved = this.#pick("r.a", "r.a", `r.a.add(${this.#amount()})`);
+    return [
+      `(r) => { const a = ${moved.replace("r.a", value)}; ${answer} }`,
+      `(r) => ({ ...r, a: ${value} })`,
+      `(r) => { const a = ${moved}; ${answer} }`,
+    ];
   }
 }
 

@@ -1,5 +1,6 @@
 /** The functions that expressions call besides the standard ones. `standard.ts` has their types. */
 
+import type { Column } from "../../../api/batch.ts";
 import { dayIn, monthIn, weekIn } from "../../../api/calendar.ts";
 import { Decimal } from "../../../types/decimal.ts";
 import type { Expression } from "./expression.ts";
@@ -76,6 +77,10 @@ export interface Helper {
   readonly f: (...args: never[]) => unknown;
   /** Stands for `f` if its only argument is a text column. */
   readonly ofBytes?: (bytes: Uint8Array, start: number, length: number) => unknown;
+  /** Has its results if its only argument is such a column. */
+  readonly ofMoments?: "times" | "nanos";
+  /** Makes the column of its results from those of its arguments. */
+  readonly columnOf?: (...operands: Column[]) => Column;
   /** Set if its only argument is a date, of which only this period counts; 0 for its time. */
   readonly periodMs?: number;
 }

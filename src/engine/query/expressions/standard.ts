@@ -159,7 +159,7 @@ for (const [name, result] of [...TEMPORAL_GETTERS, ...TEMPORAL_METHODS])
 define("date", "toTemporalInstant", TEMPORAL, never);
 define(undefined, "numberBy", NUMBER, always);
 define(undefined, "textBy", STRING, always);
-define(undefined, "valueBy", DATA, never);
+define(undefined, "valueBy", DATA, always);
 
 define("string", "includes startsWith endsWith", BOOLEAN);
 define("string", "indexOf lastIndexOf charCodeAt", NUMBER);

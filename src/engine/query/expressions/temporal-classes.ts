@@ -11,15 +11,15 @@ import {
 import { TEMPORAL } from "./value-type.ts";
 import { isMissing } from "./walk.ts";
 
-/** The states of loops that have one class in all turns. */
-export const classesOfStates: WeakMap<Expression, TemporalClass> = new WeakMap();
+/** Of the states of loops that have one class in all turns, and of the values of columns. */
+export const assumedClasses: WeakMap<Expression, TemporalClass> = new WeakMap();
 
 const known = new WeakMap<Expression, TemporalClass | undefined>();
 
 /** Set if the value has this class, or is missing. */
 export function temporalClassOf(e: Expression): TemporalClass | undefined {
   if (e.kind === "constant") return classOfValue(e.value);
-  if (classesOfStates.has(e)) return classesOfStates.get(e);
+  if (assumedClasses.has(e)) return assumedClasses.get(e);
   if (e.kind !== "call" && e.kind !== "operator" && e.kind !== "sequence") return undefined;
   if (!known.has(e)) known.set(e, e.kind === "call" ? classOfCall(e.name, e.args) : classOfAll(e));
   return known.get(e);
@@ -31,8 +31,14 @@ function alternativesOf(e: Expression): readonly Expression[] {
   return e.kind === "operator" && /^(\?:|\?\?|\|\|)$/.test(e.name) ? e.args.slice(-2) : [];
 }
 
+/** Whether it is null or undefined, if it has a value at all. */
+export function isAlwaysMissing(e: Expression): boolean {
+  const all = alternativesOf(e);
+  return all.length > 0 ? all.every(isAlwaysMissing) : isMissing(e) || e.kind === "throw";
+}
+
 function classOfAll(e: Expression): TemporalClass | undefined {
-  const present = alternativesOf(e).filter((it) => !isMissing(it) && it.kind !== "throw");
+  const present = alternativesOf(e).filter((it) => !isAlwaysMissing(it));
   const [first, second = first] = present.map((it) => temporalClassOf(it) ?? "other");
   return first === second && first !== "other" ? first : undefined;
 }

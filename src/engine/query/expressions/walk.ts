@@ -122,7 +122,7 @@ export function sourcesOf(e: Expression): readonly Expression[] {
       ? []
       : e.args.filter(({ kind }, at) => at === 0 || at === 3 || kind !== "variable");
   if (e.kind === "call" && (givesPrimitive(e.name) || e.name === "new Date")) return [];
-  if (e.kind !== "operator") return childrenOf(e);
+  if (e.kind !== "operator") return isTemporalCall(e) ? [] : childrenOf(e);
   if (e.name === "[]") return e.args.slice(0, 1);
   return SELECTS.test(e.name) ? e.args.slice(e.name === "?:" || e.name === "&&" ? 1 : 0) : [];
 }
@@ -164,6 +164,10 @@ export function isCallOf<Name extends string>(
   ...names: Name[]
 ): e is ExpressionOf<"call"> & { name: Name } {
   return e.kind === "call" && names.includes(e.name as Name);
+}
+
+export function isTemporalCall(e: Expression): boolean {
+  return e.kind === "call" && /^(toTemporalInstant|(new )?Temporal[.#])/.test(e.name);
 }
 
 /** The operands of `===` or `!==`. Any other expression has none. */

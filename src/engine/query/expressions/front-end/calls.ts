@@ -31,7 +31,7 @@ import { isNative, isReplacedMethod, isTemporalNative } from "./natives.ts";
 import { assigned } from "./object-drafts.ts";
 import { type Listed, receiverOf } from "./parsed.ts";
 import { ofTable, selectionMethod } from "./selections.ts";
-import { temporalCallOf } from "./temporal.ts";
+import { fieldCallOf, temporalCallOf } from "./temporal.ts";
 import { replaced, unrolled } from "./unrolled-methods.ts";
 import { urlParameterOf } from "./urls.ts";
 
@@ -222,7 +222,9 @@ export function callMethod(
   ];
   if (name === "matchAll" && listsMatches(machine, args, maker, frame))
     return build.make(call("allMatches", ...args), maker);
-  const temporal = temporalCallOf(receiver, name, args.slice(1));
+  const temporal =
+    temporalCallOf(receiver, name, args.slice(1)) ??
+    fieldCallOf(receiver, name, args.slice(1), machine.isSpeculative);
   if (temporal) return build.make(temporal, maker);
   if (name === "toTemporalInstant" && !isTemporalNative())
     return build.opaque(callOf(name), args, ANY_EFFECTS);

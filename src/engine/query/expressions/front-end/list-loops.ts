@@ -16,7 +16,7 @@ import {
   variable,
   withoutDefault,
 } from "../loops.ts";
-import { classesOfStates, temporalClassOf } from "../temporal-classes.ts";
+import { assumedClasses, temporalClassOf } from "../temporal-classes.ts";
 import { typeOf } from "../typing.ts";
 import { NO_EFFECTS } from "../uses.ts";
 import { ANY } from "../value-type.ts";
@@ -226,7 +226,7 @@ function revised(
   for (const [id] of misfits) {
     const first = states.has(id) ? UNDEFINED : before.get(id)!;
     const state = variable(mayCount(first) ? "number" : "state");
-    if (classOf(first)) classesOfStates.set(state, classOf(first)!);
+    if (classOf(first)) assumedClasses.set(state, classOf(first)!);
     states.set(id, state);
   }
   return misfits.length > 0;

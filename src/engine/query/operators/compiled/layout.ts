@@ -22,6 +22,7 @@ import {
   nullable,
   orNull,
   STRING,
+  TEMPORAL,
   type ValueType,
 } from "../../expressions/value-type.ts";
 import { childrenOf, has } from "../../expressions/walk.ts";
@@ -50,6 +51,8 @@ export interface Slot {
   readonly isLong?: boolean | undefined;
   /** Set if its objects are `Decimals`. */
   readonly scale?: number | undefined;
+  /** Set if its objects are `Moments` of this form. */
+  readonly moment?: string | undefined;
   /**
    * For texts with codes. A "small" dictionary has room for a result per entry. So has that of a
    * "joined" table, where it pays only for what needs a string. That of a "large joined" one has
@@ -149,7 +152,7 @@ export class Layout {
         column.flags !== undefined,
         isData(column),
         column.decimals?.scale,
-        column.longs?.kind,
+        column.longs?.kind ?? column.moments?.form,
         column.inner !== undefined,
         fields && !fields.present,
         column.items?.mayLack,
@@ -197,6 +200,8 @@ export class Layout {
       const { kind } = column.longs;
       return { index, fields, kind, isLong: true, type: { kind, isNullable: true } };
     }
+    const moment = column.moments?.form;
+    if (moment) return { index, fields, kind: "objects", moment, type: orNull(TEMPORAL) };
     if (column.flags) return { index, fields, kind: "flag", type: nullable(BOOLEAN) };
     if (column.items) {
       const item = this.#slot(cursor);

@@ -20,6 +20,7 @@ import {
   resultOf,
   stepsOf,
 } from "../../expressions/expression.ts";
+import { helperOf } from "../../expressions/own-functions.ts";
 import { isPrimitive } from "../../expressions/value-type.ts";
 import {
   childrenOf,
@@ -172,6 +173,13 @@ export class MapPlan {
       return () => NO_COLUMN;
     }
     if (this.#copied(e)) return this.#copy(e);
+    const joined = helperOf(e)?.columnOf;
+    if (joined) {
+      const operands = childrenOf(e)
+        .slice(1)
+        .map((it) => this.#compute(it));
+      return (made) => joined(...operands.map((assemble) => assemble(made)));
+    }
     const spelt = this.#records.of(e, place);
     const isAround = spelt?.base && spelt.shapes.length === 1 && e.kind === "object";
     if (spelt?.fields.size && !isAround) return this.#placeFields(spelt, used);

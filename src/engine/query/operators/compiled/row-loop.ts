@@ -49,7 +49,7 @@ export const uncut: WeakSet<Expression> = new WeakSet();
  * `uncut`.
  */
 export function bind(given: Expression, input: Slot, key: Expression = given): Bound | undefined {
-  const plain = withoutTemporal(simplify(withoutCopies(given), input.type, DATA));
+  const plain = withoutTemporal(simplify(withoutCopies(given), input.type, DATA), input);
   const direct = withoutMappedSplits(plain, input.type);
   const simple = withoutChosenRecords(direct, input.type);
   const fused = fusedLoops(withIndexedSearches(withoutChosenOwners(simple, input)), input);

@@ -14,11 +14,11 @@ import {
   stepsOf,
 } from "../../../expressions/expression.ts";
 import { type Loop, loop, partsOf, variable } from "../../../expressions/loops.ts";
-import { classesOfStates, temporalClassOf } from "../../../expressions/temporal-classes.ts";
+import { assumedClasses, temporalClassOf } from "../../../expressions/temporal-classes.ts";
 import { childrenOf, nodesOf, transform, withChildren } from "../../../expressions/walk.ts";
 import { momentOf, moments } from "./find-moments.ts";
 import { numberBy, orReal, valueAt, ZERO } from "./moments.ts";
-import { seenIn } from "./seen-values.ts";
+import { seenIn, unseen } from "./seen-values.ts";
 
 const timeOfState = (state: unknown) => (typeof state === "number" ? state * DAY_MS : Number.NaN);
 const dateOfState = (state: unknown) =>
@@ -41,7 +41,7 @@ function withDay(e: Loop, at: number): Loop | undefined {
   const start = heldAs(old.start);
   if (start === undefined) return undefined;
   const date = call("valueBy", constant({ f: dateOfState }), state);
-  classesOfStates.set(date, "PlainDate");
+  assumedClasses.set(date, "PlainDate");
   moments.set(date, { type: "PlainDate", time: numberBy(timeOfState, state), nanos: ZERO });
   const turn = transform(parts.body, (it) => (it === old.variable ? date : it));
   const results = childrenOf(resultOf(turn));
@@ -59,11 +59,5 @@ function withDay(e: Loop, at: number): Loop | undefined {
 function heldAs(date: Expression): Expression | undefined {
   const time = temporalClassOf(date) === "PlainDate" ? momentOf(date)?.time : undefined;
   const day = time && operator("|", operator("/", time, constant(DAY_MS)), ZERO);
-  return (
-    day && orReal({ number: time, value: day }, call("valueBy", constant({ f: itself }), date))
-  );
-}
-
-function itself(value: unknown): unknown {
-  return value;
+  return day && orReal({ number: time, value: day }, unseen(date));
 }

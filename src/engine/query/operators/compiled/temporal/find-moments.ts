@@ -9,9 +9,13 @@ import {
   operator,
   sequence,
 } from "../../../expressions/expression.ts";
-import { temporalClassOf, temporalMemberOf } from "../../../expressions/temporal-classes.ts";
+import {
+  isAlwaysMissing,
+  temporalClassOf,
+  temporalMemberOf,
+} from "../../../expressions/temporal-classes.ts";
 import type { TemporalClass } from "../../../expressions/temporal-members.ts";
-import { has, isMissing, isSame } from "../../../expressions/walk.ts";
+import { has, isSame } from "../../../expressions/walk.ts";
 import {
   addMonths,
   instantAt,
@@ -100,7 +104,7 @@ function dateOf(parts: readonly Expression[]): Moment {
 
 function chosen({ args: [test, ...sides] }: ExpressionOf<"operator">): Moment | undefined {
   const [yes, no] = sides.map(momentOf);
-  const lacksNumbers = (side: Expression) => !momentOf(side) && !isMissing(side);
+  const lacksNumbers = (side: Expression) => !momentOf(side) && !isAlwaysMissing(side);
   const either = (a: Expression, b: Expression) => (a === b ? a : operator("?:", test!, a, b));
   if (sides.some(lacksNumbers) || (yes?.zone && no?.zone && !isSame(yes.zone, no.zone)))
     return undefined;

@@ -5,7 +5,7 @@
  * ISO calendar, and is what the moment says.
  */
 
-import { DAY_MS } from "../../../../../types/times.ts";
+import { civilOf, DAY_MS } from "../../../../../types/times.ts";
 import { call, constant, type Expression, operator } from "../../../expressions/expression.ts";
 import type { Helper } from "../../../expressions/own-functions.ts";
 import { classOfValue, type TemporalClass } from "../../../expressions/temporal-members.ts";
@@ -89,11 +89,25 @@ export function converted(given: Moment, type: TemporalClass): Moment | undefine
   return { type, time: operator("-", wall, floorTo(wall, DAY_MS)), nanos, isRounded };
 }
 
-/** The real value, without nanoseconds. */
-export function valueAt(type: TemporalClass, time: number, zone = "UTC"): object {
-  const zoned = Temporal.Instant.fromEpochMilliseconds(time).toZonedDateTimeISO(zone);
-  if (type === "PlainYearMonth") return zoned.toPlainDate().toPlainYearMonth();
-  return type === "ZonedDateTime" ? zoned : Reflect.get(zoned, `to${type}`).call(zoned);
+const civil = new Int32Array(3);
+
+/** The real value. */
+export function valueAt(type: TemporalClass, time: number, zone = "UTC", nanos = 0): object {
+  if (type === "Instant" || type === "ZonedDateTime") {
+    const all = BigInt(time) * BigInt(NANOS_PER_MS) + BigInt(nanos);
+    return type === "Instant" ? new Temporal.Instant(all) : new Temporal.ZonedDateTime(all, zone);
+  }
+  const days = Math.floor(time / DAY_MS);
+  civilOf(days, civil);
+  const [year, month, day] = [civil[0]!, civil[1]! + 1, civil[2]!];
+  if (type === "PlainYearMonth") return new Temporal.PlainYearMonth(year, month);
+  if (type === "PlainDate") return new Temporal.PlainDate(year, month, day);
+  const all = (time - days * DAY_MS) | 0;
+  const [h, m, s] = [(all / 3_600_000) | 0, ((all / 60_000) | 0) % 60, ((all / 1000) | 0) % 60];
+  const [ms, us, ns] = [all % 1000, (nanos / 1000) | 0, (nanos | 0) % 1000];
+  return type === "PlainTime"
+    ? new Temporal.PlainTime(h, m, s, ms, us, ns)
+    : new Temporal.PlainDateTime(year, month, day, h, m, s, ms, us, ns);
 }
 
 /** The time of a real value, and its nanoseconds. */
@@ -141,6 +155,7 @@ export function remembered(
   const helper: Helper = {
     periodMs: isOfDays(type) ? DAY_MS : 0,
     f(date: Date) {
+      if (Number.isNaN(date.getTime())) return Number.NaN;
       try {
         return f(valueAt(type, date.getTime(), zone?.value as string | undefined));
       } catch (error) {

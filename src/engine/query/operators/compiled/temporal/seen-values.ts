@@ -1,6 +1,6 @@
 /** Finds the values of `Temporal` that must be made, since a function may keep or compare them. */
 
-import type { Expression } from "../../../expressions/expression.ts";
+import { call, constant, type Expression } from "../../../expressions/expression.ts";
 import { helperOf } from "../../../expressions/own-functions.ts";
 import {
   childrenOf,
@@ -8,12 +8,9 @@ import {
   isCallOf,
   isConditional,
   isMissing,
+  isTemporalCall,
   nodesOf,
 } from "../../../expressions/walk.ts";
-
-export function isTemporalCall(e: Expression): boolean {
-  return e.kind === "call" && /^(toTemporalInstant|(new )?Temporal[.#])/.test(e.name);
-}
 
 /** Whether the node turns its operands into texts. */
 export function spells(e: Expression): boolean {
@@ -24,7 +21,7 @@ export function spells(e: Expression): boolean {
 export function asksIfPresent(user: Expression, at: number): boolean {
   if (user.kind === "sequence") return at < user.args.length - 1;
   if (user.kind === "check") return user.name === "present";
-  if (user.kind !== "operator") return false;
+  if (user.kind !== "operator") return isCallOf(user, "Boolean");
   return (at === 0 && /^(!|\?:)$/.test(user.name)) || equalityOperandsOf(user).some(isMissing);
 }
 
@@ -35,6 +32,11 @@ export function passedBy(e: Expression): readonly Expression[] {
   return isLiteral || e.kind === "sequence" || isConditional(e)
     ? childrenOf(e).slice(isLiteral ? 0 : e.kind === "sequence" ? -1 : 1)
     : [];
+}
+
+/** The same value, for a place in which nothing can tell it from a copy. */
+export function unseen(e: Expression): Expression {
+  return call("valueBy", constant({ f: (value: unknown) => value }), e);
 }
 
 export function seenIn(root: Expression): Set<Expression> {

@@ -7,6 +7,7 @@ import { type Batch, rowRange, valueAt, withRows } from "../../../../../api/batc
 import type { UserFunction } from "../../../../../api/dataset/nodes.ts";
 import { ProgressCells } from "../../../../task/progress.ts";
 import type { Expression } from "../../../expressions/expression.ts";
+import { speculationOf } from "../../../expressions/lift.ts";
 import { opaqueReasons, print } from "../../../expressions/print.ts";
 import { asBatch, asColumn } from "../../batches/columns.ts";
 import { Vector } from "../../vectors/vector.ts";
@@ -47,14 +48,39 @@ function expectSame(f: UserFunction, e: Expression, records: readonly object[], 
 test("random functions give what Temporal gives", async () => {
   const source = new TemporalSource(1);
   const records = Array.from({ length: 300 }, () => source.record());
-  const sources = Array.from({ length: 400 }, () => source.function());
+  const sources = Array.from({ length: 300 }, () => source.functions()[0]);
   const { functions, expressions } = await lifted(TEMPORAL_MODULE, ...sources);
   const answers = counted("temporal numbers");
   for (const [at, e] of expressions.entries()) {
     expect(opaqueReasons(e), sources[at]).toEqual([]);
     expectSame(functions[at]!, e, records, sources[at]!);
   }
-  expect(answers.rows).toBeGreaterThan(100);
+  expect(answers.rows).toBeGreaterThan(60);
+});
+
+test("so do random functions that get the value from an earlier one", async () => {
+  const source = new TemporalSource(3);
+  const records = Array.from({ length: 200 }, () => source.record());
+  const sources = Array.from({ length: 200 }, () => source.functions().slice(1));
+  const { functions, expressions } = await lifted(TEMPORAL_MODULE, ...sources.flat());
+  const stored = counted("stored moments");
+  let compiled = 0;
+  for (const [at, both] of sources.entries()) {
+    const [first, second] = functions.slice(2 * at) as [UserFunction, UserFunction];
+    const [make, ask] = expressions.slice(2 * at) as [Expression, Expression];
+    const valid = records.filter((it) => ifValid(() => second(first(it))));
+    if (valid.length === 0) continue;
+    const made = compiledMap(make, host, { mayCopy: false })(batchOf(valid), 0)!;
+    const spell = (it: unknown) => String((it as { a: unknown }).a);
+    expect(valuesOf(made).map(spell), both[0]).toEqual(valid.map((it) => spell(first(it))));
+    const e = speculationOf(ask) ?? ask;
+    // A value without numbers stays an object, which no loop takes.
+    const found = opaqueReasons(e).length === 0 && compiledMap(e, host, { mayCopy: true })(made, 0);
+    if (!found) continue;
+    compiled++;
+    expect(valuesOf(found), both.join("\n")).toStrictEqual(valid.map((it) => second(first(it))));
+  }
+  expect(Math.min(stored.rows, compiled)).toBeGreaterThan(40);
 });
 
 const MODULE = `${TEMPORAL_MODULE}

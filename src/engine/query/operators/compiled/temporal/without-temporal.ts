@@ -7,20 +7,30 @@
 import { noteFastPath } from "../../../../../base/fast-paths.ts";
 import { call, constant, type Expression, operator } from "../../../expressions/expression.ts";
 import { temporalClassOf } from "../../../expressions/temporal-classes.ts";
-import { childrenOf, nodesOf, sizeOf, transform, withChildren } from "../../../expressions/walk.ts";
+import {
+  childrenOf,
+  isTemporalCall,
+  nodesOf,
+  sizeOf,
+  transform,
+  withChildren,
+} from "../../../expressions/walk.ts";
+import { type Slot, slotOf } from "../layout.ts";
 import { answerOf } from "./answers.ts";
 import { withDayStates } from "./day-states.ts";
 import { momentOf } from "./find-moments.ts";
+import { withReadMoments, withStoredMoments } from "./moment-columns.ts";
 import { orReal } from "./moments.ts";
-import { asksIfPresent, isTemporalCall, passedBy, seenIn, spells } from "./seen-values.ts";
+import { asksIfPresent, passedBy, seenIn, spells } from "./seen-values.ts";
 
 /** Each number stands beside the real calls, so nested ones multiply the size of the tree. */
 const TREE_NODES_MAX = 100_000;
 const TRUE = constant(true);
 
-export function withoutTemporal(given: Expression): Expression {
-  if (!nodesOf(given).some(isTemporalCall)) return given;
-  const root = withDayStates(given);
+export function withoutTemporal(given: Expression, input: Slot): Expression {
+  if (!nodesOf(given).some((it) => isTemporalCall(it) || slotOf(input, it)?.moment)) return given;
+  const checked = withReadMoments(given, input);
+  const root = withStoredMoments(withDayStates(checked));
   const seen = seenIn(root);
   let answers = 0;
   const result = transform(root, (own, original) => {
@@ -35,7 +45,7 @@ export function withoutTemporal(given: Expression): Expression {
     if (seen.has(original)) seen.add(e);
     return answered ?? e;
   });
-  if (sizeOf(result) > TREE_NODES_MAX) return given;
+  if (sizeOf(result) > TREE_NODES_MAX) return checked;
   noteFastPath("temporal numbers", answers);
   return result;
 }

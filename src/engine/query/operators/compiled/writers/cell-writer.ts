@@ -142,7 +142,7 @@ export class CellWriter extends CodeWriter {
   }
 
   protected isMissing(e: Expression): string {
-    const { kind, type, isLong, item, scale } = this.slot(e)!;
+    const { kind, type, isLong, item, scale, moment } = this.slot(e)!;
     if (!type.isNullable) return this.isOrphan(e);
     if (kind === "record")
       return this.unlessOrphan(
@@ -150,6 +150,10 @@ export class CellWriter extends CodeWriter {
         "true",
         `${this.cell(e, "present", (it) => knownFieldsOf(it)!.present)}[${this.row(e)}] < 0`,
       );
+    if (moment) {
+      const time = this.ofMoments(e, "times");
+      return this.unlessOrphan(e, "true", `${time} !== ${time} && ${this.at(e)} == null`);
+    }
     if (kind === "text" || item) return this.shared(`${this.length(e)} < 0`);
     if (kind === "flag") return this.shared(`${this.flag(e)} === 2`);
     if (isLong) return this.unlessOrphan(e, "true", this.#ofWords(e, lacksLong));
@@ -165,6 +169,11 @@ export class CellWriter extends CodeWriter {
     if (!mayBeNull(this.slot(e)!.type)) return value === null ? "false" : isMissing;
     const own = `(${this.isOrphan(e)} ? undefined : ${this.at(e)})`;
     return this.shared(`${isMissing} && ${own} === ${value}`);
+  }
+
+  protected ofMoments(e: Expression, part: "times" | "nanos"): string {
+    const all = this.cell<ValueColumn>(e, part, (it) => it.moments![part]);
+    return this.unlessOrphan(e, "NaN", `${all}[${this.row(e)}]`);
   }
 
   #ofWords(e: Expression, read: (words: Int32Array, row: number) => unknown): string {

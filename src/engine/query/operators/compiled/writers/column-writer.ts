@@ -97,6 +97,7 @@ export class ColumnWriter extends SearchWriter {
     return kind === "record" ||
       kind === "date" ||
       this.slot(e)?.item ||
+      this.slot(e)?.moment ||
       this.slot(e)?.scale !== undefined
       ? this.shared(`!${this.isMissing(e)}`)
       : this.value(e);
@@ -251,12 +252,9 @@ export class ColumnWriter extends SearchWriter {
 
   #call(whole: ExpressionOf<"call">): string | undefined {
     const [{ name, args }, asObjects] = [whole, () => super.write(whole)];
-    const compared = this.comparison(whole, asObjects);
+    const compared = this.comparison(whole, asObjects) ?? this.#helped(whole);
     if (compared) return compared;
     const [e, ...rest] = args;
-    const ofBytes =
-      rest.length === 1 && this.slot(rest[0]!)?.kind === "text" && helperOf(whole)?.ofBytes;
-    if (ofBytes) return this.shared(`${this.constant(ofBytes)}(${this.bytes(rest[0]!)})`);
     if (name === "Object.hasOwn" && e && rest.length === 1) return this.hasField(e, rest[0]!, true);
     if (e?.kind === "constant" && rest.length === 1) {
       const isTest = name === "test" && e.value instanceof RegExp && !e.value.sticky;
@@ -288,6 +286,15 @@ export class ColumnWriter extends SearchWriter {
     const [time, [unit, range]] = [this.wallTime(e, zoneOfGetter(name)), clock];
     const part = `((${time} - Math.floor(${time} / ${DAY_MS}) * ${DAY_MS}) / ${unit} | 0) % ${range}`;
     return this.shared(kind ? part : `${time} === ${time} ? ${part} : NaN`);
+  }
+
+  /** The call of a helper that can read the column of its argument. */
+  #helped(e: Expression): string | undefined {
+    const [{ ofBytes, ofMoments } = {}, [, of]] = [helperOf(e), childrenOf(e)];
+    const slot = (ofBytes ?? ofMoments) && this.slot(of!);
+    if (ofMoments && slot?.moment) return this.ofMoments(of!, ofMoments);
+    if (!ofBytes || slot?.kind !== "text") return undefined;
+    return this.shared(`${this.constant(ofBytes)}(${this.bytes(of!)})`);
   }
 
   /** That of a column's list or text. */

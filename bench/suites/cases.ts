@@ -19,7 +19,7 @@ import { sortLines } from "./sort-lines.ts";
 import { sortRecords } from "./sort-records.ts";
 import { startup } from "./startup.ts";
 import { streaming } from "./streaming.ts";
-import { everyday, nested, tpch, windows } from "./untuned.ts";
+import { everyday, nested, temporal, tpch, windows } from "./untuned.ts";
 import { wordCount } from "./word-count.ts";
 
 /** The suites by the names that `--cases` takes. */
@@ -36,6 +36,7 @@ export const CASES: Readonly<Record<string, readonly SuiteMaker[]>> = {
   operators: [operators],
   everyday: [everyday],
   windows: [windows],
+  temporal: [temporal],
   nested: [nested],
   "user-agents": [userAgents],
   "html-text": [htmlText],

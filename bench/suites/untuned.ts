@@ -42,6 +42,7 @@ export function tpchTables({ data, tools }: Setting, scale: number): string {
 
 export const everyday = onTables("Everyday queries", "rides", "queries.sql");
 export const windows = onTables("Windows and as-of joins", "rides", "windows.sql");
+export const temporal = onTables("Dates with Temporal", "rides", "temporal.sql");
 export const nested = onTables("Nested data", "builds", "queries.sql");
 
 /** `name` is that of the largest table, and of the folder with the queries. */

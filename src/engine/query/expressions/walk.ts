@@ -140,14 +140,28 @@ export function labelOf(e: Expression): string {
   return `${e.kind}${e.kind === "field" && e.isOptional ? "?" : ""}${e.kind === "field" && e.ignoresNull ? "!" : ""} ${"name" in e ? e.name : ""}`;
 }
 
+/** Whether they compute the same. Where one has an object twice, the other has one object too. */
 export function isSame(a: Expression, b: Expression): boolean {
+  const pairs: [Expression, Expression][] = [];
   if (a === b) return true;
+  if (!isAlike(a, b, pairs)) return false;
+  const [ofOne, ofOther] = [new Map(pairs), new Map(pairs.map(([one, other]) => [other, one]))];
+  return pairs.every(([one, other]) => ofOne.get(one) === other && ofOther.get(other) === one);
+}
+
+/** Adds the new objects that are at the same places to `pairs`. */
+function isAlike(a: Expression, b: Expression, pairs: [Expression, Expression][]): boolean {
+  if (a === b) {
+    for (const it of nodesOf(a)) if (isNewObject(it)) pairs.push([it, it]);
+    return true;
+  }
   if (a.kind !== b.kind || /^(opaque|variable)$/.test(a.kind) || labelOf(a) !== labelOf(b))
     return false;
   if (a.kind === "constant" && b.kind === "constant")
     return !a.source && !b.source && Object.is(a.value, b.value);
+  if (isNewObject(a)) pairs.push([a, b]);
   const [ones, others] = [childrenOf(a), childrenOf(b)];
-  return ones.length === others.length && ones.every((it, at) => isSame(it, others[at]!));
+  return ones.length === others.length && ones.every((it, at) => isAlike(it, others[at]!, pairs));
 }
 
 /** Whether it is the constant null or undefined. */

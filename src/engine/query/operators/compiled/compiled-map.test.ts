@@ -341,3 +341,19 @@ test("a default list or record does not keep a dictionary from being evaluated o
   expect(valueAt(asColumn(map(batch, 0)!), 3)).toEqual({ name: "a", off: 15, digit: "5" });
   expect(reads.mock.calls.length).toBeLessThan(20);
 });
+
+test.each(["new Date(r.text)", "r.text.split('-')", "Temporal.PlainDate.from(r.text)"])(
+  "two fields that compare objects tell equal ones apart: %s",
+  async (made) => {
+    const source = `(r) => {
+      const [one, other] = [${made}, ${made}];
+      const chosen = r.n > 0 ? one : null;
+      return { a: one === one, b: one === other, c: chosen === one, d: chosen === other };
+    }`;
+    await expectResults(
+      "",
+      source,
+      [0, 1].map((n) => ({ n, text: "2026-01-31" })),
+    );
+  },
+);

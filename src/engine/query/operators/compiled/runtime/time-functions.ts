@@ -46,11 +46,8 @@ export class WallClock {
   /** For each place: its day, and the offset throughout it, or NaN. None changes twice a day. */
   readonly #days = new Float64Array(2 * DAYS).fill(Number.NaN);
 
-  /** Takes the name of a zone, or the function that gives its offset. */
-  constructor(zone: string | ((time: number) => number)) {
-    if (typeof zone === "function") this.#offsetAt = zone;
-    else if (zone === LOCAL_ZONE) this.#offsetAt = localOffsetAt;
-    else this.#offsetAt = (time) => zoneNamed(zone).offsetMs(time);
+  constructor(zone: string) {
+    this.#offsetAt = zone === LOCAL_ZONE ? localOffsetAt : (time) => zoneNamed(zone).offsetMs(time);
   }
 
   at(time: number): number {

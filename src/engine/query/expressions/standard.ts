@@ -158,7 +158,7 @@ for (const [name, result] of [...TEMPORAL_GETTERS, ...TEMPORAL_METHODS])
   define(undefined, TEMPORAL_MEMBER + name, result, never);
 define("date", "toTemporalInstant", TEMPORAL, never);
 define(undefined, "numberBy", NUMBER, always);
-define(undefined, "textBy", STRING, always);
+define(undefined, "textBy", STRING, never);
 define(undefined, "valueBy", DATA, always);
 
 define("string", "includes startsWith endsWith", BOOLEAN);

@@ -259,7 +259,9 @@ export function callMethod(
 function listsMatches(machine: Machine, args: Expression[], maker: Listed, frame: Frame): boolean {
   if (args.length !== 2 || args.some((it) => has(it, "opaque", "scope"))) return false;
   const isNew = args[1]!.kind === "call" && args[1]!.name === "new RegExp";
-  if (isReplacedMethod("toArray")) return false;
+  // The chain of a constant would be unrolled, and no longer show that it stands for an iterator.
+  if (maker.isChained && (machine.build.known(args[0]!) || isReplacedMethod("toArray")))
+    return false;
   return isListedWhole(machine, maker, frame) && (isNew || machine.isSpeculative);
 }
 

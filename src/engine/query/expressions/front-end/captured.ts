@@ -28,8 +28,8 @@ const DEPTH_MAX = 8;
 const OBJECTS_MAX = 50_000;
 
 /** Whether it is a decimal or a value of `Temporal`, which no method changes. */
-function isImmutable(value: object): boolean {
-  if (classOfValue(value)) return isTemporalNative();
+function isImmutable(value: object, isNative = isTemporalNative): boolean {
+  if (classOfValue(value)) return isNative();
   return !types.isProxy(value) && Object.getPrototypeOf(value) === Decimal.prototype;
 }
 
@@ -134,10 +134,13 @@ export function effectsOfReading(root: unknown, changeable: readonly Path[]): Ef
   if (typeof root === "function") return ANY_EFFECTS;
   if (root === process.env) return READS;
   let [objects, isActive, mayChange] = [0, false, false];
+  let wasNative: boolean | undefined;
+  const isNative = () => (wasNative ??= isTemporalNative());
   const visit = (value: unknown, paths: readonly Path[], depth: number): void => {
     if (!isObject(value) || isActive || ++objects > OBJECTS_MAX) return;
     // The front end refuses the methods that use the state of a global pattern.
-    if ((isPattern(value) && !value.sticky) || isFormatter(value) || isImmutable(value)) return;
+    if ((isPattern(value) && !value.sticky) || isFormatter(value) || isImmutable(value, isNative))
+      return;
     const contents = depth < DEPTH_MAX ? contentsOf(value) : undefined;
     isActive = contents === undefined;
     const isRecord = !isActive && Object.getPrototypeOf(value) === Object.prototype;

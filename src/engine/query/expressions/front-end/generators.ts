@@ -95,12 +95,18 @@ function iteratorOf(list: Expression, reason: string): Expression {
 
 /** The value of a method's call, if that may end a chain of `syntax/listed-iterators.ts`. */
 export function endOfChain(machine: Machine, of: Value, node: Listed, follow: () => Value): Value {
-  if (node.endsList === "toArray" && isExpression(of) && !has(of, "opaque")) return of;
-  if (node.endsList !== "returned") return follow();
-  const list = machine.settle(follow());
-  if (has(list, "opaque")) return list;
+  if (node.endsList === "toArray" && isListOfMatches(of)) return of;
+  const list = follow();
+  if (node.endsList !== "returned" || !isListOfMatches(list)) return list;
   const reason = callOf("matchAll");
   return has(list, "count") ? machine.build.opaque(reason, [list]) : iteratorOf(list, reason);
+}
+
+/** A program may have a `matchAll` of its own. */
+function isListOfMatches(e: Value): e is Expression {
+  return e.kind === "loop"
+    ? isListOfMatches(e.args[0]!)
+    : e.kind === "call" && e.name === "allMatches";
 }
 
 /** A generator that is the result of a function takes over the steps before it. */

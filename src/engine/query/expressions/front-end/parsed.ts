@@ -74,6 +74,8 @@ export type FieldTarget = Node & { isField?: true };
 export type Listed = Node & {
   /** For `Array.from`: the name, which must turn out to be the global. */
   listedBy?: true | Node;
+  /** Set if it begins a chain of iterator helpers. */
+  isChained?: boolean;
   /** For the last call of a chain such as `matchAll().map()`, which gives a list or an iterator. */
   endsList?: "toArray" | "returned";
 };

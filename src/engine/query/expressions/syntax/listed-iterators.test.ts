@@ -6,7 +6,8 @@ import { has } from "../walk.ts";
 
 const RECORD = { text: "a 12 bc 3" };
 const WORDS = "r.text.matchAll(/\\w+/g)";
-const MODULE = `var wordsOf = (r) => ${WORDS}.map((m) => m[0]);`;
+const MODULE = `var wordsOf = (r) => ${WORDS}.map((m) => m[0]);
+var OWN = { matchAll: (text) => text.split(" ") };`;
 
 test.each([
   `${WORDS}.toArray().length`,
@@ -15,7 +16,6 @@ test.each([
   `Array.from(${WORDS}.map((m) => m.index), (it) => -it)`,
   `${WORDS}.map((m) => m[0].length).reduce((sum, it) => sum + it, 0)`,
   `${WORDS}.find((m) => m[0] > 0)[0]`,
-  '"a b".matchAll(/\\w/g).map((m) => m[0] + r.text).toArray()',
   "[...wordsOf(r)]",
 ])("is a list: %s", async (body) => {
   const { functions, e } = await lifted(MODULE, `(r) => ${body}`);
@@ -41,6 +41,8 @@ test.each([
   `${WORDS}.map((...all) => all.length).toArray()`,
   `${WORDS}.map((m) => m[0]).length`,
   "wordsOf(r).length",
+  '"a b".matchAll(/\\w/g).map((m) => m[0] + r.text)',
+  "OWN.matchAll(r.text).toArray()",
   "({ words: wordsOf(r) })",
   "{ const words = wordsOf(r); return [[...words], [...words]]; }",
 ])("runs as written: %s", async (body) => {

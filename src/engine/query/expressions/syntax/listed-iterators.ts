@@ -26,9 +26,10 @@ function listerOf(node: Node, { parents }: Variables): Listed["listedBy"] {
 }
 
 /** A list's `map` and `filter` go through all items, so what follows them must too. */
-function chained(first: Node, variables: Variables): Listed["listedBy"] {
+function chained(first: Listed, variables: Variables): Listed["listedBy"] {
   const { parents } = variables;
-  let last: Listed = first;
+  first.isChained = true;
+  let last = first;
   let next = methodCallOn(last, variables);
   for (; next && takesCallback(next, /^(map|filter)$/); next = methodCallOn(last, variables))
     last = next;

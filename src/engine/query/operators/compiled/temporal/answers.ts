@@ -7,7 +7,7 @@ import {
   TEMPORAL_GETTERS,
   TEMPORAL_METHODS,
 } from "../../../expressions/temporal-members.ts";
-import { has, isCallOf } from "../../../expressions/walk.ts";
+import { has, isCallOf, isConstant } from "../../../expressions/walk.ts";
 import { monthsBetween, NANOS_PER_MS, plainText, totalOf } from "./arithmetic.ts";
 import { momentFrom, momentOf, valuesOf } from "./find-moments.ts";
 import {
@@ -112,7 +112,8 @@ function ofDuration(
 ): Expression | undefined {
   const from = momentOf(receiver!);
   const to = from && operand && momentFrom(from.type, operand);
-  const given = options ? fieldsOf(options, /^largestUnit$/) : {};
+  const given =
+    options && !isConstant(options, undefined) ? fieldsOf(options, /^largestUnit$/) : {};
   if (!to || !given || more) return undefined;
   const [usual, allowed] = LARGEST_UNITS[from.type] ?? ["", /^$/];
   const largest = given.largestUnit ? unitOf(given.largestUnit) : usual;

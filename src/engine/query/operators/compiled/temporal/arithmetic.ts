@@ -6,16 +6,13 @@
 import { civilOf, DAY_MS, epochDay } from "../../../../../types/times.ts";
 import { isoText } from "../../../expressions/quick/iso-string.ts";
 import { timeAt } from "../../../expressions/quick/parsers.ts";
-import { WallClock } from "../runtime/time-functions.ts";
 
 export const NANOS_PER_MS = 1_000_000;
 /** The years from 1 to 9999. */
 const [TIME_MIN, TIME_END] = [epochDay(1, 1, 1) * DAY_MS, epochDay(10_000, 1, 1) * DAY_MS];
-/** The clock of each takes 128 KB. */
-const ZONES_MAX = 128;
 const [PLUS, MINUS, POINT, ZERO, Z] = [43, 45, 46, 48, 90] as const;
 /** Where these parts of `2026-01-31T12:00:00.000000000` end. */
-const [DATE_END, SECONDS_END, MS_END, NANOS_END] = [10, 19, 23, 29] as const;
+const [DATE_END, MINUTES_END, SECONDS_END, MS_END, NANOS_END] = [10, 16, 19, 23, 29] as const;
 
 export function wholeTime(value: unknown): number {
   const isInRange = typeof value === "number" && value >= TIME_MIN && value < TIME_END;
@@ -36,18 +33,39 @@ function clockEnd(bytes: Uint8Array, start: number, length: number): number {
   return end <= NANOS_END ? end : -1;
 }
 
-/** `Temporal.Instant.from` of a text with seconds, and with `Z` or an offset. */
+function lacksSeconds(bytes: Uint8Array, start: number, length: number): boolean {
+  const mayLack = length >= MINUTES_END && length <= MINUTES_END + "+00:00".length;
+  return mayLack && (length === MINUTES_END || beginsOffset(bytes[start + MINUTES_END]));
+}
+
+function beginsOffset(byte: number | undefined): boolean {
+  return byte === Z || byte === PLUS || byte === MINUS;
+}
+
+const padded = Uint8Array.from("2026-01-31T12:00:00+00:00", (it) => it.charCodeAt(0));
+const PADDING = SECONDS_END - MINUTES_END;
+
+/** A copy with the seconds 0. */
+function withSeconds(bytes: Uint8Array, start: number, length: number): Uint8Array {
+  for (let i = 0; i < length; i++) padded[i < MINUTES_END ? i : i + PADDING] = bytes[start + i]!;
+  return padded;
+}
+
+/** `Temporal.Instant.from` of a text with at least minutes, and with `Z` or an offset. */
 export function instantAt(bytes: Uint8Array, start: number, length: number): number {
+  if (lacksSeconds(bytes, start, length))
+    return instantAt(withSeconds(bytes, start, length), 0, length + PADDING);
   const end = clockEnd(bytes, start, length);
-  const next = end < 0 ? 0 : bytes[start + end];
-  const hasOffset = next === Z || next === PLUS || next === MINUS;
+  const hasOffset = end >= 0 && beginsOffset(bytes[start + end]);
   return hasOffset ? wholeTime(timeAt(bytes, start, length)) : Number.NaN;
 }
 
 const UTC = { timeAt: (wall: number) => wall };
 
-/** `Temporal.PlainDateTime.from` of a day, or of a time with seconds and without an offset. */
+/** `Temporal.PlainDateTime.from` of a day, or of a time with minutes and without an offset. */
 export function plainTimeAt(bytes: Uint8Array, start: number, length: number): number {
+  if (lacksSeconds(bytes, start, length))
+    return plainTimeAt(withSeconds(bytes, start, length), 0, length + PADDING);
   const isPlain =
     length === DATE_END ? bytes[start + 4] === MINUS : clockEnd(bytes, start, length) === length;
   return isPlain && length > 0 ? timeAt(bytes, start, length, UTC) : Number.NaN;
@@ -123,36 +141,4 @@ export function plainText(time: number, nanos: number): string {
   let end = whole.length;
   while (whole.charCodeAt(end - 1) === ZERO) end--;
   return whole.slice(0, end);
-}
-
-const zoneNumbers = new Map<string, number>();
-const clocks: WallClock[] = [];
-
-/** What stands for a zone in this thread. */
-export function zoneNumber(name: unknown): number {
-  if (typeof name !== "string") return Number.NaN;
-  return zoneNumbers.get(name) ?? (clocks.length < ZONES_MAX ? addZone(name) : Number.NaN);
-}
-
-function addZone(name: string): number {
-  const offsetAt = (time: number) =>
-    Temporal.Instant.fromEpochMilliseconds(time).toZonedDateTimeISO(name).offsetNanoseconds /
-    NANOS_PER_MS;
-  try {
-    offsetAt(0);
-  } catch {
-    return Number.NaN;
-  }
-  zoneNumbers.set(name, clocks.length);
-  return clocks.push(new WallClock(offsetAt)) - 1;
-}
-
-/** The time that the clocks of a zone show. */
-export function wallTimeIn(time: number, zone: number): number {
-  return Number.isNaN(zone) ? zone : wholeTime(clocks[zone]!.at(time));
-}
-
-/** The inverse, away from a change of the clocks. */
-export function instantIn(wall: number, zone: number): number {
-  return Number.isNaN(wall + zone) ? Number.NaN : wholeTime(clocks[zone]!.timeAt(wall));
 }

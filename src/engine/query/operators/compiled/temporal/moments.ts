@@ -7,10 +7,12 @@
 
 import { civilOf, DAY_MS } from "../../../../../types/times.ts";
 import { call, constant, type Expression, operator } from "../../../expressions/expression.ts";
-import type { Helper } from "../../../expressions/own-functions.ts";
+import { type Helper, helperOf } from "../../../expressions/own-functions.ts";
+import { SELECTS } from "../../../expressions/standard.ts";
 import { classOfValue, type TemporalClass } from "../../../expressions/temporal-members.ts";
 import { isConstant } from "../../../expressions/walk.ts";
-import { instantIn, NANOS_PER_MS, wallTimeIn, wholeTime, zoneNumber } from "./arithmetic.ts";
+import { NANOS_PER_MS, wholeTime } from "./arithmetic.ts";
+import { instantIn, wallTimeIn, zoneNumber } from "./zones.ts";
 
 export interface Moment {
   readonly type: TemporalClass;
@@ -33,7 +35,19 @@ export interface Answer {
 export const ZERO: Expression = constant(0);
 
 export function orReal(answer: Answer | undefined, real: Expression): Expression | undefined {
-  return answer && operator("?:", call("Number.isNaN", answer.number), real, answer.value);
+  if (answer === undefined) return undefined;
+  const unless = (number: Expression, value: Expression) =>
+    operator("?:", call("Number.isNaN", number), real, value);
+  const [own, parsed] = [unless(answer.number, answer.value), firstParseIn(answer.number)];
+  // Under one test, all answers about a rare text share their real values.
+  return parsed && parsed !== answer.number ? unless(parsed, own) : own;
+}
+
+/** The first text that is parsed whenever `e` is evaluated. */
+function firstParseIn(e: Expression): Expression | undefined {
+  if (helperOf(e)?.ofBytes) return e;
+  if (e.kind !== "call" && (e.kind !== "operator" || SELECTS.test(e.name))) return undefined;
+  return e.args.values().map(firstParseIn).find(Boolean);
 }
 
 export function numberBy(helper: Helper | Helper["f"], ...args: Expression[]): Expression {

@@ -1,7 +1,7 @@
 /** Reads the arguments of `Temporal`'s methods: units, options and durations. */
 
 import { DAY_MS } from "../../../../../types/times.ts";
-import { constant, type Expression, operator } from "../../../expressions/expression.ts";
+import { constant, type Expression, isObject, operator } from "../../../expressions/expression.ts";
 import { wholeNumber } from "./arithmetic.ts";
 import { numberBy, ZERO } from "./moments.ts";
 
@@ -21,7 +21,7 @@ export function unitOf(e: Expression | undefined): string {
 
 /** Those of a literal or of a constant record, if it has no others than `names`. */
 export function fieldsOf(e: Expression, names: RegExp): Record<string, Expression> | undefined {
-  const isRecord = e.kind === "constant" && Object(e.value).constructor === Object;
+  const isRecord = e.kind === "constant" && isObject(e.value) && e.value.constructor === Object;
   const parts = isRecord
     ? Object.entries(e.value as object).map(([name, value]) => ({ name, value: constant(value) }))
     : e.kind === "object"

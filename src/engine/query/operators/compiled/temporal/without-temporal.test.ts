@@ -98,6 +98,8 @@ const USUAL = [
   `${ZONED}.round({ smallestUnit: "hour", roundingMode: "floor" }).toInstant().toString()`,
   `Temporal.PlainTime.compare(${ZONED}.toPlainTime(), "09:00")`,
   "Temporal.Instant.from(r.instant).toString()",
+  'Temporal.Instant.from(r.plain.slice(0, 16) + "+02:00").epochMilliseconds',
+  "Temporal.PlainDateTime.from(r.plain.slice(0, 16)).toString()",
   "Temporal.Instant.compare(r.instant, SOME.Instant)",
   "Temporal.PlainDateTime.from(r.plain).toZonedDateTime(r.zone).epochMilliseconds",
   "Temporal.PlainDateTime.from(r.plain).add({ months: r.n }).toString()",
@@ -156,6 +158,8 @@ test.each([
     const { day } = { day: PlainDate.from(r.day) };
     return (r.n > 0 ? day : null) === (r.n < 9 ? day : undefined);
   })()`,
+  'PlainDate.from(r.day).until("2024-05-01", undefined).days',
+  "r.n > 9 ? Temporal.Instant.from(r.instant).round(null).toString() : r.n",
   "({ ...PlainDate.from(r.day) }).year",
   `(() => {
     let [day, same] = [PlainDate.from(r.day), 0];
@@ -183,6 +187,25 @@ test.each([
   const records = [0, 1, 4].map((n) => ({ n, day: "2024-03-06", instant: "2024-09-28T23:15:00Z" }));
   const { functions, e } = await lifted(MODULE, `(r) => ({ answer: ${answer} })`);
   expectSame(functions[0]!, e, records, answer);
+});
+
+test("a rare text is parsed once for all that a function asks of it", async () => {
+  const source = `(r) => {
+    const local = Temporal.Instant.from(r.at).toZonedDateTimeISO("Asia/Tokyo");
+    return { time: 60 * local.hour + local.minute, day: local.toPlainDate().toString() };
+  }`;
+  const { functions, e } = await lifted(MODULE, source);
+  const records = Array.from({ length: 3000 }, (_, n) => ({ at: `20240601T101010.${n}Z` }));
+  const expected = records.map(functions[0]!);
+  const parsed = vi.spyOn(Temporal.Instant, "from");
+  expect(valuesOf(compiledMap(e, host, { mayCopy: true })(batchOf(records), 0))).toEqual(expected);
+  expect(parsed.mock.calls.length).toBeLessThanOrEqual(records.length);
+});
+
+test("a text that nothing reads still fails for a wrong option", async () => {
+  const source = '(r) => ({ text: dayOf(r.date).toString({ calendarName: "some" }) })';
+  const map = compiledMap((await lifted(MODULE, source)).e, host, { mayCopy: true, used: [] });
+  expect(valuesOf(map(batchOf([{ date: new Date(0) }]), 0))).toEqual([]);
 });
 
 test("a plan shows the calls as they are written", async () => {

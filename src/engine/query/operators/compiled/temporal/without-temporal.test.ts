@@ -208,6 +208,13 @@ test("a text that nothing reads still fails for a wrong option", async () => {
   expect(valuesOf(map(batchOf([{ date: new Date(0) }]), 0))).toEqual([]);
 });
 
+test("a stored value may have its zone from a whole time", async () => {
+  const source = '(r) => r.date.toTemporalInstant().toZonedDateTimeISO("2020-01-01T00:00+01:00")';
+  const { e } = await lifted(`var zoned = ${source};`, "(r) => ({ at: zoned(r) })");
+  const result = compiledMap(e, host, { mayCopy: true })(batchOf([{ date: new Date(0) }]), 0);
+  expect(JSON.stringify(valuesOf(result))).toBe('[{"at":"1970-01-01T01:00:00+01:00[+01:00]"}]');
+});
+
 test("a plan shows the calls as they are written", async () => {
   const source = "(r) => PlainDate.from(r.day).until(SOME.PlainDate).days > 3";
   expect(print((await lifted(MODULE, source)).e)).toBe(

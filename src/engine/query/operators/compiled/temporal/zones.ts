@@ -29,8 +29,9 @@ function addZone(name: string): number {
   return names.push(name) - 1;
 }
 
+/** Unlike the methods, the constructor takes no whole time as a zone. `valueAt` uses it too. */
 function zonedAt(time: number, zone: string): Temporal.ZonedDateTime {
-  return Temporal.Instant.fromEpochMilliseconds(time).toZonedDateTimeISO(zone);
+  return new Temporal.ZonedDateTime(BigInt(time) * BigInt(NANOS_PER_MS), zone);
 }
 
 function offsetsAround(time: number, zone: number): Float64Array {

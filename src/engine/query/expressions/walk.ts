@@ -142,9 +142,10 @@ export function labelOf(e: Expression): string {
 
 /** Whether they compute the same. Where one has an object twice, the other has one object too. */
 export function isSame(a: Expression, b: Expression): boolean {
-  const pairs: [Expression, Expression][] = [];
   if (a === b) return true;
+  const pairs: [Expression, Expression][] = [];
   if (!isAlike(a, b, pairs)) return false;
+  if (pairs.length < 2) return true;
   const [ofOne, ofOther] = [new Map(pairs), new Map(pairs.map(([one, other]) => [other, one]))];
   return pairs.every(([one, other]) => ofOne.get(one) === other && ofOther.get(other) === one);
 }

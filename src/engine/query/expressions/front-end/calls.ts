@@ -31,7 +31,7 @@ import { isNative, isReplacedMethod, isTemporalNative } from "./natives.ts";
 import { assigned } from "./object-drafts.ts";
 import { type Listed, receiverOf } from "./parsed.ts";
 import { ofTable, selectionMethod } from "./selections.ts";
-import { fieldCallOf, temporalCallOf } from "./temporal.ts";
+import { temporalCallOf, temporalCallOnField } from "./temporal.ts";
 import { replaced, unrolled } from "./unrolled-methods.ts";
 import { urlParameterOf } from "./urls.ts";
 
@@ -224,7 +224,7 @@ export function callMethod(
     return build.make(call("allMatches", ...args), maker);
   const temporal =
     temporalCallOf(receiver, name, args.slice(1)) ??
-    fieldCallOf(receiver, name, args.slice(1), machine.isSpeculative);
+    temporalCallOnField(receiver, name, args.slice(1), machine.isSpeculative);
   if (temporal) return build.make(temporal, maker);
   if (name === "toTemporalInstant" && !isTemporalNative())
     return build.opaque(callOf(name), args, ANY_EFFECTS);
@@ -259,7 +259,7 @@ export function callMethod(
 function listsMatches(machine: Machine, args: Expression[], maker: Listed, frame: Frame): boolean {
   if (args.length !== 2 || args.some((it) => has(it, "opaque", "scope"))) return false;
   const isNew = args[1]!.kind === "call" && args[1]!.name === "new RegExp";
-  // The chain of a constant would be unrolled, and no longer show that it stands for an iterator.
+  // `endOfChain` knows a chain by its loops, and those over a constant are unrolled.
   if (maker.isChained && (machine.build.known(args[0]!) || isReplacedMethod("toArray")))
     return false;
   return isListedWhole(machine, maker, frame) && (isNew || machine.isSpeculative);

@@ -134,8 +134,8 @@ export function effectsOfReading(root: unknown, changeable: readonly Path[]): Ef
   if (typeof root === "function") return ANY_EFFECTS;
   if (root === process.env) return READS;
   let [objects, isActive, mayChange] = [0, false, false];
-  let wasNative: boolean | undefined;
-  const isNative = () => (wasNative ??= isTemporalNative());
+  let verdict: boolean | undefined;
+  const isNative = () => (verdict ??= isTemporalNative());
   const visit = (value: unknown, paths: readonly Path[], depth: number): void => {
     if (!isObject(value) || isActive || ++objects > OBJECTS_MAX) return;
     // The front end refuses the methods that use the state of a global pattern.

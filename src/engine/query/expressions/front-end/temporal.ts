@@ -25,7 +25,7 @@ const CONVERSIONS = /^(to(Plain|Zoned|Instant)\w*|startOfDay)$/;
  * The same for a method of a record's value, whose class only a compiled loop knows. A package's
  * `add` or `subtract` may change its receiver, so no plan relies on such a name.
  */
-export function fieldCallOf(
+export function temporalCallOnField(
   of: Expression,
   name: string,
   args: readonly Expression[],

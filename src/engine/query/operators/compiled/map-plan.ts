@@ -173,12 +173,12 @@ export class MapPlan {
       return () => NO_COLUMN;
     }
     if (this.#copied(e)) return this.#copy(e);
-    const joined = helperOf(e)?.columnOf;
-    if (joined) {
+    const combine = helperOf(e)?.columnOf;
+    if (combine) {
       const operands = childrenOf(e)
         .slice(1)
         .map((it) => this.#compute(it));
-      return (made) => joined(...operands.map((assemble) => assemble(made)));
+      return (made) => combine(...operands.map((assemble) => assemble(made)));
     }
     const spelt = this.#records.of(e, place);
     const isAround = spelt?.base && spelt.shapes.length === 1 && e.kind === "object";

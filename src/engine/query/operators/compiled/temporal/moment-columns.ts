@@ -100,13 +100,10 @@ function storing(e: Expression): Expression | undefined {
   const { type, time: number, isRounded = false } = moment;
   const form = JSON.stringify({ type, zone, isRounded } satisfies Form);
   const f = (time: number | undefined, nanos: number, other: unknown) =>
-    time === undefined ? other : valueAt(type, time, zone, nanos);
+    time === undefined || Number.isNaN(time) ? other : valueAt(type, time, zone, nanos);
   const columnOf = (times: Column, finer: Column, others: Column): Column => {
     const [{ values }, { values: nanos }] = [times, finer] as [NumberColumn, NumberColumn];
-    const at = (row: number) =>
-      Number.isNaN(values[row])
-        ? valueIn(others, row)
-        : valueAt(type, values[row]!, zone, nanos[row]);
+    const at = (row: number) => f(values[row], nanos[row]!, valueIn(others, row));
     noteFastPath("stored moments", 1);
     return { kind: "values", at, moments: { form, times: values, nanos } };
   };

@@ -29,7 +29,7 @@ function addZone(name: string): number {
   return names.push(name) - 1;
 }
 
-/** Unlike the methods, the constructor takes no whole time as a zone. `valueAt` uses it too. */
+/** Only a name that the constructor takes gets a number, since `valueAt` needs that. */
 function zonedAt(time: number, zone: string): Temporal.ZonedDateTime {
   return new Temporal.ZonedDateTime(BigInt(time) * BigInt(NANOS_PER_MS), zone);
 }

@@ -31,11 +31,16 @@ const events = Array.from({ length: 3000 }, (_, n) => ({
 }));
 folder.write("events.ndjson", events.map((it) => JSON.stringify(it)).join("\n"));
 const table = from(ndjson(), { path: folder.at("events.ndjson") }) as Dataset<(typeof events)[0]>;
-const zoned = (at: string) => Temporal.Instant.from(at).toZonedDateTimeISO("Europe/Berlin");
+/** It calls no helper, which would be opaque beside a function that may have effects. */
 const parse = ({ n, at }: (typeof events)[0]) => ({
   n,
-  at: zoned(at),
-  end: n % 3 ? zoned(at).add({ hours: n }) : n % 2 ? null : undefined,
+  at: Temporal.Instant.from(at).toZonedDateTimeISO("Europe/Berlin"),
+  end:
+    n % 3
+      ? Temporal.Instant.from(at).toZonedDateTimeISO("Europe/Berlin").add({ hours: n })
+      : n % 2
+        ? null
+        : undefined,
 });
 type Parsed = ReturnType<typeof parse>;
 const known = new WeakSet<object>();
@@ -50,13 +55,13 @@ test.each<[string, (row: Parsed) => boolean, (row: Parsed) => unknown]>([
   const stored = counted("stored moments");
   const found = await table.map(parse).filter(keep).map(ask).toArray(IN_THIS_THREAD);
   expect(found).toEqual(events.map(parse).filter(keep).map(ask));
-  // Beside a function that may have effects, the helper of a job in this thread is opaque.
-  if (how !== "keeps" && how !== "subtracts") expect(stored.rows).toBeGreaterThan(0);
+  // Two functions that share a state take turns record by record.
+  if (how !== "keeps") expect(stored.rows).toBeGreaterThan(0);
 });
 
 test("a value in two fields stays one object", async () => {
   const twice = table.map(({ n, at }) => {
-    const one = zoned(at);
+    const one = Temporal.Instant.from(at);
     return { one, other: n < 0 ? undefined : one };
   });
   const copied = table.map(parse).map(({ at }) => ({ one: at, other: at }));

@@ -48,14 +48,14 @@ function expectSame(f: UserFunction, e: Expression, records: readonly object[], 
 test("random functions give what Temporal gives", async () => {
   const source = new TemporalSource(1);
   const records = Array.from({ length: 300 }, () => source.record());
-  const sources = Array.from({ length: 300 }, () => source.functions()[0]);
+  const sources = Array.from({ length: 400 }, () => source.functions()[0]);
   const { functions, expressions } = await lifted(TEMPORAL_MODULE, ...sources);
   const answers = counted("temporal numbers");
   for (const [at, e] of expressions.entries()) {
     expect(opaqueReasons(e), sources[at]).toEqual([]);
     expectSame(functions[at]!, e, records, sources[at]!);
   }
-  expect(answers.rows).toBeGreaterThan(60);
+  expect(answers.rows).toBeGreaterThan(100);
 });
 
 test("so do random functions that get the value from an earlier one", async () => {

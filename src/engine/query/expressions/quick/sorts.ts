@@ -1,4 +1,7 @@
-/** Sorts short lists by insertion, which spares V8's runtime and the calls of a comparator. */
+/**
+ * Sorts that spare V8's runtime and the calls of a comparator: short lists by insertion, and longer
+ * ones by merging such runs.
+ */
 
 import { quickDate } from "./parsers.ts";
 
@@ -26,7 +29,10 @@ type Item = Readonly<Record<string, unknown>>;
 /** What is subtracted of a field: itself, its `getTime()`, or that of a `new Date` of it. */
 export type SortKey = "value" | "getTime" | "new Date";
 
-const keys = new Float64Array(FEW_ITEMS);
+const ITEMS_MAX = 2 ** 16;
+/** Sorted runs of keys, and the index of each one's item. A merge fills the other half. */
+const keys = new Float64Array(2 * ITEMS_MAX);
+const order = new Int32Array(2 * ITEMS_MAX);
 
 /** `list.toSorted((a, b) => a.name - b.name)`, or with the sign -1, `b.name - a.name`. */
 export function quickSortedBy(
@@ -35,22 +41,41 @@ export function quickSortedBy(
   how: SortKey,
   ...names: string[]
 ): Item[] {
-  if (!Array.isArray(list) || list.length > FEW_ITEMS) return sortedPlainly(list, sign, how, names);
-  const all: Item[] = [];
-  for (let i = 0; i < list.length; i++) {
+  if (!Array.isArray(list) || list.length > ITEMS_MAX) return sortedPlainly(list, sign, how, names);
+  const { length } = list;
+  for (let i = 0; i < length; i++) {
     let value: unknown = list[i];
     for (let at = 0; at < names.length; at++) value = (value as Item | undefined)?.[names[at]!];
-    const key = numberOf(value, how);
+    const key = sign * numberOf(value, how);
     if (Number.isNaN(key)) return sortedPlainly(list, sign, how, names);
-    let to = i;
-    for (; to > 0 && keys[to - 1]! > sign * key; to--) {
-      keys[to] = keys[to - 1]!;
-      all[to] = all[to - 1]!;
+    let place = i;
+    for (; place % FEW_ITEMS > 0 && keys[place - 1]! > key; place--) {
+      keys[place] = keys[place - 1]!;
+      order[place] = order[place - 1]!;
     }
-    keys[to] = sign * key;
-    all[to] = list[i]!;
+    keys[place] = key;
+    order[place] = i;
   }
+  let half = 0;
+  for (let size = FEW_ITEMS; size < length; size *= 2, half ^= ITEMS_MAX)
+    for (let start = half, end = half + length; start < end; start += 2 * size)
+      merge(start, Math.min(end, start + size), Math.min(end, start + 2 * size));
+  const all: Item[] = [];
+  for (let i = 0; i < length; i++) all.push(list[order[half + i]!]!);
   return all;
+}
+
+/** Of equal keys, those of the first run come first. */
+function merge(start: number, middle: number, end: number): void {
+  for (let at = start, a = start, b = middle; at < end; at++) {
+    // A branch on the comparison would be mispredicted half of the time.
+    const takesB = a === middle ? 1 : b === end ? 0 : Number(keys[b]! < keys[a]!);
+    const taken = a + takesB * (b - a);
+    keys[at ^ ITEMS_MAX] = keys[taken]!;
+    order[at ^ ITEMS_MAX] = order[taken]!;
+    a += 1 - takesB;
+    b += takesB;
+  }
 }
 
 /** NaN for what is left to the comparator, which may fail. */
@@ -68,7 +93,8 @@ function sortedPlainly(
   names: readonly string[],
 ): Item[] {
   const keyOf = (item: Item): number => {
-    const value = names.reduce<unknown>((of, name) => (of as Item)[name], item);
+    let value: unknown = item;
+    for (let at = 0; at < names.length; at++) value = (value as Item)[names[at]!];
     if (how === "value") return value as number;
     return (how === "getTime" ? (value as Date) : quickDate(value as string)).getTime();
   };

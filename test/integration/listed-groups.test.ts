@@ -100,6 +100,25 @@ test.each([false, true])(
   },
 );
 
+test("so does one that asks the dates within pairs and nested records", async () => {
+  const asked = counted("asked dates");
+  await expectSame((rows) =>
+    rows
+      .leftJoin(
+        rows.map(({ id, day }) => ({ id: 2 * id, since: { day } })),
+        "id",
+        "id",
+      )
+      .groupBy(([{ user }]) => ({ user }))
+      .flatMap(function* (_, pairs) {
+        for (const [left, right] of pairs)
+          if (left.id % 9 === 0)
+            yield [left.id, left.day.getUTCDate(), right?.since.day.getUTCDate()];
+      }),
+  );
+  expect(asked.rows).toBe(2 * OPTIONS.partitions);
+});
+
 test("listing goes on while short lists may still grow", async () => {
   const listed = await expectSame((rows) =>
     rows

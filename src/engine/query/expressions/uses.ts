@@ -18,8 +18,8 @@ export interface TracedUse {
   (wanted: FieldUse): FieldUse;
   /** Set if some items of its result are its records, or copies that may have these fields anew. */
   readonly passesOnExcept?: readonly string[] | undefined;
-  /** The fields of its records in which it cannot tell an `AskedDate` from a `Date`. */
-  readonly asked?: readonly string[] | undefined;
+  /** The places in its records at which it cannot tell an `AskedDate` from a `Date`. */
+  readonly asked?: readonly Path[] | undefined;
   /** Whether it first makes an array of a group's records, and so may get one in their place. */
   readonly lists?: boolean | undefined;
   /** Whether it may assign fields of its records, or copy them by a call. */

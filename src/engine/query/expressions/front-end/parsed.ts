@@ -40,7 +40,7 @@ export interface TracedUses {
   /** The fields that it names beside the spread of such a value. */
   readonly overridden: readonly string[];
   /** See `TracedUse`. */
-  readonly asked: readonly string[];
+  readonly asked: readonly Path[];
   readonly lists?: boolean;
   readonly assignsOrCopies?: boolean;
   readonly merges?: boolean;

@@ -6,6 +6,7 @@
 
 import { DAY_MS } from "../../../../types/times.ts";
 import { isoText } from "../../expressions/quick/iso-string.ts";
+import type { Path } from "../../expressions/uses.ts";
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
@@ -90,6 +91,33 @@ export class AskedDate {
     const time = this.#time;
     return sinceMidnight(time) === 0 ? sharedDate(time).toISOString() : isoText(time);
   }
+}
+
+/** The places within a value at which an `AskedDate` may stand. */
+export interface AskedPlaces {
+  /** Its index among all the places of one record. */
+  readonly id: number;
+  /** The fields or indices that lead to such places. None if the value itself is one. */
+  readonly names: readonly string[];
+  readonly inner: readonly AskedPlaces[];
+  /** Those of `inner` for the two sides of a pair. */
+  readonly sides: readonly (AskedPlaces | undefined)[];
+}
+
+/** No path may begin another. */
+export function askedPlacesOf(paths: readonly Path[], ids = { next: 0 }): AskedPlaces {
+  const byName = Map.groupBy(
+    paths.filter((it) => it.length > 0),
+    ([name]) => name!,
+  );
+  const names = [...byName.keys()];
+  const inner = names.map((name) =>
+    askedPlacesOf(
+      byName.get(name)!.map((it) => it.slice(1)),
+      ids,
+    ),
+  );
+  return { id: ids.next++, names, inner, sides: ["0", "1"].map((it) => inner[names.indexOf(it)]) };
 }
 
 const LOCAL_PARTS = ["FullYear", "Month", "Date", "Day", "Hours", "Minutes", "Seconds"] as const;

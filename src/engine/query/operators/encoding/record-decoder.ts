@@ -12,6 +12,7 @@ import { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { copyOfBytes } from "../../../../base/bytes/copy-bytes.ts";
 import { dateAt, FineDate } from "../../../../base/fine-date.ts";
 import { Decimal } from "../../../../types/decimal.ts";
+import type { AskedPlaces } from "./asked-date.ts";
 import { RecordEncoder } from "./record-encoder.ts";
 import { BYTE_ARRAYS, isNumberTag, SHAPES, SMALL_NUMBERS, TAG } from "./record-format.ts";
 import { type ReadShape, shapeReader } from "./shape-reader.ts";
@@ -23,8 +24,8 @@ export class RecordDecoder {
   /** The shapes of the encoder, by their numbers. It may grow. */
   readonly shapes: readonly Shape[];
   readonly #readers: ReadShape[] = [];
-  /** Those of `readAsked`, for the latest fields. */
-  #asked: { readonly fields: readonly string[]; readonly readers: ReadShape[] } | undefined;
+  /** Those of `readAsked`, by the `id` of the places. */
+  readonly #asked: { readonly places: AskedPlaces; readonly readers: ReadShape[] }[] = [];
 
   constructor(shapes: readonly Shape[]) {
     this.shapes = shapes;
@@ -37,24 +38,31 @@ export class RecordDecoder {
     if (tag >= SHAPES) {
       reader.position = position + 2;
       const number = ((tag - SHAPES) << 8) | bytes[position + 1]!;
-      return (this.#readers[number] ?? this.#readerOf(number, this.#readers, []))(this, reader);
+      return (this.#readers[number] ?? this.#readerOf(number, this.#readers))(this, reader);
     }
     if (tag === TAG.shortText) {
       reader.position = position + 2 + bytes[position + 1]!;
       return readWtf8(bytes, position + 2, reader.position);
     }
-    return isNumberTag(tag) ? readNumber(reader) : this.#readOther(reader, tag);
+    if (isNumberTag(tag)) return readNumber(reader);
+    return skipsPairHead(reader)
+      ? [this.read(reader), this.read(reader)]
+      : this.#readOther(reader, tag);
   }
 
-  /** The same, but these fields of a record may get an `AskedDate` in place of a date. */
-  readAsked(reader: ByteReader, fields: readonly string[]): unknown {
+  /** The same, but a date at one of these places may become an `AskedDate`. */
+  readAsked(reader: ByteReader, places: AskedPlaces | undefined): unknown {
+    if (places === undefined) return this.read(reader);
     const { bytes, position } = reader;
-    if (bytes[position]! < SHAPES) return this.read(reader);
-    if (this.#asked?.fields !== fields) this.#asked = { fields, readers: [] };
+    if (bytes[position]! < SHAPES)
+      return skipsPairHead(reader)
+        ? [this.readAsked(reader, places.sides[0]), this.readAsked(reader, places.sides[1])]
+        : this.read(reader);
+    if (this.#asked[places.id]?.places !== places) this.#asked[places.id] = { places, readers: [] };
     reader.position = position + 2;
     const number = ((bytes[position]! - SHAPES) << 8) | bytes[position + 1]!;
-    const { readers } = this.#asked;
-    return (readers[number] ?? this.#readerOf(number, readers, fields))(this, reader);
+    const { readers } = this.#asked[places.id]!;
+    return (readers[number] ?? this.#readerOf(number, readers, places))(this, reader, places);
   }
 
   /** Moves past a value, mostly without making it. Returns whether it is an object. */
@@ -153,7 +161,7 @@ export class RecordDecoder {
     return Object.fromEntries(values.map((value) => [this.read(reader), value]));
   }
 
-  #readerOf(number: number, readers: ReadShape[], asked: readonly string[]): ReadShape {
+  #readerOf(number: number, readers: ReadShape[], asked?: AskedPlaces): ReadShape {
     const shape = this.shapes[number];
     assert(shape !== undefined, "a shape is known before its first record");
     let reads = 0;
@@ -164,6 +172,14 @@ export class RecordDecoder {
     readers[number] = readPlainly;
     return readPlainly;
   }
+}
+
+/** Moves to the first item, if the next value is an array of two, such as the pair of a join. */
+function skipsPairHead(reader: ByteReader): boolean {
+  const { bytes, position } = reader;
+  const isPair = bytes[position] === TAG.array && bytes[position + 1] === SMALL_NUMBERS + 2;
+  if (isPair) reader.position = position + 2;
+  return isPair;
 }
 
 const views = new ByteViews();

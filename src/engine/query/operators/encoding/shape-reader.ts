@@ -5,11 +5,17 @@ import { ByteViews } from "../../../../base/bytes/byte-views.ts";
 import type { ByteReader } from "../../../../base/bytes/bytes.ts";
 import { compiled } from "../../../../base/compiled.ts";
 import { literal, rowMaker } from "../../../../formats/rows/make-row.ts";
-import { AskedDate } from "./asked-date.ts";
+import { AskedDate, type AskedPlaces } from "./asked-date.ts";
 import { RecentTexts } from "./recent-texts.ts";
 import { SHAPES, SMALL_NUMBERS, TAG } from "./record-format.ts";
 
-export type ReadShape = (decoder: { read(reader: ByteReader): unknown }, at: ByteReader) => object;
+interface Decoder {
+  read(reader: ByteReader): unknown;
+  readAsked(reader: ByteReader, places: AskedPlaces): unknown;
+}
+
+/** It gets the `asked` that it was generated for. */
+export type ReadShape = (decoder: Decoder, at: ByteReader, asked?: AskedPlaces) => object;
 
 type MakeReader = (
   views: ByteViews,
@@ -23,17 +29,17 @@ const INLINED_FIELDS_MAX = 24;
 /** Each task gets the same function, so that V8 need not optimize it again. */
 const readers = new WeakMap<MakeReader, ReadShape>();
 
-/** The fields `asked` may get an `AskedDate`. Undefined if Node forbids generated code. */
-export function shapeReader(shape: Shape, asked: readonly string[]): ReadShape | undefined {
+/** Undefined if Node forbids generated code. */
+export function shapeReader(shape: Shape, asked?: AskedPlaces): ReadShape | undefined {
   const inlined = shape.slice(0, INLINED_FIELDS_MAX).map((_, index) => index);
   const values = shape.map((_, index) => (index in inlined ? `v${index}` : "decoder.read(reader)"));
   const make = compiled<MakeReader>(
     ["views", "Texts", "AskedDate"],
     `${inlined.map((index) => `let texts${index};`).join(" ")}
-    return (decoder, reader) => {
+    return (decoder, reader, asked) => {
       const { bytes } = reader;
       let at = reader.position, tag;
-      ${inlined.map((index) => fieldCode(index, asked.includes(shape[index]!))).join("")}
+      ${inlined.map((index) => fieldCode(index, shape[index]!, asked)).join("")}
       reader.position = at;
       return ${literal(shape, values)};
     };`,
@@ -45,7 +51,9 @@ export function shapeReader(shape: Shape, asked: readonly string[]): ReadShape |
 }
 
 /** Numbers and short texts are read in place. */
-function fieldCode(index: number, isAsked: boolean): string {
+function fieldCode(index: number, name: string, asked: AskedPlaces | undefined): string {
+  const place = asked?.names.indexOf(name) ?? -1;
+  const isAsked = asked?.inner[place]?.names.length === 0;
   const v = `v${index}`;
   const ofDate = `else if (tag === ${TAG.date}) {
         reader.position = at + 1;
@@ -68,7 +76,7 @@ function fieldCode(index: number, isAsked: boolean): string {
         ${v} = (texts${index} ??= new Texts()).read(bytes, at + 2, (at += 2 + bytes[at + 1]));
       } ${isAsked ? ofDate : ""} else {
         reader.position = at;
-        ${v} = decoder.read(reader);
+        ${v} = decoder.${place < 0 || isAsked ? "read(reader)" : `readAsked(reader, asked.inner[${place}])`};
         at = reader.position;
       }`;
 }

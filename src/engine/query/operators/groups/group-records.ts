@@ -11,6 +11,7 @@ import { isSwitchedOff } from "../../../../kernels/slot-memory.ts";
 import { getterOf } from "../../physical/graph-builder.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { CONTINUED } from "../aggregate/accumulators.ts";
+import { type AskedPlaces, askedPlacesOf } from "../encoding/asked-date.ts";
 import { RecordCopier, readNumber } from "../encoding/record-decoder.ts";
 import { TAG } from "../encoding/record-format.ts";
 import { type FlowTask, scopeOf } from "../flow-task.ts";
@@ -34,7 +35,7 @@ interface Reading {
   readonly operator: OperatorOf<"groups">;
   readonly progress: FlowTask["progress"];
   readonly warn: Warn;
-  readonly asked: readonly string[] | undefined;
+  readonly asked: AskedPlaces | undefined;
 }
 
 export async function groupReducer(
@@ -82,16 +83,16 @@ export async function groupReducer(
 }
 
 /**
- * The fields in which the function cannot tell an `AskedDate` from a date, and whether it may get an
+ * The places at which the function cannot tell an `AskedDate` from a date, and whether it may get an
  * array, which V8 spreads several times as fast as an iterator. A key is taken from a record.
  */
 function standInsOf({ graph, watcher }: FlowTask, { each, grouping }: OperatorOf<"groups">) {
   const isPlain = graph.isOptimized === false || watcher || isSwitchedOff();
   const use = typeof each === "number" || isPlain ? undefined : graph.tracedUses.get(each);
-  const fields = use?.asked?.filter((it) => !grouping.names?.includes(it)) ?? [];
-  if (fields.length > 0) noteFastPath("asked dates", fields.length);
+  const paths = use?.asked?.filter(([name]) => !grouping.names?.includes(name!)) ?? [];
+  if (paths.length > 0) noteFastPath("asked dates", paths.length);
   if (use?.lists) noteFastPath("groups as arrays", 1);
-  return { asked: fields.length > 0 ? fields : undefined, lists: use?.lists === true };
+  return { asked: paths.length > 0 ? askedPlacesOf(paths) : undefined, lists: use?.lists === true };
 }
 
 /** Moves past this byte, if it is the next one. */
@@ -158,16 +159,15 @@ class GroupRecords extends SinglePass {
   next(): IteratorResult<unknown, undefined> {
     if (this.state === "closed") throw this.misuse("were read after the next group had begun.");
     this.#reading.progress.showAlive();
-    if (this.#taken === this.#count || (this.#taken > 0 && !this.#moves())) {
-      this.state = "ended";
-      return { done: true, value: undefined };
-    }
-    return { done: false, value: this.#taken++ === 0 ? this.first : this.#read() };
+    const done = this.#taken === this.#count || (this.#taken > 0 && !this.#moves());
+    if (done) this.state = "ended";
+    const value = done ? undefined : this.#taken++ === 0 ? this.first : this.#read();
+    // If it comes from one literal, V8 need not make the object.
+    return { done, value } as IteratorResult<unknown, undefined>;
   }
 
   #read(): unknown {
-    const { asked } = this.#reading;
-    return asked ? this.#groups.readAsked(asked) : this.#groups.read();
+    return this.#groups.readAsked(this.#reading.asked);
   }
 
   /** Moves before the next record; false if there is none. */

@@ -10,6 +10,7 @@ import { GroupedSource } from "../../../shuffle/groups/group.ts";
 import { PLACE_WORDS } from "../../../shuffle/record-batches.ts";
 import type { RecordSource } from "../../../shuffle/record-source.ts";
 import type { ProgressCells } from "../../../task/progress.ts";
+import type { AskedPlaces } from "../encoding/asked-date.ts";
 import { RecordDecoder, readNumber } from "../encoding/record-decoder.ts";
 import type { ChunkReader } from "../vectors/chunks.ts";
 import type { Vector } from "../vectors/vector.ts";
@@ -182,8 +183,8 @@ export class ShuffleGroups {
   }
 
   /** The same, with `RecordDecoder.readAsked`. */
-  readAsked(fields: readonly string[]): unknown {
-    return this.#decoder!.readAsked(this.value, fields);
+  readAsked(places: AskedPlaces | undefined): unknown {
+    return this.#decoder!.readAsked(this.value, places);
   }
 
   /** Moves past it. */

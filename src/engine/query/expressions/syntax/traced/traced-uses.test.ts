@@ -272,23 +272,28 @@ test("tracedUseOf does not trust an Object of a helper's own", async () => {
 test.each([
   ["f(it.a.getTime(), it.b?.getUTCDay(), it.c - it.d, +it.e, it.f.getDay(), it.g + 1)", "abcde"],
   ["const { a, b } = { ...it }; if (a && a >= b) yield size(it).toISOString()", "ab"],
-  ["f(it.a - it.b, it.a.time, it.c.getTime(1), it.d.e.getTime())", "b"],
+  ["f(it.a - it.b, it.a.time, it.c.getTime(1), it.d.e.getTime())", ["b", "d.e"]],
   ["f(it.a - it.b - it.c); yield it.a; yield { last: it.b }", "c"],
   ["f(it.a - it.b - it.c, String(it.a), it.b instanceof Date); it.c.setTime(0)", ""],
   ["f(it.a - it.b); it.c = it.a; seen = it.b", ""],
   ["if (it.a > 0) yield { ...it }", ""],
+  ["const [left, right] = it; f(left.a - right.b.c); yield right.d", ["0.a", "1.b.c"]],
+  ["f(it[0].a - it[1].a); yield it[0]", ["1.a"]],
+  ["f(it[0].a - it[1].b); yield it.map((side) => side.a)", ""],
+  ["f(it.a.b[0].c - it.a.d); for (const item of it.a.b) yield item.c", ["a.d"]],
   ["f(it.a - 1, it)", ""],
   ["f(structuredClone(it).a.getTime())", ""],
 ])("with %s, a group's function only asks the dates %j", async (each, names) => {
   const source = `function* (key, rows) { for (const it of rows) { ${each} } }`;
   const { functions, context } = await lifted(MODULE, source);
-  expect((await tracedUseOf(functions[0]!, context)).asked!.toSorted()).toEqual([...names]);
+  const { asked } = await tracedUseOf(functions[0]!, context);
+  expect(asked!.map((path) => path.join(".")).sort()).toEqual([...names]);
 });
 
 test("no date is only asked if the program has replaced one of its methods", async () => {
   const { functions, context } = await lifted("", "(_, [it]) => [it.a.toISOString()]");
   const askedNow = async () => (await tracedUseOf(functions[0]!, context)).asked;
-  expect(await askedNow()).toEqual(["a"]);
+  expect(await askedNow()).toEqual([["a"]]);
   using _ = vi.spyOn(Date.prototype, "toISOString");
   expect(await askedNow()).toEqual([]);
 });

@@ -5,6 +5,7 @@
  * its results. A value that goes anywhere else is needed whole.
  */
 
+import { EACH_ITEM } from "../../../../../api/batch.ts";
 import type { RecordArgument, TracedUses } from "../../front-end/parsed.ts";
 import { AS_LIST, type Path } from "../../uses.ts";
 import { type Flow, isFlat, listOf } from "./flow.ts";
@@ -38,7 +39,7 @@ export function tracedUsesOf(
   return {
     touched: distinct(uses.touched),
     kept: distinct([...kept, ...uses.asked]),
-    asked: askedFields(uses, [...kept, ...results.map(({ path }) => path)]),
+    asked: askedPaths(uses, [...kept, ...results.map(({ path }) => path)]),
     results: distinct(results),
     globals: distinct([...uses.globals, ...(lists ? ["Array"] : [])]),
     lists,
@@ -49,10 +50,20 @@ export function tracedUsesOf(
 }
 
 /** `leaving` are the values that other code may get. A clone would lack a stand-in's methods. */
-function askedFields({ asked, touched, globals }: Found, leaving: readonly Path[]): string[] {
-  if (globals.includes("structuredClone") || leaving.some((path) => path.length === 0)) return [];
-  const needed = [...leaving, ...touched.filter((path) => path.length > 1)].map(([name]) => name);
-  return distinct(asked.map(([name]) => name!)).filter((name) => !needed.includes(name));
+function askedPaths({ asked, touched, globals }: Found, leaving: readonly Path[]): Path[] {
+  if (globals.includes("structuredClone")) return [];
+  const [all, read] = [distinct(leaving), distinct(touched)];
+  return distinct(asked).filter(
+    (path) =>
+      !all.some((it) => mayOverlap(it, path)) &&
+      !read.some((it) => it.length > path.length && mayOverlap(it, path)),
+  );
+}
+
+/** Whether one value may be within the other. A step into a list stands for any index. */
+function mayOverlap(one: Path, other: Path): boolean {
+  const isAny = (name = EACH_ITEM) => name === EACH_ITEM || name === AS_LIST;
+  return one.every((name, at) => name === other[at] || isAny(name) || isAny(other[at]));
 }
 
 /** Each field that is pushed to a list is found again at each mention of that list. */

@@ -7,6 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { ClusterProcesses } from "../cluster/support/cluster-processes.ts";
 import { childEnvironment } from "../support/child-environment.ts";
 import { TlsFront } from "../support/s3/tls-front.ts";
+import { tableOf } from "../support/typed-tables.ts";
 import { type Habits, WebServer } from "../support/web-server.ts";
 import { sheaf } from "./support/command.ts";
 import { RunFolder } from "./support/run-folder.ts";
@@ -120,4 +121,23 @@ test("a download that is dropped between two short ranges does not end the proce
   server.habits = { rangeBytesMax: 100_000 };
   const { stdout, stderr } = await sheaf(folder.path, "eval", "rows.count()", server.url("a.csv"));
   expect(stdout, stderr).toBe("count\n300000\n");
+});
+
+test("the footer of a partition that a filter skips is fetched once", async () => {
+  using folder = new RunFolder({
+    "job.js": `import { from, parquet } from "sheaf";
+      export default from(parquet({ columns: { id: "int", day: "int" } }))
+        .filter(({ day }) => day === 7).count();`,
+  });
+  // Together, these files exceed the cache of footers.
+  const rows = Array.from({ length: 7000 }, (_, at) => ({ id: Math.imul(at, 0x9e3779b1) * 4099 }));
+  const table = await tableOf({ id: "int" }, rows);
+  const names = Array.from({ length: 80 }, (_, day) => `day=${day}/a.parquet`);
+  await using server = await WebServer.start(Object.fromEntries(names.map((it) => [it, table])));
+  const urls = names.map((it) => server.url(it));
+  const { stdout, stderr } = await sheaf(folder.path, "run", "job.js", ...urls, "-o", "-");
+  expect(stdout, stderr).toBe("count\n7000\n");
+  const whole = `bytes=0-${table.length - 1}`;
+  const fetched = server.requests.filter(({ headers }) => headers.range === whole);
+  expect(fetched.filter(({ url }) => !url!.startsWith("/day=7/"))).toHaveLength(names.length - 1);
 });

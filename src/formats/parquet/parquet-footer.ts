@@ -65,10 +65,13 @@ export async function readFooter<T>(
     return target;
   };
   const isSmall = file.sizeBytes <= FOOTER_BYTES;
-  const head = await read(0, isSmall ? FOOTER_BYTES : KIND_BYTES);
-  requireParquet(file, head.subarray(0, KIND_BYTES));
   const guess = isRemote(file) ? FOOTER_BYTES : LOCAL_FOOTER_BYTES;
-  let tail = isSmall ? head : await read(file.sizeBytes - guess, guess);
+  const [head, end] = await Promise.all([
+    read(0, isSmall ? FOOTER_BYTES : KIND_BYTES),
+    isSmall ? undefined : read(file.sizeBytes - guess, guess),
+  ]);
+  requireParquet(file, head.subarray(0, KIND_BYTES));
+  let tail = end ?? head;
   if (tail.length < TAIL_BYTES || tail.toString("latin1", tail.length - 4) !== "PAR1") {
     throw unreadable(file, "it does not end with a footer", DAMAGED);
   }

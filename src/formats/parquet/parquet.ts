@@ -154,12 +154,9 @@ function parquetFormat(selection: Selection): InputFormat<Position, unknown> {
     },
     folderValue: (file, field) =>
       certainValue(file, async () => {
-        const { ParquetFile } = await import("./parquet-file.ts");
-        const { fieldsOf } = await import("./parquet-fields.ts");
-        const fields = await fieldsOf(file, await ParquetFile.open(file, READING), selection);
-        const found = fields.find(({ name }) => name === field);
-        const isInFolder = found !== undefined && found.column === undefined && found.isInFolder;
-        return isInFolder ? { value: found.value } : undefined;
+        const { folderFields } = await import("./table-schema.ts");
+        const found = (await folderFields(file, selection)).find(({ name }) => name === field);
+        return found && { value: found.value };
       }),
     splittable: true,
     async cutPoints(file) {

@@ -1,6 +1,6 @@
 /** The schema of a table of Parquet files: the union of their footers, folders and Delta logs. */
 
-import type { InputFile } from "../../api/input.ts";
+import { contentKey, type InputFile } from "../../api/input.ts";
 import type { FileStatistics } from "../../api/scan.ts";
 import { inParallel } from "../../base/in-parallel.ts";
 import { isBroken } from "../../files/read/checked-file.ts";
@@ -32,6 +32,31 @@ import { SeenScales } from "./values/seen-scales.ts";
 const FOOTERS_AT_ONCE = 16;
 const NULL: DataType = { kind: "null" };
 
+type FolderField = Extract<ParquetField, { column: undefined }>;
+
+/** By the `wanted` of a selection: the `folderFields` of the files of its latest schema. */
+const inFolders = new WeakMap<object, Map<string, readonly FolderField[]>>();
+
+/** The fields whose values come from a file's folders. Only its footer shows that no column wins. */
+export async function folderFields(
+  file: InputFile,
+  selection: Selection,
+): Promise<readonly FolderField[]> {
+  const known = inFolders.get(selection.wanted)?.get(folderKey(file));
+  if (known !== undefined) return known;
+  return (await fieldsOf(file, await ParquetFile.open(file, READING), selection)).filter(
+    isInFolder,
+  );
+}
+
+function isInFolder(field: ParquetField): field is FolderField {
+  return field.column === undefined && field.isInFolder;
+}
+
+function folderKey(file: InputFile): string {
+  return `${contentKey(file)}\0${file.name}\0${file.partition}`;
+}
+
 /** The schema of the records that a selection gives; `unknown` if no file can be read. */
 export function tableSchema(
   files: readonly InputFile[],
@@ -61,13 +86,16 @@ export async function unitedSchema(
     if (!distinct.has(key)) distinct.set(key, schema);
     return distinct.get(key)!;
   };
-  const seenScales = new SeenScales();
+  const [seenScales, folders] = [new SeenScales(), new Map<string, FolderField[]>()];
+  inFolders.set(selection.wanted, folders);
   let last: { stored: object; log: unknown; key: string; schema: Promise<DataType> } | undefined;
   const found = await inParallel(files, FOOTERS_AT_ONCE, async (file) => {
     if (file.sizeBytes === 0) return [];
     try {
       const parquet = await open(file);
       const [fields, log] = [await fieldsOf(file, parquet, selection), logs?.get(file)];
+      const own = fields.filter(isInFolder);
+      if (own.length > 0) folders.set(folderKey(file), own);
       // The type of a folder's value depends on the value only if a log states one.
       const places = fields.map((it) =>
         it.column ? it.name : [it.name, it.isInFolder, log && String(it.value)],

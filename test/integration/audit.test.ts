@@ -218,10 +218,10 @@ ${program}`;
   test("finds a function that changes a record which another branch uses", async () => {
     const { warnings } = await auditOf(`const own = rows.map((row) => structuredClone(row));
 export default outputs({
-  a: own.map((row) => ({ n: row.n++ })).write({ format: "ndjson" }),
-  b: own.map((row) => ({ ...row })).write({ format: "ndjson" }),
+  a: own.mapAsync(async (row) => ({ n: row.n++ })).write({ format: "ndjson" }),
+  b: own.mapAsync(async (row) => ({ n: row.n++ })).write({ format: "ndjson" }),
 });`);
     expect(warnings).toEqual([expect.stringContaining("a record which another branch uses too")]);
-    expect(warnings[0]).toContain("it gave { word: 'a', n: 2 }, and then { word: 'a', n: 1 }.");
+    expect(warnings[0]).toContain("it gave { n: 2 }, and then { n: 1 }.");
   });
 });

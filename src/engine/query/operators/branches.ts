@@ -2,18 +2,29 @@
  * Hands the records of an operator to several readers. Most columns give each branch objects of
  * its own. So that other records behave alike, a branch that may change them gets copies.
  *
- * A copy loses the identity of objects, which a program may compare. So only records that hold no
- * object of the program's are copied, and an audit finds a change to any other.
+ * A copy loses the identity of objects, which a program may compare. So if a record may hold an
+ * object of the program's, such a branch gets the record itself, after those that change nothing.
+ * A further one then gets copies of the parts that have changed.
  */
 
 import type { Batch } from "../../../api/batch.ts";
+import { RecordSaver, reachesObject } from "../../task/map/saved-record.ts";
 import type { Expression } from "../expressions/expression.ts";
 import { isMovable } from "../expressions/tree.ts";
 import { typeOf } from "../expressions/typing.ts";
-import { ANY_EFFECTS, type Effects, interfere } from "../expressions/uses.ts";
+import {
+  ANY_EFFECTS,
+  bothUses,
+  type Effects,
+  type FieldUse,
+  interfere,
+  NO_USES,
+  useAt,
+} from "../expressions/uses.ts";
 import { DATA, type ValueType } from "../expressions/value-type.ts";
 import { nodesOf } from "../expressions/walk.ts";
 import { functionsAt, type Graph, isFilter, type Operator } from "../physical/operators.ts";
+import { usesOf } from "../physical/projections.ts";
 import { asColumn, sharesObjects } from "./batches/columns.ts";
 import { mayCompareObjects } from "./compiled/writers/identities.ts";
 import { RecordCopier } from "./encoding/record-decoder.ts";
@@ -33,31 +44,67 @@ export interface Branch {
 }
 
 export interface Branches {
+  /** In the order in which they get a record. */
+  readonly ordered: readonly Branch[];
+  /** Whether one may change a record that an earlier one has got. */
+  readonly changesShared: boolean;
   readonly push: Push;
   /** Whether all can get this batch itself. */
   share(batch: Batch): boolean;
 }
 
-export function intoBranches(linked: Linked, from: Operator, all: readonly Branch[]): Branches {
+export function intoBranches(linked: Linked, from: Operator, given: readonly Branch[]): Branches {
   const { spec, graph } = linked.task;
-  const [copier, mayCopy] = [new RecordCopier(), holdsOnlyData(linked, from)];
-  const mayChange = (reader: Operator | undefined) =>
-    reader && effectsIn(graph, functionsFrom(linked, reader)).some(({ isPure }) => !isPure);
-  const pushes = all.map(({ push, reader }): Push => {
-    if (spec.reportsNondeterminism !== true && !(mayCopy && mayChange(reader))) return push;
-    return (record) => push(typeof record === "object" ? copier.copyIfFit(record) : record);
+  const functionsOf = ({ reader }: Branch) => (reader ? functionsFrom(linked, reader) : []);
+  const mayChange = (it: Branch) => effectsIn(graph, functionsOf(it)).some(({ isPure }) => !isPure);
+  // A call gets its record later, so no other branch may change that afterwards.
+  const rankOf = (it: Branch) => Number(mayChange(it)) + Number(functionsOf(it).some(isCall));
+  const isData = holdsOnlyData(linked, from);
+  const ordered = isData ? given : given.toSorted((a, b) => rankOf(a) - rankOf(b));
+  const changing = ordered.filter(mayChange);
+  const isAudited = spec.reportsNondeterminism === true;
+  const copied = isAudited ? given : isData ? changing : [];
+  const saved = copied.length === 0 ? changing.slice(0, -1) : [];
+  const copier = new RecordCopier();
+  // Each gives the record for the next one.
+  const takers = ordered.map((branch): ((record: unknown) => unknown) => {
+    const [{ push, reader }, saver] = [branch, new RecordSaver(true)];
+    const [copies, saves] = [copied.includes(branch), saved.includes(branch)];
+    const use = isAudited ? "kept" : copies || saves ? changeableBy(linked, reader!) : NO_USES;
+    return (record) => {
+      const isExposed = (copies || saves) && reachesObject(record, use);
+      const before = isExposed && saves ? saver.save(record) : undefined;
+      push(isExposed && copies ? copier.copyIfFit(record) : record);
+      return before ? before() : record;
+    };
   });
-  const copies = pushes.some((push, at) => push !== all[at]!.push);
   return {
-    push(record) {
-      for (const push of pushes) push(record);
+    ordered,
+    changesShared: copied.length === 0 && changing.length > 0,
+    push(first) {
+      let record = first;
+      for (const take of takers) record = take(record);
     },
     share(batch) {
       // Each branch would parse these lines again.
       if (batch.names.length === 0 && batch.recordAt?.json) return false;
-      return !(copies && sharesObjects(asColumn(batch)));
+      return !(copied.length + saved.length > 0 && sharesObjects(asColumn(batch)));
     },
   };
+}
+
+/** What functions with effects may get of the records that this operator reads. */
+function changeableBy(linked: Linked, reader: Operator): FieldUse {
+  const { graph } = linked.task;
+  const arePure = (all: readonly object[]) => effectsIn(graph, all).every((it) => it.isPure);
+  if (arePure(functionsFrom(linked, reader))) return NO_USES;
+  if (reader.kind !== "filter" && reader.kind !== "map" && reader.kind !== "flatMap") return "kept";
+  if (reader.kind !== "filter") return usesOf(graph, reader) ?? "kept";
+  const own = reader.field === undefined ? graph.uses.get(reader.f) : useAt([reader.field], "kept");
+  return linked.links
+    .filter(([from]) => from === reader.id)
+    .map(([, to]) => changeableBy(linked, graph.operators[to]!))
+    .reduce<FieldUse | undefined>(bothUses, arePure([reader.f]) ? NO_USES : (own ?? "kept"))!;
 }
 
 /** By the id of an operator. Each one of a chain asks about all later ones. */
@@ -86,7 +133,6 @@ function functionsAfter(linked: Linked, { id }: Operator): readonly object[] {
 export function endsBatches(linked: Linked, operator: Operator): boolean {
   if (!mustTakeTurns(linked, operator)) return false;
   const { graph, work } = linked.task;
-  const isCall = (it: object) => Reflect.get(it, "kind") === "calls";
   if (functionsAfter(linked, operator).some(isCall)) return true;
   const [link, other] = linked.links.filter(([from]) => from === operator.id);
   const reader = graph.operators[link![1]]!;
@@ -189,6 +235,10 @@ function functionsFrom(linked: Linked, reader: Operator): object[] {
   if (linked.task.work.shuffles.includes(reader.id)) return [];
   if (reader.kind === "calls") return [reader];
   return [...functionsAt(reader), ...functionsAfter(linked, reader)];
+}
+
+function isCall(it: object): boolean {
+  return Reflect.get(it, "kind") === "calls";
 }
 
 function effectsIn({ effects }: Graph, functions: readonly object[]): Effects[] {

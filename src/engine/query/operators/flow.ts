@@ -9,6 +9,7 @@ import { isSwitchedOff } from "../../../kernels/slot-memory.ts";
 import { STORE_ID } from "../../task/attempt-metrics.ts";
 import type { TaskFiles } from "../../task/task-files.ts";
 import type { Operator, OperatorOf } from "../physical/operators.ts";
+import { usesOf } from "../physical/projections.ts";
 import { BatchWays, type Collector } from "./batches/batch-ways.ts";
 import { checkedTaker, leavesNoTrace, mayRetryAlone } from "./batches/careful-batches.ts";
 import { type Branch, endsBatches, intoBranches, laterFunctions } from "./branches.ts";
@@ -29,7 +30,7 @@ import { BroadcastJoin } from "./join/broadcast-join.ts";
 import { isFiltered, runtimeFilter } from "./join/runtime-filter.ts";
 import { limitSink } from "./limit.ts";
 import { FieldWatch, narrowPush } from "./narrow.ts";
-import { narrowBatches, usesOf } from "./narrow-batches.ts";
+import { narrowBatches } from "./narrow-batches.ts";
 import { outputSink } from "./outputs.ts";
 import { PacedResults } from "./paced-results.ts";
 import { type Edge, Profile } from "./profile.ts";
@@ -113,9 +114,10 @@ export class Flow {
     if (branches.length === 1) return branches[0]!.push;
     this.#hasBranches = true;
     const all = intoBranches(this.#parts, operator, branches);
+    if (all.changesShared) this.#parts.units.saveHeld();
     const needsRecords = task.spec.reportsNondeterminism === true || this.#isCareful;
     if (needsRecords || !branches.some(({ push }) => this.#ways.takerOf(push))) return all.push;
-    const takes = branches.map(({ push }) => this.#ways.into(push, operator));
+    const takes = all.ordered.map(({ push }) => this.#ways.into(push, operator));
     this.#ways.add(all.push, (batch, base) => {
       if (!all.share(batch)) return false;
       for (const take of takes) take(batch, base);

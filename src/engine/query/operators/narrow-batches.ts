@@ -4,17 +4,10 @@ import { types } from "node:util";
 import { type Batch, type Column, NO_COLUMN } from "../../../api/batch.ts";
 import type { Picker } from "../../../api/dataset/nodes.ts";
 import type { Expression } from "../expressions/expression.ts";
-import {
-  bothUses,
-  type FieldUse,
-  type FieldUses,
-  NO_USES,
-  type Path,
-  useAt,
-} from "../expressions/uses.ts";
+import { type FieldUse, NO_USES, type Path } from "../expressions/uses.ts";
 import { DATA } from "../expressions/value-type.ts";
 import { has, nodesOf } from "../expressions/walk.ts";
-import { functionsAt, type Graph, type Operator } from "../physical/operators.ts";
+import { functionsAt, type Graph } from "../physical/operators.ts";
 import { projectionOf } from "../physical/projections.ts";
 import { mayTellLacking } from "../physical/used-fields.ts";
 import { filterLoop } from "./batches/batch-loops.ts";
@@ -240,14 +233,4 @@ function mappingOf(graph: Graph, { f, selects, pickers, getters }: Narrow): Mapp
 function copying(path: Path): MappedFunction {
   const returned = { kind: "value", parts: [{ path }], uses: NO_USES, isAll: true } as const;
   return { f: undefined, returned, isPure: true, isRepeatable: true };
-}
-
-/** The fields that an operator gets, if it neither passes on its record nor needs all of it. */
-export function usesOf({ uses }: Graph, { reads }: Operator): FieldUses | undefined {
-  const { fields, others, functions = [] } = reads[0]!;
-  const all = [
-    ...fields.map((name) => useAt([name], "kept")),
-    ...functions.map((f) => uses.get(f) ?? "kept"),
-  ].reduce<FieldUse | undefined>(bothUses, NO_USES);
-  return others === "none" && typeof all === "object" ? all : undefined;
 }

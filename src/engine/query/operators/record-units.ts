@@ -12,6 +12,7 @@ import { RECORD_EXCERPT_CHARS_MAX } from "../../../base/limits.ts";
 import { withCommas } from "../../../base/wording/numbers.ts";
 import type { AttemptContext } from "../../task/attempt-context.ts";
 import type { RecordGuard } from "../../task/map/record-guard.ts";
+import { RecordSaver, type SavedRecord } from "../../task/map/saved-record.ts";
 import { isCausedByRecord, RecordFailure, SharedFailure } from "../../task/record-failure.ts";
 import type { Push, Sink } from "./flow-task.ts";
 
@@ -63,12 +64,19 @@ export class RecordUnits {
   #held: unknown[] | undefined;
   /** Those of the current record. They are noted only if it is kept. */
   readonly #badPairs: BadPair[] = [];
+  /** If set, what is held of a record is a `SavedRecord`. */
+  #saver: RecordSaver | undefined;
   #resumed: Origin | undefined;
 
   constructor(context: AttemptContext, source: UnitSource) {
     this.#context = context;
     this.#source = source;
     this.isGuarded = source.guard !== undefined;
+  }
+
+  /** Called before the first record, if a function may change one that a sink has got. */
+  saveHeld(): void {
+    this.#saver = new RecordSaver(true);
   }
 
   /** How the operators before a sink give it a record. */
@@ -79,7 +87,7 @@ export class RecordUnits {
       if (held === undefined) return sink.push(record);
       if (held.length >= 2 * HELD_RECORDS_MAX) throw tooManyHeld();
       sink.check(record);
-      held.push(sink, record);
+      held.push(sink, this.#saver?.save(record) ?? record);
     };
   }
 
@@ -96,7 +104,8 @@ export class RecordUnits {
       if (this.#badPairs.length > 0) this.#badPairs.length = 0;
     }
     try {
-      for (let i = 0; i < held.length; i += 2) (held[i] as Sink).push(held[i + 1]);
+      for (let i = 0; i < held.length; i += 2)
+        (held[i] as Sink).push(this.#saver ? (held[i + 1] as SavedRecord)() : held[i + 1]);
     } catch (error) {
       throw isCausedByRecord(error) ? new SharedFailure(error) : error;
     }

@@ -10,6 +10,7 @@ import {
   AS_LIST,
   bothUses,
   type FieldUse,
+  type FieldUses,
   itemUse,
   NO_USES,
   useAt,
@@ -17,7 +18,7 @@ import {
 } from "../expressions/uses.ts";
 import type { WholeGraph } from "./add-writers.ts";
 import { functionUseOf, pickedUses, wholeUseOf } from "./group-uses.ts";
-import { isFilter, type Operator, type OperatorOf } from "./operators.ts";
+import { type Graph, isFilter, type Operator, type OperatorOf } from "./operators.ts";
 
 /**
  * The whole value, or these fields of it, sorted by name, or only `EACH_ITEM`. It is plain data,
@@ -129,4 +130,14 @@ export function sentProjection(graph: WholeGraph, operator: Operator): Projectio
 /** What the function of a group reads of its records, whose key travels beside them. */
 export function listedProjection(graph: WholeGraph, operator: OperatorOf<"groups">): Projection {
   return projectionOf(functionUseOf(graph, operator, graph.used[operator.id]!));
+}
+
+/** The fields that an operator gets, if it neither passes on its record nor needs all of it. */
+export function usesOf({ uses }: Graph, { reads }: Operator): FieldUses | undefined {
+  const { fields, others, functions = [] } = reads[0]!;
+  const all = [
+    ...fields.map((name) => useAt([name], "kept")),
+    ...functions.map((f) => uses.get(f) ?? "kept"),
+  ].reduce<FieldUse | undefined>(bothUses, NO_USES);
+  return others === "none" && typeof all === "object" ? all : undefined;
 }

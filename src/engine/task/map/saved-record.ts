@@ -1,12 +1,13 @@
 /**
- * Remembers a record before a function gets it, so that a retry does not see what the failed try
- * has changed. The first try gets the record itself, and a retry all parts that have not changed:
- * a program may compare objects by identity.
+ * Remembers a record before a function gets it, so that a retry or another branch does not see what
+ * it has changed. The function gets the record itself, and the next one all parts that have not
+ * changed: a program may compare objects by identity.
  *
  * Only plain data is saved. Instances of classes and objects with getters may have hidden state.
  */
 
 import { isDeepStrictEqual, types } from "node:util";
+import { EACH_ITEM, type LookedAt } from "../../../api/batch.ts";
 import { copyDate, FineDate } from "../../../base/fine-date.ts";
 
 /** A part with more values is saved only for the first record that holds it. */
@@ -26,6 +27,7 @@ export class RecordSaver {
   /** The parts that hold the current one. */
   readonly #path: object[] = [];
   #mayHaveGetters = true;
+  #hasCycle = false;
 
   /** It is needed only if a function may change its record, and be called again. */
   constructor(isNeeded: boolean) {
@@ -37,22 +39,30 @@ export class RecordSaver {
     if (!this.#isNeeded || !isObject(record)) return () => record;
     const parts: object[] = [];
     this.#mayHaveGetters = mayHaveGetters;
+    this.#hasCycle = false;
     this.#add(record, parts);
-    return () => restored(parts).get(record) ?? record;
+    const hasCycle = this.#hasCycle;
+    return () => {
+      const last = lastChanged(parts);
+      if (last < 0) return record;
+      return last === 0 && !hasCycle
+        ? earlierOf(record, parts[1]!)
+        : (restored(parts).get(record) ?? record);
+    };
   }
 
   /** Appends each part and its shallow copy. Returns the number of values that it has saved. */
   #add(part: object, to: object[]): number {
-    const hasFields = isPlain(part);
-    if (hasFields && this.#mayHaveGetters && hasGetter(part)) return 0;
-    const copy = hasFields ? { ...part } : shallowCopy(part);
+    const isRecord = isPlain(part);
+    if (isRecord && this.#mayHaveGetters && hasGetter(part)) return 0;
+    const copy = isRecord ? { ...part } : shallowCopy(part);
     if (copy === undefined) return 0;
     to.push(part, copy);
     if (ArrayBuffer.isView(copy)) return copy.byteLength >> 3;
     if (copy instanceof Set) return copy.size;
     let count = 0;
     this.#path.push(part);
-    if (hasFields) for (const name in copy) count += this.#addValue((copy as Fields)[name], to);
+    if (isRecord) for (const name in copy) count += this.#addValue((copy as Fields)[name], to);
     else for (const value of valuesOf(copy)) count += this.#addValue(value, to);
     this.#path.pop();
     return count;
@@ -60,7 +70,9 @@ export class RecordSaver {
 
   #addValue(value: unknown, to: object[]): number {
     if (!isObject(value) || this.#large.has(value)) return 1;
-    if (this.#path.length > DEPTH_MAX || this.#path.includes(value)) return 1;
+    const isAround = this.#path.includes(value);
+    this.#hasCycle ||= isAround;
+    if (isAround || this.#path.length > DEPTH_MAX) return 1;
     const count = this.#add(value, to);
     if (count > SHARED_VALUES_MAX) this.#large.add(value);
     return 1 + count;
@@ -79,6 +91,18 @@ function isPlain(part: object): boolean {
 
 /** It is faster than `Object.getOwnPropertyDescriptor`. */
 const getterOf: (name: string) => unknown = Reflect.get(Object.prototype, "__lookupGetter__");
+
+/** Whether a function with this use of a value may get an object, and so change it. */
+export function reachesObject(value: unknown, use: LookedAt | string): boolean {
+  if (!isObject(value)) return typeof value === "function";
+  if (typeof use === "string") return use === "kept";
+  if (!isPlain(value) && !Array.isArray(value)) return true;
+  for (const [name, inner] of use) {
+    const isKnown = name !== EACH_ITEM && !getterOf.call(value, name);
+    if (!isKnown || reachesObject((value as Fields)[name], inner)) return true;
+  }
+  return false;
+}
 
 function hasGetter(part: object): boolean {
   for (const name in part) if (getterOf.call(part, name)) return true;
@@ -127,12 +151,42 @@ function valuesOf(part: object): readonly unknown[] {
   return part instanceof Map ? [...part.values()] : Object.values(part);
 }
 
+/** The index of the last part that differs from its shallow copy; negative if none does. */
+function lastChanged(parts: readonly object[]): number {
+  let at = parts.length - 2;
+  while (at >= 0 && isLike(parts[at]!, parts[at + 1]!)) at -= 2;
+  return at;
+}
+
+function isLike(part: object, copy: object): boolean {
+  if (Array.isArray(copy) && !isSparse(copy)) return hasItems(part as unknown[], copy);
+  if (copy instanceof Date) return Object.is(copy.getTime(), (part as Date).getTime());
+  if (isPlain(copy)) return hasFields(part as Fields, copy as Fields);
+  return isDeepStrictEqual(part, earlierOf(part, copy));
+}
+
+function hasItems(list: readonly unknown[], items: readonly unknown[]): boolean {
+  if (list.length !== items.length) return false;
+  for (let i = 0; i < items.length; i++) if (!Object.is(list[i], items[i])) return false;
+  return true;
+}
+
+function hasFields(part: Fields, fields: Fields): boolean {
+  const names = Object.keys(fields);
+  let count = 0;
+  for (const name in part)
+    if (name !== names[count++] || !Object.is(part[name], fields[name])) return false;
+  return count === names.length;
+}
+
 /** What takes the place of each part that has changed, or holds one that has. */
 function restored(parts: readonly object[]): Map<unknown, object> {
   const [innerFirst, copies] = [new Map<object, object>(), new Map<unknown, object>()];
-  for (let at = parts.length - 2; at >= 0; at -= 2)
-    innerFirst.set(parts[at]!, earlierOf(parts[at]!, parts[at + 1]!));
-  for (const [part, old] of innerFirst) if (!isDeepStrictEqual(part, old)) copies.set(part, old);
+  for (let at = parts.length - 2; at >= 0; at -= 2) {
+    const [part, copy] = [parts[at]!, parts[at + 1]!];
+    innerFirst.set(part, earlierOf(part, copy));
+    if (!isLike(part, copy)) copies.set(part, innerFirst.get(part)!);
+  }
   for (let size = 0; size < copies.size;) {
     size = copies.size;
     for (const [part, old] of innerFirst)

@@ -281,6 +281,11 @@ test.each([
   ["f(it[0].a - it[1].a); yield it[0]", ["1.a"]],
   ["f(it[0].a - it[1].b); yield it.map((side) => side.a)", ""],
   ["f(it.a.b[0].c - it.a.d); for (const item of it.a.b) yield item.c", ["a.d"]],
+  ["it.a.reverse(); f(it.a[1].b - it.c); yield it.a[0].b", "c"],
+  ["it.a.shift(); f(it.a[1].b - it.c); yield it.a[0].b", "c"],
+  ["it.a.sort((x, y) => x.b - y.b); f(it.a[1].b - it.c); yield it.a[0].b", "c"],
+  ["it.a[0] = it.a[1]; f(it.a[1].b - it.c); yield it.a[0].b", "c"],
+  ["it.a.unshift(0); f(it.a[0].b - it.c); yield it.a[1].b", "c"],
   ["f(it.a - 1, it)", ""],
   ["f(structuredClone(it).a.getTime())", ""],
 ])("with %s, a group's function only asks the dates %j", async (each, names) => {

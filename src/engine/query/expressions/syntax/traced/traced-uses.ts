@@ -7,7 +7,7 @@
 
 import { EACH_ITEM } from "../../../../../api/batch.ts";
 import type { RecordArgument, TracedUses } from "../../front-end/parsed.ts";
-import { AS_LIST, type Path } from "../../uses.ts";
+import { AS_LIST, type Path, REORDERED } from "../../uses.ts";
 import { type Flow, isFlat, listOf } from "./flow.ts";
 import { type Found, type FunctionSyntax, type HelperAt, nothingFoundIn } from "./found.ts";
 import { listsRecords } from "./listed-argument.ts";
@@ -52,7 +52,10 @@ export function tracedUsesOf(
 /** `leaving` are the values that other code may get. A clone would lack a stand-in's methods. */
 function askedPaths({ asked, touched, globals }: Found, leaving: readonly Path[]): Path[] {
   if (globals.includes("structuredClone")) return [];
-  const [all, read] = [distinct(leaving), distinct(touched)];
+  const read = distinct(touched);
+  // An item of a list that is reordered may be read at any index.
+  const reordered = read.filter((it) => it.at(-1) === REORDERED).map((it) => it.slice(0, -1));
+  const all = [...distinct(leaving), ...reordered];
   return distinct(asked).filter(
     (path) =>
       !all.some((it) => mayOverlap(it, path)) &&

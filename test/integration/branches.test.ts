@@ -13,7 +13,7 @@ async function resultsOf(rows: string, branches: readonly string[], options = {}
   using folder = new RunFolder({
     "in/ids.csv": IDS,
     "job.ts": `import { csv, from, outputs } from "sheaf";
-      const KIND = { name: "order" };
+      const KIND = Object.assign(Object.create({ inherited: 1 }), { name: "order" });
       const ids = from(csv({ columns: { id: "int" } }));
       const rows = ${rows};
       export default outputs({ ${branches.map((it, at) => `b${at}: ${it}.write({ format: "ndjson" })`)} });`,
@@ -71,6 +71,13 @@ test.each([
   }
 });
 
+test("nor if several sinks hold a long list", async () => {
+  const rows =
+    "ids.filter(({ id }) => id < 9).map(({ id }) => structuredClone({ id, tags: Array(300).fill(0) }))";
+  const found = await resultsOf(rows, ["rows", "rows", CHANGING], { skipBadRecords: 1 });
+  expect(found.map(([{ tags }]) => tags.length)).toEqual([300, 300, 301]);
+});
+
 test("nor before a call gets them", async () => {
   const rows = `ids.map(({ id }) => structuredClone(${RECORD}))`;
   const branches = ["rows.mapAsync(async (row) => row)", CHANGING];
@@ -78,8 +85,8 @@ test("nor before a call gets them", async () => {
 });
 
 test("the program's own objects keep their identity", async () => {
-  const same = "rows.filter((row) => row.n++ >= 0 && row.kind === KIND)";
+  const same = "rows.filter((row) => row.n++ >= 0 && row.kind === KIND).select('id', 'n')";
   const found = await resultsOf("ids.map(({ id }) => ({ id, n: 0, kind: KIND }))", [same, same]);
-  const all = Array.from({ length: COUNT }, (_, id) => ({ id, n: 1, kind: { name: "order" } }));
+  const all = Array.from({ length: COUNT }, (_, id) => ({ id, n: 1 }));
   expect(found).toEqual([all, all]);
 });

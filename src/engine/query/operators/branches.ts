@@ -8,7 +8,7 @@
  */
 
 import type { Batch } from "../../../api/batch.ts";
-import { RecordSaver, reachesObject } from "../../task/map/saved-record.ts";
+import { reachesObject, saverOfBranch } from "../../task/map/saved-record.ts";
 import type { Expression } from "../expressions/expression.ts";
 import { isMovable } from "../expressions/tree.ts";
 import { typeOf } from "../expressions/typing.ts";
@@ -68,7 +68,7 @@ export function intoBranches(linked: Linked, from: Operator, given: readonly Bra
   const copier = new RecordCopier();
   // Each gives the record for the next one.
   const takers = ordered.map((branch): ((record: unknown) => unknown) => {
-    const [{ push, reader }, saver] = [branch, new RecordSaver(true)];
+    const [{ push, reader }, saver] = [branch, saverOfBranch()];
     const [copies, saves] = [copied.includes(branch), saved.includes(branch)];
     const use = isAudited ? "kept" : copies || saves ? changeableBy(linked, reader!) : NO_USES;
     return (record) => {

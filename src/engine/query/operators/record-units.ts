@@ -12,7 +12,7 @@ import { RECORD_EXCERPT_CHARS_MAX } from "../../../base/limits.ts";
 import { withCommas } from "../../../base/wording/numbers.ts";
 import type { AttemptContext } from "../../task/attempt-context.ts";
 import type { RecordGuard } from "../../task/map/record-guard.ts";
-import { RecordSaver, type SavedRecord } from "../../task/map/saved-record.ts";
+import { type SavedRecord, saverOfBranch } from "../../task/map/saved-record.ts";
 import { isCausedByRecord, RecordFailure, SharedFailure } from "../../task/record-failure.ts";
 import type { Push, Sink } from "./flow-task.ts";
 
@@ -65,7 +65,7 @@ export class RecordUnits {
   /** Those of the current record. They are noted only if it is kept. */
   readonly #badPairs: BadPair[] = [];
   /** If set, what is held of a record is a `SavedRecord`. */
-  #saver: RecordSaver | undefined;
+  #savesHeld = false;
   #resumed: Origin | undefined;
 
   constructor(context: AttemptContext, source: UnitSource) {
@@ -76,18 +76,19 @@ export class RecordUnits {
 
   /** Called before the first record, if a function may change one that a sink has got. */
   saveHeld(): void {
-    this.#saver = new RecordSaver(true);
+    this.#savesHeld = true;
   }
 
   /** How the operators before a sink give it a record. */
   entryOf(sink: Sink): Push {
     if (!this.isGuarded) return sink.push;
+    const saver = saverOfBranch();
     return (record) => {
       const held = this.#held;
       if (held === undefined) return sink.push(record);
       if (held.length >= 2 * HELD_RECORDS_MAX) throw tooManyHeld();
       sink.check(record);
-      held.push(sink, this.#saver?.save(record) ?? record);
+      held.push(sink, this.#savesHeld ? saver.save(record) : record);
     };
   }
 
@@ -105,7 +106,7 @@ export class RecordUnits {
     }
     try {
       for (let i = 0; i < held.length; i += 2)
-        (held[i] as Sink).push(this.#saver ? (held[i + 1] as SavedRecord)() : held[i + 1]);
+        (held[i] as Sink).push(this.#savesHeld ? (held[i + 1] as SavedRecord)() : held[i + 1]);
     } catch (error) {
       throw isCausedByRecord(error) ? new SharedFailure(error) : error;
     }

@@ -10,8 +10,8 @@ import { isDeepStrictEqual, types } from "node:util";
 import { EACH_ITEM, type LookedAt } from "../../../api/batch.ts";
 import { copyDate, FineDate } from "../../../base/fine-date.ts";
 
-/** A part with more values is saved only for the first record that holds it. */
 const SHARED_VALUES_MAX = 256;
+const BRANCH_VALUES_MAX = 16;
 const DEPTH_MAX = 256;
 
 type Fields = Record<string, unknown>;
@@ -19,18 +19,28 @@ type Fields = Record<string, unknown>;
 /** Gives the record as it was when it was saved. */
 export type SavedRecord = () => unknown;
 
+/** For the branches of a task. They cannot keep apart what several records hold, whatever its size. */
+export function saverOfBranch(): RecordSaver {
+  return new RecordSaver(true, BRANCH_VALUES_MAX);
+}
+
 /** Saves the records that one function gets in one attempt. */
 export class RecordSaver {
   /** Each record may refer to the same table, which would take long to save again and again. */
   readonly #large = new WeakSet<object>();
   readonly #isNeeded: boolean;
+  readonly #sharedValuesMax: number;
   /** The parts that hold the current one. */
   readonly #path: object[] = [];
   #mayHaveGetters = true;
   #hasCycle = false;
 
-  /** It is needed only if a function may change its record, and be called again. */
-  constructor(isNeeded: boolean) {
+  /**
+   * It is needed only if a function may change its record, and that is read again. A part with more
+   * values than `sharedValuesMax` is saved only for the first record that holds it.
+   */
+  constructor(isNeeded: boolean, sharedValuesMax: number = SHARED_VALUES_MAX) {
+    this.#sharedValuesMax = sharedValuesMax;
     this.#isNeeded = isNeeded;
   }
 
@@ -74,7 +84,7 @@ export class RecordSaver {
     this.#hasCycle ||= isAround;
     if (isAround || this.#path.length > DEPTH_MAX) return 1;
     const count = this.#add(value, to);
-    if (count > SHARED_VALUES_MAX) this.#large.add(value);
+    if (count > this.#sharedValuesMax) this.#large.add(value);
     return 1 + count;
   }
 }
@@ -172,25 +182,24 @@ function hasItems(list: readonly unknown[], items: readonly unknown[]): boolean 
 }
 
 function hasFields(part: Fields, fields: Fields): boolean {
-  const names = Object.keys(fields);
-  let count = 0;
-  for (const name in part)
-    if (name !== names[count++] || !Object.is(part[name], fields[name])) return false;
-  return count === names.length;
+  const [names, earlier] = [Object.keys(part), Object.keys(fields)];
+  if (names.length !== earlier.length) return false;
+  for (let i = 0; i < names.length; i++)
+    if (names[i] !== earlier[i] || !Object.is(part[names[i]!], fields[names[i]!])) return false;
+  return true;
 }
 
 /** What takes the place of each part that has changed, or holds one that has. */
 function restored(parts: readonly object[]): Map<unknown, object> {
-  const [innerFirst, copies] = [new Map<object, object>(), new Map<unknown, object>()];
-  for (let at = parts.length - 2; at >= 0; at -= 2) {
-    const [part, copy] = [parts[at]!, parts[at + 1]!];
-    innerFirst.set(part, earlierOf(part, copy));
-    if (!isLike(part, copy)) copies.set(part, innerFirst.get(part)!);
-  }
-  for (let size = 0; size < copies.size;) {
+  const copies = new Map<unknown, object>();
+  const isCopied = (it: unknown) => isObject(it) && copies.has(it);
+  for (let size = -1; size < copies.size;) {
     size = copies.size;
-    for (const [part, old] of innerFirst)
-      if (valuesOf(old).some((it) => copies.has(it))) copies.set(part, old);
+    for (let at = parts.length - 2; at >= 0; at -= 2) {
+      const [part, copy] = [parts[at]!, parts[at + 1]!];
+      if (copies.has(part) || (isLike(part, copy) && !valuesOf(copy).some(isCopied))) continue;
+      copies.set(part, earlierOf(part, copy));
+    }
   }
   for (const copy of copies.values()) {
     if (copy instanceof Map)

@@ -16,8 +16,12 @@ const folder = new RunFolder({
   "typed.parquet": await tableOf({ id: "int64", on: "day", ok: "boolean", of: AGED }, [
     { id: 1, on: new Date(0), ok: true, of: { age: 21n, all: [2n] } },
   ]),
-  "parts/m=9/ok=true/a.parquet": await tableOf({ t: "int32" }, [{ t: 7 }]),
-  "parts/m=10/ok=false/a.parquet": await tableOf({ t: "string" }, [{ t: "7" }]),
+  "parts/m=9/ok=true/a.parquet": await tableOf({ t: "int32", b: "bytes" }, [
+    { t: 7, b: Buffer.from("a") },
+  ]),
+  "parts/m=10/ok=false/a.parquet": await tableOf({ t: "string", b: "bytes" }, [
+    { t: "7", b: Buffer.of(255) },
+  ]),
   "later/a.csv": "id,ok\n1,0\n",
   "later/b.csv": "id,ok,note\n2,1,a\n",
   "c.parquet": await tableOf({ device: DEVICE, seen: { kind: "list", item: DEVICE } }, [
@@ -199,6 +203,7 @@ test.each([
   [".filter((r) => r.m > new Date(0))", "A string cannot be compared with a date."],
   ['.sortBy("m")', "'m' is read as text, so '10' is less than '9'"],
   ['.groupBy("t").count()', "The files store 't' with different types, as in '7' and 7"],
+  ['.distinct("b").select("m")', "The files store 'b' with different types"],
 ])("%s on a partitioned table gets a warning", async (calls, warning) => {
   expect(await warningsAbout(`from(parquet())${calls}`, "parts")).toContain(warning);
 });

@@ -7,7 +7,7 @@ import type { Site } from "../../../../api/dataset/nodes.ts";
 import { otherFieldsOf } from "../../../../api/scan.ts";
 import { show } from "../../../../base/wording/show.ts";
 import { partitionTexts } from "../../../../formats/rows/partition-values.ts";
-import { memberOf, someType } from "../../../../types/data-type.ts";
+import { type DataType, memberOf, someType } from "../../../../types/data-type.ts";
 import { type Expression, resultOf } from "../../../query/expressions/expression.ts";
 import type { Path } from "../../../query/expressions/uses.ts";
 import { childrenOf, has, nodesOf, pathOf } from "../../../query/expressions/walk.ts";
@@ -81,8 +81,14 @@ function hasTextCells({ source, files }: Table): boolean {
 }
 
 function mayBeMixed({ source, files, schema }: Table): boolean {
-  const hasUnknown = someType(schema, ({ kind }) => kind === "unknown");
-  return otherFieldsOf(source.format) === "stored" && files.length > 1 && hasUnknown;
+  return (
+    otherFieldsOf(source.format) === "stored" && files.length > 1 && someType(schema, mayDiffer)
+  );
+}
+
+/** Each file reads its unannotated bytes as strings if they are text. */
+function mayDiffer({ kind }: DataType): boolean {
+  return kind === "unknown" || kind === "bytes";
 }
 
 /** The values that a node uses in a way that does not suit strings. */
@@ -146,10 +152,9 @@ async function textWarning(table: Table, [name, inner]: Path, use: Use, samples:
 
 async function mixedWarning(table: Table, path: Path, samples: Samples) {
   const { schema } = table;
-  const isUnknown = path.reduce(memberOf, schema).kind === "unknown";
   const owner = path.slice(0, -1).reduce(memberOf, schema);
   const isThere = owner.kind === "struct" && owner.fields.some(({ name }) => name === path.at(-1));
-  if (!mayBeMixed(table) || !isUnknown || !isThere) return undefined;
+  if (!mayBeMixed(table) || !mayDiffer(path.reduce(memberOf, schema)) || !isThere) return undefined;
   const values = valuesAt((await samples.valuesOf(table, path[0]!)) ?? [], path.slice(1));
   const kindOf = (it: unknown) => (typeof it === "bigint" ? "number" : typeof it);
   const [first, ...others] = values.filter((it) => it !== null);

@@ -75,6 +75,12 @@ function widened(a: DataType, b: DataType): DataType {
     // A finer unit has a shorter range.
     return a.unit === b.unit ? a : { ...finer, isTentative: true };
   }
+  if (a.kind === "timestamp" && b.kind === "timestamp") {
+    // Both are read as instants. Spark writes no more than microseconds as INT96.
+    const [one, other] = [a, b].map(({ unit, isInt96 }) => (isInt96 ? "us" : unit));
+    const unit = TICKS_PER_MS[one!] > TICKS_PER_MS[other!] ? one! : other!;
+    return { kind: "timestamp", unit, isUtc: true, isTentative: true };
+  }
   return a.kind !== "unknown" && typeName(a) === typeName(b) ? a : widenedNumber(a, b);
 }
 
@@ -90,13 +96,13 @@ function widenedNumber(a: DataType, b: DataType): DataType {
     const precision = Math.max(a.precision - a.scale, b.precision - b.scale) + scale;
     return precision > DECIMAL_DIGITS_MAX ? mixed(a, b) : { ...a, precision, scale };
   }
-  // Such decimals may be strings, which only their type orders among integers.
-  const [int, wide] = a.kind === "int" ? [a, b] : [b, a];
-  if (int.kind === "int" && isWideDecimal(wide))
-    return widenedNumber(
-      { kind: "decimal", precision: `${2n ** BigInt(int.bits)}`.length, scale: 0 },
-      wide,
-    );
+  const [int, decimal] = a.kind === "int" ? [a, b] : [b, a];
+  if (int.kind === "int" && decimal.kind === "decimal") {
+    const precision = `${2n ** BigInt(int.bits)}`.length;
+    const both = widenedNumber({ kind: "decimal", precision, scale: 0 }, decimal);
+    // Wide decimals may be strings, which only a proven type orders among integers.
+    return isWideDecimal(decimal) ? both : tentative(both);
+  }
   const isMixed = [a.kind, b.kind].sort().join() === "float,int";
   return isMixed ? { kind: "float", bits: 64, isTentative: true } : mixed(a, b);
 }

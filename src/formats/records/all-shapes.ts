@@ -3,7 +3,15 @@
 import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
-import { type DataType, isComplete, STRING, structOf } from "../../types/data-type.ts";
+import {
+  type DataType,
+  isComplete,
+  isProven,
+  memberOf,
+  STRING,
+  structOf,
+  UNKNOWN,
+} from "../../types/data-type.ts";
 import { DECIMAL_DIGITS_MAX } from "../../types/decimal.ts";
 import { typeNamed } from "../../types/type-names.ts";
 import { givenTypes, plannedFields, type WrittenColumn } from "./column-types.ts";
@@ -54,9 +62,8 @@ export class AllShapes {
 
   /** @throws SheafError `JOB_INVALID` for a field with mixed types. */
   columns(names: readonly string[]): WrittenColumn[] {
-    const fitting = plannedFields(this.#destination)
-      .filter(({ name, type }) => isComplete(type) && !this.#misfits.has(name))
-      .map(({ name, type }) => [name, type] as const);
+    const all = new Map(plannedFields(this.#destination).map(({ name, type }) => [name, type]));
+    const fitting = [...all].filter(([name, type]) => isComplete(type) && !this.#misfits.has(name));
     const types = new Map([...fitting, ...givenTypes(this.#destination)]);
     const stated = new Map(this.#destination.columns);
     const { format, tableFields = [] } = this.#destination;
@@ -64,7 +71,8 @@ export class AllShapes {
     return names.map((name) => {
       const [shape, table] = [this.#root.fields.get(name), inTable.get(name)];
       const planned = types.get(name);
-      const inferred = (empty: DataType) => typeOf(shape, { name, format, empty }, name);
+      const inferred = (empty: DataType) =>
+        typeOf(shape, { name, format, empty }, name, all.get(name));
       let adopted = table && planned && asTableType(planned, table);
       // The table's type also outranks a tentative one, and holds where no value tells another.
       const mayInfer = !planned || (planned.isTentative && shape?.examples.size);
@@ -101,11 +109,15 @@ export function nothingLeft(): Error {
   );
 }
 
+/** The parts of `planned` that are proven keep their types. */
 function typeOf(
   shape: Shape | undefined,
   field: { name: string; format: string; empty: DataType },
   path: string,
+  planned: DataType = UNKNOWN,
 ): DataType {
+  if (isProven(planned)) return planned;
+  const owner = planned.kind === "struct" && !planned.isOpen ? planned : UNKNOWN;
   const examples = new Map(shape?.examples);
   if (examples.has("float") || examples.has("bigint") || examples.has("decimal"))
     examples.delete("int");
@@ -132,14 +144,22 @@ function typeOf(
       return { kind: "decimal", precision, scale: Math.min(scale, precision) };
     }
     case "list":
-      return { kind, item: typeOf(shape!.item, field, `${path}[]`) };
+      return {
+        kind,
+        item: typeOf(
+          shape!.item,
+          field,
+          `${path}[]`,
+          planned.kind === "list" ? memberOf(planned, "0") : UNKNOWN,
+        ),
+      };
     case "map": {
       const key = typeOf(shape!.key, field, `${path}.key`);
       return { kind, key, item: typeOf(shape!.item, field, `${path}.value`) };
     }
     case "object": {
       const fields = Array.from(shape!.fields, ([name, inner]) => {
-        return { name, type: typeOf(inner, field, `${path}.${name}`) };
+        return { name, type: typeOf(inner, field, `${path}.${name}`, memberOf(owner, name)) };
       });
       // Parquet has no group without fields.
       return fields.length === 0 ? { kind: "json" } : structOf(fields);

@@ -1,0 +1,71 @@
+/** A nested field whose type differs among files leaves the types around it as they are. */
+
+import * as fc from "fast-check";
+import { expect, test } from "vitest";
+import { type DataType, structOf } from "../../src/types/data-type.ts";
+import { type TypeName, typeNamed } from "../../src/types/type-names.ts";
+import { typesOf as randomTypes, tableOf } from "../support/typed-tables.ts";
+import { outputOf, typesIn } from "./support/written-types.ts";
+
+const named = (name: TypeName) => typeNamed(name).type;
+const INT96: DataType = { kind: "timestamp", unit: "ns", isUtc: false, isInt96: true };
+const DAY = new Date(0);
+
+function itemOf(type: DataType): DataType {
+  const others = [
+    ["day", named("day")],
+    ["price", named("decimal(9,2)")],
+  ] as const;
+  return structOf([...others, ["value", type] as const].map(([name, it]) => ({ name, type: it })));
+}
+
+async function typesOf(query: string, files: readonly (readonly [DataType, unknown])[]) {
+  const tables = files.map(async ([type, value], at) => {
+    const item = { day: DAY, price: "1.10", value };
+    const columns = {
+      one: itemOf(type),
+      list: { kind: "list", item: itemOf(type) },
+      map: { kind: "map", key: named("string"), item: type },
+    } as const;
+    return [
+      `in/${at}.parquet`,
+      await tableOf(columns, [{ one: item, list: [item], map: { value } }]),
+    ];
+  });
+  return await typesIn(query, Object.fromEntries(await Promise.all(tables)));
+}
+
+test.each<[TypeName, [DataType, unknown], [DataType, unknown]]>([
+  ["timestamp(us,UTC)", [INT96, DAY], [named("timestamp(us,UTC)"), DAY]],
+  ["timestamp(us,UTC)", [named("timestamp(us)"), DAY], [named("timestamp(ms,UTC)"), DAY]],
+  ["decimal(12,2)", [named("int32"), 7], [named("decimal(9,2)"), "0.50"]],
+])("it is widened to %s", async (name, ...files) => {
+  expect(await typesOf("rows", files)).toBe(await typesOf("rows", [[named(name), files[1][1]]]));
+});
+
+test("if no type holds both, only its own is inferred", async () => {
+  const files = [
+    [named("float64"), 0.5],
+    [named("decimal(9,2)"), "0.50"],
+  ] as const;
+  const item = "day day; price decimal(9,2); value float64";
+  expect(await typesOf('rows.select("one", "list")', files)).toBe(`${item}; ${item}`);
+});
+
+test("a field that is copied keeps its type beside one that is inferred", async () => {
+  const tables = randomTypes(1).chain(([type, values]) =>
+    fc.tuple(fc.constant(type), fc.array(fc.record({ a: values }), { minLength: 1, maxLength: 5 })),
+  );
+  const query = 'rows.map(({ a }) => ({ both: { a, b: JSON.parse(a === 0 ? "0.5" : "1.5") } }))';
+  await fc.assert(
+    fc.asyncProperty(tables, async ([a, rows]) => {
+      const files = { "in/a.parquet": await tableOf({ a }, rows) };
+      expect(await typesIn(query, files)).toBe(`${await typesIn("rows", files)}; b float64`);
+      const written = { "in/a.parquet": (await outputOf(query, files, "parquet")).bytes };
+      const copied = await outputOf("rows.map(({ both }) => [both.a])", written, "ndjson");
+      const given = await outputOf("rows.map(({ a }) => [a])", files, "ndjson");
+      expect(copied.text).toBe(given.text);
+    }),
+    { numRuns: 25, endOnFailure: true },
+  );
+});

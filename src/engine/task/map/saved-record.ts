@@ -10,6 +10,7 @@ import { isDeepStrictEqual, types } from "node:util";
 import { EACH_ITEM, type LookedAt } from "../../../api/batch.ts";
 import { copyDate, FineDate } from "../../../base/fine-date.ts";
 
+/** See the constructor. */
 const SHARED_VALUES_MAX = 256;
 const BRANCH_VALUES_MAX = 16;
 const DEPTH_MAX = 256;
@@ -19,7 +20,7 @@ type Fields = Record<string, unknown>;
 /** Gives the record as it was when it was saved. */
 export type SavedRecord = () => unknown;
 
-/** For the branches of a task. They cannot keep apart what several records hold, whatever its size. */
+/** Branches share what several records hold in any case, so it is not worth saving it often. */
 export function saverOfBranch(): RecordSaver {
   return new RecordSaver(true, BRANCH_VALUES_MAX);
 }

@@ -54,6 +54,30 @@ function sheaf(folder: RunFolder, ...words: string[]): string {
   });
 }
 
+describe("branches", () => {
+  // Two functions with effects take turns, so these tasks have no batches.
+  const twice = (rows: string) =>
+    `((rows) => rows.map((row) => ({ n: ++row.id })).concat(rows.map((row) => ({ n: ++row.id })))
+  .aggregate((of) => ({ least: of.min("n"), sum: of.sum("n") })))(${rows})`;
+
+  test.each([
+    ["a reader", "orders"],
+    ["a function of plain data", "orders.map(({ id }) => ({ id }))"],
+    ["a shuffle", 'orders.groupBy("id").count()'],
+  ])("do not see how another changes a record of %s", async (_, rows) => {
+    expect((await recordsOf(twice(rows))).records).toEqual([{ least: 1, sum: 10_100 }]);
+  });
+
+  test("keep the identity of the program's own objects", async () => {
+    const { records } = await recordsOf(`((kind) => {
+  const rows = orders.map(({ id }) => ({ id, kind }));
+  const same = () => rows.filter((row) => row.id++ >= 0 && row.kind === kind);
+  return same().concat(same()).aggregate((of) => ({ rows: of.count() }));
+})({ name: "order" })`);
+    expect(records).toEqual([{ rows: 200 }]);
+  });
+});
+
 describe("the inputs of a dataset", () => {
   const joined =
     'orders.join(names, "customer", "id").map(([{ id }, { name }]) => ({ id, name })).take(1)';

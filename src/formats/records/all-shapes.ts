@@ -62,8 +62,10 @@ export class AllShapes {
 
   /** @throws SheafError `JOB_INVALID` for a field with mixed types. */
   columns(names: readonly string[]): WrittenColumn[] {
-    const all = new Map(plannedFields(this.#destination).map(({ name, type }) => [name, type]));
-    const fitting = [...all].filter(([name, type]) => isComplete(type) && !this.#misfits.has(name));
+    const inPlan = new Map(plannedFields(this.#destination).map(({ name, type }) => [name, type]));
+    const fitting = [...inPlan].filter(
+      ([name, type]) => isComplete(type) && !this.#misfits.has(name),
+    );
     const types = new Map([...fitting, ...givenTypes(this.#destination)]);
     const stated = new Map(this.#destination.columns);
     const { format, tableFields = [] } = this.#destination;
@@ -72,7 +74,7 @@ export class AllShapes {
       const [shape, table] = [this.#root.fields.get(name), inTable.get(name)];
       const planned = types.get(name);
       const inferred = (empty: DataType) =>
-        typeOf(shape, { name, format, empty }, name, all.get(name));
+        typeOf(shape, { name, format, empty }, name, inPlan.get(name));
       let adopted = table && planned && asTableType(planned, table);
       // The table's type also outranks a tentative one, and holds where no value tells another.
       const mayInfer = !planned || (planned.isTentative && shape?.examples.size);
@@ -117,7 +119,6 @@ function typeOf(
   planned: DataType = UNKNOWN,
 ): DataType {
   if (isProven(planned)) return planned;
-  const owner = planned.kind === "struct" && !planned.isOpen ? planned : UNKNOWN;
   const examples = new Map(shape?.examples);
   if (examples.has("float") || examples.has("bigint") || examples.has("decimal"))
     examples.delete("int");
@@ -143,21 +144,16 @@ function typeOf(
       const precision = whole + scale > 38 ? DECIMAL_DIGITS_MAX : 38;
       return { kind: "decimal", precision, scale: Math.min(scale, precision) };
     }
-    case "list":
-      return {
-        kind,
-        item: typeOf(
-          shape!.item,
-          field,
-          `${path}[]`,
-          planned.kind === "list" ? memberOf(planned, "0") : UNKNOWN,
-        ),
-      };
+    case "list": {
+      const item = planned.kind === "list" ? memberOf(planned, "0") : UNKNOWN;
+      return { kind, item: typeOf(shape!.item, field, `${path}[]`, item) };
+    }
     case "map": {
       const key = typeOf(shape!.key, field, `${path}.key`);
       return { kind, key, item: typeOf(shape!.item, field, `${path}.value`) };
     }
     case "object": {
+      const owner = planned.kind === "struct" && !planned.isOpen ? planned : UNKNOWN;
       const fields = Array.from(shape!.fields, ([name, inner]) => {
         return { name, type: typeOf(inner, field, `${path}.${name}`, memberOf(owner, name)) };
       });

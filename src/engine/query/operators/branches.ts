@@ -65,18 +65,11 @@ export function intoBranches(linked: Linked, from: Operator, given: readonly Bra
   const isAudited = spec.reportsNondeterminism === true;
   const copied = isAudited ? given : isData ? changing : [];
   const saved = copied.length === 0 ? changing.slice(0, -1) : [];
-  const copier = new RecordCopier();
-  // Each gives the record for the next one.
-  const takers = ordered.map((branch): ((record: unknown) => unknown) => {
-    const [{ push, reader }, saver] = [branch, saverOfBranch()];
-    const [copies, saves] = [copied.includes(branch), saved.includes(branch)];
-    const use = isAudited ? "kept" : copies || saves ? changeableBy(linked, reader!) : NO_USES;
-    return (record) => {
-      const isExposed = (copies || saves) && reachesObject(record, use);
-      const before = isExposed && saves ? saver.save(record) : undefined;
-      push(isExposed && copies ? copier.copyIfFit(record) : record);
-      return before ? before() : record;
-    };
+  const takers = ordered.map((branch) => {
+    const { push, reader } = branch;
+    if (copied.includes(branch))
+      return copying(push, isAudited ? "kept" : changeableBy(linked, reader!));
+    return saved.includes(branch) ? saving(push, changeableBy(linked, reader!)) : sharing(push);
   });
   return {
     ordered,
@@ -90,6 +83,30 @@ export function intoBranches(linked: Linked, from: Operator, given: readonly Bra
       if (batch.names.length === 0 && batch.recordAt?.json) return false;
       return !(copied.length + saved.length > 0 && sharesObjects(asColumn(batch)));
     },
+  };
+}
+
+/** Gives a branch its record, and returns that for the next branch. */
+type Taker = (record: unknown) => unknown;
+
+function sharing(push: Push): Taker {
+  return (record) => {
+    push(record);
+    return record;
+  };
+}
+
+function copying(push: Push, use: FieldUse): Taker {
+  const copier = new RecordCopier();
+  return sharing((record) => push(reachesObject(record, use) ? copier.copyIfFit(record) : record));
+}
+
+function saving(push: Push, use: FieldUse): Taker {
+  const saver = saverOfBranch();
+  return (record) => {
+    const before = reachesObject(record, use) ? saver.save(record) : undefined;
+    push(record);
+    return before ? before() : record;
   };
 }
 

@@ -10,7 +10,6 @@ import { isDeepStrictEqual, types } from "node:util";
 import { EACH_ITEM, type LookedAt } from "../../../api/batch.ts";
 import { copyDate, FineDate } from "../../../base/fine-date.ts";
 
-/** See the constructor. */
 const SHARED_VALUES_MAX = 256;
 const BRANCH_VALUES_MAX = 16;
 const DEPTH_MAX = 256;

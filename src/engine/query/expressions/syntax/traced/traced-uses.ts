@@ -55,10 +55,10 @@ function askedPaths({ asked, touched, globals }: Found, leaving: readonly Path[]
   const read = distinct(touched);
   // An item of a list that is reordered may be read at any index.
   const reordered = read.filter((it) => it.at(-1) === REORDERED).map((it) => it.slice(0, -1));
-  const all = [...distinct(leaving), ...reordered];
+  const exposed = [...distinct(leaving), ...reordered];
   return distinct(asked).filter(
     (path) =>
-      !all.some((it) => mayOverlap(it, path)) &&
+      !exposed.some((it) => mayOverlap(it, path)) &&
       !read.some((it) => it.length > path.length && mayOverlap(it, path)),
   );
 }

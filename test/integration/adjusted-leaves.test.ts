@@ -19,6 +19,10 @@ const everywhere = (v: unknown, inner = v) => ({
   map: { k: inner },
 });
 
+function waitOf(unit: 0 | 1): DataType {
+  return { ...INT64, arrow: JSON.stringify({ type: duration(unit) }) };
+}
+
 function fileOf(name: TypeName, value: unknown) {
   const { type } = typeNamed(name);
   const struct = structOf([{ name: "v", type }]);
@@ -78,6 +82,21 @@ describe.each([
       onEvent: (event) => void (event.type === "warning" && warnings.push(event.message)),
     });
     expect(warnings.join()).toContain("durations count different units");
+  });
+
+  test("the keys of maps have the finest scale, each at its own depth, and no zone", async () => {
+    using folder = new RunFolder({});
+    const mapOf = (key: DataType, item: DataType): DataType => ({ kind: "map", key, item });
+    const fileWith = (unit: 0 | 1, time: TypeName) => {
+      const local = mapOf(typeNamed("timestamp(ms)").type, INT64);
+      const fixed = mapOf(waitOf(0), local);
+      const v = mapOf(waitOf(unit), mapOf(typeNamed(time).type, fixed));
+      const value = new Map([["00:00:02", { 3: { "2025-07-01": 4n } }]]);
+      return tableOf({ v }, [{ v: { [1000 ** unit]: value } }]);
+    };
+    const table = await tableIn(folder, fileWith(0, "time(us)"), fileWith(1, "time(ms)"));
+    const row = { v: { 1000: { 2000000: { 3: { "2025-07-01T00:00:00.000Z": 4n } } } } };
+    expect(await from(format({ timeZone: "Asia/Tokyo" }), table).toArray()).toEqual([row, row]);
   });
 
   test("timeZone applies to nested timestamps", async () => {

@@ -95,7 +95,7 @@ function arrowTypeOf(type: DataType, inner: FieldOf): arrow.DataType {
     case "list":
       return arrow.list(inner({ name: "element", type: type.item }));
     case "map": {
-      const key = arrow.field("key", arrowTypeOf(type.key, inner), false);
+      const key = { ...inner({ name: "key", type: type.key }), nullable: false };
       return arrow.map(key, inner({ name: "value", type: type.item }));
     }
     case "struct":

@@ -23,6 +23,8 @@ const UNITS = ["ms", "us", "ns"] as const;
 const WIDTHS = { narrow: 0, long: 1, float: 2 };
 /** Ends the path of a duration. */
 const DURATION = " duration";
+/** In the path of a map's key. No quoted name has a tab. */
+const KEY = "\tkey";
 
 /** The scale of each leaf of a file that is a duration, which only its Arrow schema tells. */
 type Durations = readonly (number | undefined)[];
@@ -59,8 +61,11 @@ export function adjusted(
     const stored = typeOfLeaf(leaf.element);
     const own = durationAt(leaf, durations);
     if (own !== undefined) return multiplied(leaf, (scales?.[path + DURATION] ?? own) - own);
+    if (scaleOf(stored, kind) !== undefined) return rescaled(leaf, kind, scales?.[path]);
+    // Keys must stay distinct: two integers may be one float, and two wall-clock times one instant.
+    if (path.includes(KEY)) return leaf;
     if (column.isNested && widthOf(stored) !== undefined) return widened(leaf, scales?.[path]);
-    if (stored.kind !== "timestamp") return rescaled(leaf, kind, scales?.[path]);
+    if (stored.kind !== "timestamp") return leaf;
     // Spark writes INT96 in UTC.
     if (zone === undefined || stored.isUtc || stored.isInt96) return leaf;
     const { usual, nested = usual } = leaf.type!;
@@ -158,14 +163,14 @@ function placingTexts(convert: Convert, zone: TimeZone): Convert {
 }
 
 /**
- * A path ends with the leaf's type, and has no names for the levels of lists and maps, which differ
- * among writers. The keys of maps stay as they are, since two wall-clock times may be one instant.
+ * A path ends with the leaf's type. It lacks the stored names of the levels of lists and maps, which
+ * differ among writers.
  */
 function mapLeaves(
   node: SchemaNode,
   path: string,
   change: (leaf: SchemaNode, path: string) => SchemaNode,
-  wrapped?: SchemaNode,
+  around?: { readonly key?: SchemaNode; readonly item: SchemaNode | undefined },
 ): SchemaNode {
   if (node.type !== undefined) {
     const stored = typeOfLeaf(node.element);
@@ -174,8 +179,10 @@ function mapLeaves(
   const group = groupOf(node);
   if (group.kind === "variant") return node;
   const children = node.children.map((child) => {
-    if (wrapped !== undefined) return child === wrapped ? mapLeaves(child, path, change) : child;
-    if ("item" in group) return mapLeaves(child, path, change, group.item);
+    if (around?.key)
+      return mapLeaves(child, path + (child === around.key ? KEY : " value"), change);
+    if (around?.item) return mapLeaves(child, path, change);
+    if ("item" in group) return mapLeaves(child, path, change, group);
     return mapLeaves(child, path + JSON.stringify(child.element.name), change);
   });
   return children.every((it, at) => it === node.children[at]) ? node : { ...node, children };

@@ -117,6 +117,11 @@ export function isWideDecimal(type: DataType): type is ScalarType<"decimal"> {
 /** In the `arrow` of a type, the unit of each duration: 0 for seconds, up to 3 for nanoseconds. */
 export const DURATION_UNIT = /(?<="typeId":18,"unit":)\d/g;
 
+/** The `arrow` of a duration with such a unit. */
+export function durationIn(unit: number): string {
+  return JSON.stringify({ type: { typeId: 18, unit } });
+}
+
 /** Whether its `arrow` states a duration, also for a part. */
 export function hasDuration({ arrow }: DataType): boolean {
   return arrow !== undefined && arrow.search(DURATION_UNIT) >= 0;

@@ -3,6 +3,7 @@
 import {
   type DataType,
   type Field,
+  hasDuration,
   isWideDecimal,
   nullable,
   partly,
@@ -25,9 +26,19 @@ export function unify(a: DataType, b: DataType): DataType {
     isTentative: type.isTentative || a.isTentative || b.isTentative,
     // What is appended to a wide decimal gets its order.
     isWeak: isWideDecimal(type) ? a.isWeak && b.isWeak : a.isWeak || b.isWeak,
-    arrow: a.arrow === b.arrow ? a.arrow : undefined,
+    arrow: a.arrow === b.arrow ? a.arrow : commonArrow(a, b),
     geo: a.geo === b.geo ? a.geo : undefined,
   };
+}
+
+/** What two different Arrow types may share: the name of a zone, or the unit of a duration. */
+function commonArrow(a: DataType, b: DataType): string | undefined {
+  if (a.arrow === undefined || b.arrow === undefined || a.kind !== b.kind) return undefined;
+  const [one, other] = [a.arrow, b.arrow].map((it) => JSON.parse(it).type);
+  const isShared = one.timezone
+    ? one.timezone === other.timezone
+    : a.kind === "int" && hasDuration(a) && JSON.stringify(one) === JSON.stringify(other);
+  return isShared ? JSON.stringify({ type: one.unit > other.unit ? one : other }) : undefined;
 }
 
 function isNull(type: DataType): boolean {

@@ -1,8 +1,9 @@
 /** A nested field whose type differs among files leaves the types around it as they are. */
 
+import { duration, tableFromIPC, timestamp } from "@uwdata/flechette";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { type DataType, structOf } from "../../src/types/data-type.ts";
+import { type DataType, INT64, STRING, structOf } from "../../src/types/data-type.ts";
 import { type TypeName, typeNamed } from "../../src/types/type-names.ts";
 import { typesOf as randomTypes, tableOf } from "../support/typed-tables.ts";
 import { outputOf, typesIn } from "./support/written-types.ts";
@@ -50,6 +51,30 @@ test("if no type holds both, only its own is inferred", async () => {
   ] as const;
   const item = "day day; price decimal(9,2); value float64";
   expect(await typesOf('rows.select("one", "list")', files)).toBe(`${item}; ${item}`);
+});
+
+test("zones and the units of durations outlast other differences between files", async () => {
+  const stating = (own: DataType, type: object) => ({ ...own, arrow: JSON.stringify({ type }) });
+  const fileWith = (unit: 0 | 1, other: string) => {
+    const at = stating(named("timestamp(ms,UTC)"), timestamp(unit, "Europe/Berlin"));
+    const [wait, same] = [unit, 0 as const].map((it) => stating(INT64, duration(it)));
+    const struct = (all: Record<string, DataType>) =>
+      structOf(Object.entries(all).map(([name, type]) => ({ name, type })));
+    const columns = {
+      at,
+      grown: struct({ at, same: same!, [other]: STRING }),
+      map: { kind: "map", key: wait!, item: struct({ at, wait: wait! }) },
+      elsewhere: stating(named("timestamp(ms,UTC)"), timestamp(1, other)),
+    } as const;
+    return tableOf(columns, [{ at: new Date(unit) }]);
+  };
+  const files = { "in/a": await fileWith(0, "CET"), "in/b": await fileWith(1, "EET") };
+  const written = { in: (await outputOf("rows", files, "parquet")).bytes };
+  const { fields } = tableFromIPC((await outputOf("rows", written, "arrow")).bytes).schema;
+  const units = JSON.stringify(fields).matchAll(/"unit":(\d)(?:,"timezone":"(.*?)")?/g);
+  expect(Array.from(units, ([, unit, zone = "duration"]) => `${zone} ${unit}`).join(", ")).toBe(
+    "Europe/Berlin 1, Europe/Berlin 1, duration 0, duration 1, Europe/Berlin 1, duration 1, UTC 1",
+  );
 });
 
 test("a field that is copied keeps its type beside one that is inferred", async () => {

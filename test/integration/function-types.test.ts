@@ -184,10 +184,14 @@ test.each([
   ['groupBy("k").aggregate((of) => ({ all: of.list("wait") }))', 1],
   ["map((r) => ({ inner: { wait: r.wait, deep: { again: r.wait } } }))", 2],
   ["map((r) => ({ inner: { wait: r.wait / 1000 } }))", 0],
+  ["map((r) => ({ picked: r.inner.wait }))", 1],
+  ["map((r) => { r.inner.wait = Number(r.inner.wait) / 1000; return r.inner; })", 0],
   ["aggregate((of) => ({ seconds: of.sum((r) => r.wait / 1000) }))", 0],
 ])("%s gives %i durations", async (call, count) => {
   const wait = { ...INT64, arrow: JSON.stringify({ type: duration(1) }) };
-  const files = { in: await tableOf({ k: "string", wait }, [{ k: "a", wait: 5000 }]) };
+  const inner = structOf([{ name: "wait", type: wait }]);
+  const row = { k: "a", wait: 5000, inner: { wait: 5000 } };
+  const files = { in: await tableOf({ k: "string", wait, inner }, [row]) };
   const written = { in: (await outputOf(`rows.${call}`, files, "parquet")).bytes };
   for (const [expression, input] of [
     [`rows.${call}`, files],

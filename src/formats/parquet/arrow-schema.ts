@@ -50,8 +50,9 @@ export function arrowFields(columns: readonly Field[]): arrow.Field[] {
     ...fieldOf(field, inner),
     ...JSON.parse(field.type.arrow ?? "{}", revive),
   });
-  // A column may have been put into a list or a struct. Without its unit, it would be a number.
-  const inner: FieldOf = (it) => (hasDuration(it.type) ? stated(it) : fieldOf(it, inner));
+  // Of what is stated for a nested field, only a zone and a duration's unit give values a meaning.
+  const inner: FieldOf = (it) =>
+    it.type.kind === "timestamp" || hasDuration(it.type) ? stated(it) : fieldOf(it, inner);
   return columns.map(stated);
 }
 

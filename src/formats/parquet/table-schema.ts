@@ -7,8 +7,8 @@ import { isBroken } from "../../files/read/checked-file.ts";
 import { READING } from "../../files/read/open-source.ts";
 import {
   type DataType,
-  DURATION_UNIT,
   type Field,
+  hasDuration,
   isScalar,
   isWideDecimal,
   required,
@@ -26,7 +26,6 @@ import { type ParquetField, ParquetFile } from "./parquet-file.ts";
 import { ARROW_SCHEMA, type FileSchema } from "./parquet-metadata.ts";
 import { dataTypeOf } from "./parquet-schema.ts";
 import type { Selection } from "./selection.ts";
-import { durationScaleOf } from "./values/adjusted-leaves.ts";
 import { SeenScales } from "./values/seen-scales.ts";
 
 const FOOTERS_AT_ONCE = 16;
@@ -172,6 +171,7 @@ async function fileSchema(
     stored = (await import("./arrow-schema.ts")).withArrowTypes(stored, arrowSchema);
   if (geo !== undefined) stored = withGeoEntries(stored, geo);
   const types = new Map(columns.map((column, index) => [column, stored[index]!.type]));
+  const arrows = new Map(stored.map(({ name, type }) => [name, type.arrow]));
   const loggedNames = [...log.keys()];
   const fields = found.map((field): Field => {
     const { name, kind } = field;
@@ -188,21 +188,47 @@ async function fileSchema(
           : NULL;
       return { name, type };
     }
-    const type = types.get(field.column) ?? adjustedType(field, stored, selection);
+    const arrow = arrows.get(source);
+    const own = types.get(field.column) ?? dataTypeOf(field.column.node);
+    const type = arrow === undefined ? own : withArrowLeaves(own, JSON.parse(arrow));
     return { name, type: readType(widened(type, logged), kind) };
   });
   return structOf(fields);
 }
 
-/** Arrow's metadata describes the stored type, so only a duration keeps it, with its new unit. */
-function adjustedType(
-  field: ParquetField,
-  stored: readonly Field[],
-  selection: Selection,
-): DataType {
-  const [type, scale] = [dataTypeOf(field.column!.node), durationScaleOf(field, selection)];
-  const arrow = stored.find((it) => it.name === field.column!.name)?.type.arrow;
-  return arrow && scale ? { ...type, arrow: arrow.replace(DURATION_UNIT, `${scale / 3}`) } : type;
+interface ArrowField {
+  readonly name?: string;
+  readonly type: { readonly children?: readonly ArrowField[]; readonly timezone?: string | null };
+  readonly metadata?: unknown;
+}
+
+/**
+ * Gives each duration and each timestamp with a named zone its part of the column's Arrow type. That
+ * part lasts if the column is adjusted, taken apart, or has another type in the next file.
+ */
+function withArrowLeaves(type: DataType, field: ArrowField | undefined): DataType {
+  if (field === undefined) return type;
+  const { children = [], timezone } = field.type;
+  if (type.kind === "list") return { ...type, item: withArrowLeaves(type.item, children[0]) };
+  if (type.kind === "map") {
+    const [key, item] = children[0]?.type.children ?? [];
+    return { ...type, key: withArrowLeaves(type.key, key), item: withArrowLeaves(type.item, item) };
+  }
+  if (type.kind === "struct") {
+    const inner = new Map(children.map((it) => [it.name, it]));
+    const fields = type.fields.map((it) => ({
+      ...it,
+      type: withArrowLeaves(it.type, inner.get(it.name)),
+    }));
+    return { ...type, fields };
+  }
+  // A rescaled duration already has its new unit.
+  const entry = { type: field.type, metadata: field.metadata, ...JSON.parse(type.arrow ?? "{}") };
+  const stated = { ...type, arrow: JSON.stringify(entry) };
+  const isZoned = type.kind === "timestamp" && type.isUtc && (timezone ?? "UTC") !== "UTC";
+  return isZoned || (type.kind === "int" && type.bits === 64 && hasDuration(stated))
+    ? stated
+    : type;
 }
 
 /** Undefined for a nested type, which the footers describe. */

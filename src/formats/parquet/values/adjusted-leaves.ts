@@ -4,7 +4,7 @@
  * file of their table has. Equal values of two files are then equal in JavaScript.
  */
 
-import type { DataType } from "../../../types/data-type.ts";
+import { type DataType, durationIn } from "../../../types/data-type.ts";
 import { powerOfTen } from "../../../types/decimal.ts";
 import { type TimeZone, zoneNamed } from "../../../types/time-zones.ts";
 import { namesZone } from "../../../types/times.ts";
@@ -38,14 +38,6 @@ export function rescalesDurations({ scales = {} }: Selection): boolean {
   return Object.keys(scales).some((path) => path.endsWith(DURATION));
 }
 
-/** For a field that is a duration, if the files of its table have different units. */
-export function durationScaleOf(field: ParquetField, { scales }: Selection): number | undefined {
-  const { node, isNested } = field.column!;
-  if (isNested) return undefined;
-  const [[path = ""] = []] = scalesOf([field], Array(node.endLeaf).fill(0));
-  return scales?.[path];
-}
-
 export function adjusted(
   field: ParquetField,
   { timeZone, scales }: Selection,
@@ -60,7 +52,7 @@ export function adjusted(
   const node = mapLeaves(column.node, JSON.stringify(name), (leaf, path) => {
     const stored = typeOfLeaf(leaf.element);
     const own = durationAt(leaf, durations);
-    if (own !== undefined) return multiplied(leaf, (scales?.[path + DURATION] ?? own) - own);
+    if (own !== undefined) return multiplied(leaf, own, scales?.[path + DURATION]);
     if (scaleOf(stored, kind) !== undefined) return rescaled(leaf, kind, scales?.[path]);
     // Keys must stay distinct: two integers may be one float, and two wall-clock times one instant.
     if (path.includes(KEY)) return leaf;
@@ -130,10 +122,10 @@ function durationAt(leaf: SchemaNode, durations: Durations): number | undefined 
     : undefined;
 }
 
-function multiplied(leaf: SchemaNode, digits: number): SchemaNode {
-  if (digits === 0) return leaf;
-  const type = after((value: Buffer) => unscaledOf(value) * powerOfTen(digits), leaf.type!);
-  return { ...leaf, type, readAs: typeOfLeaf(leaf.element) };
+function multiplied(leaf: SchemaNode, own: number, scale = own): SchemaNode {
+  if (scale === own) return leaf;
+  const type = after((value: Buffer) => unscaledOf(value) * powerOfTen(scale - own), leaf.type!);
+  return { ...leaf, type, readAs: { ...typeOfLeaf(leaf.element), arrow: durationIn(scale / 3) } };
 }
 
 function widthOf(stored: DataType): number | undefined {

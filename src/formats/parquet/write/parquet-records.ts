@@ -6,7 +6,7 @@
 import type { KeyValue } from "hyparquet";
 import { noteFastPath } from "../../../base/fast-paths.ts";
 import { FineDate } from "../../../base/fine-date.ts";
-import { type DataType, hasDuration, isScalar, someType } from "../../../types/data-type.ts";
+import { type DataType, isScalar, someType } from "../../../types/data-type.ts";
 import { scalarOf } from "../../../types/scalars.ts";
 import type { WrittenColumn } from "../../records/column-types.ts";
 import type { RecordEncoder } from "../../records/record-encoder.ts";
@@ -100,7 +100,7 @@ export async function footerMetadata(
 ): Promise<KeyValue[] | undefined> {
   const geo = encodeGeoEntries(columns);
   const notes = geo === undefined ? [] : [{ key: GEO, value: geo }];
-  if (columns.some(({ type }) => type.arrow !== undefined || someType(type, hasDuration))) {
+  if (columns.some(({ type }) => someType(type, (it) => it.arrow !== undefined))) {
     const { encodeArrowSchema } = await import("../arrow-schema.ts");
     notes.push({ key: ARROW_SCHEMA, value: encodeArrowSchema(columns.map(asStored)) });
   }

@@ -50,7 +50,24 @@ test("if no type holds both, only its own is inferred", async () => {
     [named("decimal(9,2)"), "0.50"],
   ] as const;
   const item = "day day; price decimal(9,2); value float64";
-  expect(await typesOf('rows.select("one", "list")', files)).toBe(`${item}; ${item}`);
+  expect(await typesOf("rows", files)).toBe(`${item}; ${item}; key string; value float64`);
+});
+
+test("a map whose values do not all fit their likely type stays a map", async () => {
+  const files = [
+    [named("timestamp(ms,UTC)"), new Date("9999-12-31")],
+    [named("timestamp(ns,UTC)"), DAY],
+  ] as const;
+  expect(await typesOf('rows.select("map")', files)).toBe("key string; value timestamp(us,UTC)");
+});
+
+test("a map with decimal keys stays a map after a function", async () => {
+  const map: DataType = { kind: "map", key: named("decimal(38,10)"), item: named("int32") };
+  const row = { id: 1, map: { "0.0000001": 7, "1234567890123456789012.5": 8 } };
+  const files = { in: await tableOf({ id: "int32", map }, [row]) };
+  expect(await typesIn('rows.groupBy("id").flatMap((_, all) => [...all])', files)).toBe(
+    "id int32; key decimal(38,10); value int32",
+  );
 });
 
 test("zones and the units of durations outlast other differences between files", async () => {

@@ -17,7 +17,7 @@ import { typeNamed } from "../../types/type-names.ts";
 import { givenTypes, plannedFields, type WrittenColumn } from "./column-types.ts";
 import type { Destination } from "./destination.ts";
 import { isNested } from "./record-values.ts";
-import { Shape, type Summary, statement } from "./shapes.ts";
+import { partOf, Shape, type Summary, statement } from "./shapes.ts";
 import { storedName, withTableType } from "./table-types.ts";
 
 /** What all tasks have seen together. */
@@ -144,13 +144,12 @@ function typeOf(
       const precision = whole + scale > 38 ? DECIMAL_DIGITS_MAX : 38;
       return { kind: "decimal", precision, scale: Math.min(scale, precision) };
     }
-    case "list": {
-      const item = planned.kind === "list" ? memberOf(planned, "0") : UNKNOWN;
-      return { kind, item: typeOf(shape!.item, field, `${path}[]`, item) };
-    }
+    case "list":
+      return { kind, item: typeOf(shape!.item, field, `${path}[]`, partOf(planned, "item")) };
     case "map": {
-      const key = typeOf(shape!.key, field, `${path}.key`);
-      return { kind, key, item: typeOf(shape!.item, field, `${path}.value`) };
+      const key = typeOf(shape!.key, field, `${path}.key`, partOf(planned, "key"));
+      const item = typeOf(shape!.item, field, `${path}.value`, partOf(planned, "item"));
+      return { kind, key, item };
     }
     case "object": {
       const owner = planned.kind === "struct" && !planned.isOpen ? planned : UNKNOWN;

@@ -57,7 +57,9 @@ type Entry = readonly [key: unknown, value: unknown];
 export function entriesReader(key: DataType): (map: unknown) => Entry[] | undefined {
   // The other types store a string as it is, or parse it themselves.
   const parse =
-    isScalar(key) && /^(int|float|boolean|day|timestamp)$/.test(key.kind) && scalarOf(key).parse;
+    isScalar(key) &&
+    /^(int|float|decimal|boolean|day|timestamp)$/.test(key.kind) &&
+    scalarOf(key).parse;
   const keyOf = key.kind === "time" ? Number : parse;
   return (map) => {
     if (map instanceof Map) return map.has(null) || map.has(undefined) ? undefined : [...map];

@@ -10,12 +10,19 @@ import { jobInvalid } from "../../base/error.ts";
 import { nanosOf } from "../../base/fine-date.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
 import { show } from "../../base/wording/show.ts";
-import { type DataType, isComplete, someType } from "../../types/data-type.ts";
+import {
+  type DataType,
+  isComplete,
+  memberOf,
+  nullable,
+  someType,
+  UNKNOWN,
+} from "../../types/data-type.ts";
 import type { Decimal } from "../../types/decimal.ts";
 import type { Row } from "../rows/make-row.ts";
 import { codesIn, rowsWith, wholeShapes } from "../rows/record-shapes.ts";
 import { isTwin } from "../rows/twins.ts";
-import { fitTest, givenTypes, plannedFields } from "./column-types.ts";
+import { entriesReader, fitTest, givenTypes, plannedFields } from "./column-types.ts";
 import { type Destination, isTyped } from "./destination.ts";
 import { isNested, kindOf, rowOf, unwritable, type ValueKind } from "./record-values.ts";
 import { tellingRows } from "./telling-rows.ts";
@@ -55,9 +62,15 @@ export class Shape {
   digits: Digits = [0, 0];
   #lastKind: ValueKind = "null";
   readonly #all: Totals;
+  /** The type that the plan gives this place. */
+  readonly #planned: DataType;
+  /** Set if that proves a map. Its objects then have keys, and no fields. */
+  readonly entriesOf: ReturnType<typeof entriesReader> | undefined;
 
-  constructor(all: Totals = { fields: 0, changes: 0 }) {
+  constructor(planned = UNKNOWN, all: Totals = { fields: 0, changes: 0 }) {
     this.#all = all;
+    this.#planned = planned;
+    if (planned.kind === "map" && !planned.isTentative) this.entriesOf = entriesReader(planned.key);
   }
 
   note(kind: ValueKind, value: unknown): void {
@@ -89,13 +102,13 @@ export class Shape {
           `${show(name)}, as columns. Store dynamic keys in a Map, or write NDJSON.`,
       );
     }
-    shape = new Shape(this.#all);
+    shape = new Shape(memberOf(this.#planned, name), this.#all);
     this.fields.set(name, shape);
     return shape;
   }
 
   inner(place: "key" | "item"): Shape {
-    this[place] ??= new Shape(this.#all);
+    this[place] ??= new Shape(partOf(this.#planned, place), this.#all);
     return this[place];
   }
 
@@ -119,6 +132,13 @@ export class Shape {
   }
 }
 
+/** The type of the keys or the items of a map or a list, unless that may have been replaced. */
+export function partOf(type: DataType, place: "key" | "item"): DataType {
+  if (type.isTentative) return UNKNOWN;
+  if (type.kind === "map") return nullable(type[place]);
+  return type.kind === "list" && place === "item" ? nullable(type.item) : UNKNOWN;
+}
+
 interface Tentative {
   readonly name: string;
   readonly type: DataType;
@@ -128,7 +148,7 @@ interface Tentative {
 
 export class Shapes {
   readonly #totals: Totals = { fields: 0, changes: 0 };
-  readonly #root = new Shape(this.#totals);
+  readonly #root: Shape;
   readonly #format: Destination["format"];
   /** The fields whose values need no look. */
   readonly #settled: Set<string>;
@@ -139,13 +159,15 @@ export class Shapes {
   #isFlat = true;
 
   constructor(destination: Destination) {
+    this.#root = new Shape(destination.schema, this.#totals);
     this.#format = destination.format;
     this.#hasTwins = (destination.verbatim?.length ?? 0) > 0;
     this.#settled = new Set([...givenTypes(destination).keys(), ...destination.partitionBy]);
     for (const { name, type } of isTyped(this.#format) ? plannedFields(destination) : []) {
       if (this.#settled.has(name) || !isComplete(type)) continue;
-      // The keys of maps and of JSON are data, and may be too many to note as fields.
-      const isOpaque = someType(type, ({ kind }) => kind === "map" || kind === "json");
+      // The keys of JSON and of likely maps are data, and may be too many to note as fields.
+      const hasMap = (it: DataType) => someType(it, ({ kind }) => kind === "map");
+      const isOpaque = someType(type, (it) => (it.isTentative && hasMap(it)) || it.kind === "json");
       this.#tentative.push({ name, type, fits: fitTest(type), isOpaque });
       if (isOpaque) this.#settled.add(name);
     }
@@ -252,7 +274,8 @@ function isFlat(record: unknown): boolean {
 }
 
 function visit(value: unknown, shape: Shape | undefined, field: string, depth: number): void {
-  const kind = kindOf(value, field);
+  const entries = shape?.entriesOf?.(value);
+  const kind = entries ? "map" : kindOf(value, field);
   shape?.note(kind, value);
   if (!isNested(kind)) return;
   if (depth === DEPTH_MAX) {
@@ -263,7 +286,7 @@ function visit(value: unknown, shape: Shape | undefined, field: string, depth: n
     for (const name in value as Row)
       visit((value as Row)[name], shape?.field(name), field, depth + 1);
   } else if (kind === "map") {
-    for (const [key, item] of value as Map<unknown, unknown>) {
+    for (const [key, item] of entries ?? (value as Map<unknown, unknown>)) {
       visit(key, shape?.inner("key"), field, depth + 1);
       visit(item, shape?.inner("item"), field, depth + 1);
     }

@@ -156,7 +156,10 @@ const SCALARS: { readonly [Kind in ScalarKind]: (type: ScalarType<Kind>) => Scal
 
   timestamp: ({ unit, isUtc, isInt96 }) => ({
     name: `timestamp(${unit}${isUtc ? ",UTC" : ""})`,
-    words: `valid Dates, with ${UNIT_NAMES[unit]} at most`,
+    words:
+      unit === "ns" && !isInt96
+        ? "valid Dates from 1677-09-21 to 2262-04-11, the range of timestamps in nanoseconds"
+        : `valid Dates, with ${UNIT_NAMES[unit]} at most`,
     ...dates(tickCounter(1e6 / TICKS_PER_MS[unit], isInt96 ? 76 : 64)),
   }),
 

@@ -22,6 +22,10 @@ import { leafOf } from "../parquet-types.ts";
 /** About what a value takes on the heap, besides its bytes. */
 export const VALUE_BYTES = 16;
 
+const FAR_ADVICE =
+  "With map(), replace such dates, or cut all dates to milliseconds with new Date(date). " +
+  "To keep all as they are, write them as text";
+
 export function elementsOf({ name, type }: Field): SchemaElement[] {
   const own = {
     name,
@@ -82,11 +86,13 @@ export function storeOf(column: WrittenColumn, size: { bytes: number }, type = c
       size.bytes += Buffer.byteLength(stored);
     if (stored !== undefined) return stored;
     const isFraction = typeof value === "number" && /int|decimal/.test(type.kind);
-    const other = isFraction ? "float" : typeof value === "object" ? "json" : "string";
+    // Nanoseconds are fine enough for any Date, so only their range refuses one.
+    const isFar = type.kind === "timestamp" && type.unit === "ns" && value instanceof Date;
+    const other = isFraction ? "float" : typeof value === "object" && !isFar ? "json" : "string";
     const way = statement(name, type === column.type ? other : "json", column.format);
     const advice = column.isAdopted
       ? 'The existing table has that type. Convert the value with map(), or write the whole table without replace: "partitions".'
-      : `Convert it with map(), or state another type: ${way}.`;
+      : `${isFar ? FAR_ADVICE : "Convert it with map(), or state another type"}: ${way}.`;
     throw unwritable(
       value,
       name,

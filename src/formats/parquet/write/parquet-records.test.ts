@@ -237,6 +237,14 @@ test("a batch with a value that its column refuses leaves nothing behind", () =>
   }
 });
 
+test.each([
+  ["timestamp(ns)", new Date("9999-12-31"), /1677-09-21 to 2262-04-11, the range .*"string"/],
+  ["timestamp(ms)", new FineDate(0, 1), /milliseconds at most/],
+] as const)("a column of %s says why it refuses a Date", (name, at, why) => {
+  const { encode } = parquetEncoder([{ name: "at", type: typeNamed(name).type }]);
+  expect(() => encode({ at })).toThrow(why);
+});
+
 test("compressPage gives the same bytes with and without its kernel, and they decompress", async () => {
   const memory = new PageMemory();
   const [input, output] = [new Room(memory), new Room(memory)];

@@ -5,8 +5,10 @@
 
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { from } from "sheaf";
 import { testJob } from "sheaf/testing";
 import { expect, test } from "vitest";
+import { IN_THIS_THREAD } from "../support/fast-paths.ts";
 import oddNamesJob from "./support/odd-names-job.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
@@ -37,4 +39,14 @@ test("counters may have any name, and those that were not counted are 0", async 
       expect(Object.entries(counters.user)).toEqual(COUNTED);
     }
   }
+});
+
+test("a computed key of a group may be named __proto__", async () => {
+  const name = "__proto__";
+  const counts = from([1, 2, 2])
+    .groupBy((it) => ({ [name]: it }))
+    .count();
+  expect(JSON.stringify(await counts.toArray(IN_THIS_THREAD))).toBe(
+    '[{"__proto__":1,"count":1},{"__proto__":2,"count":2}]',
+  );
 });

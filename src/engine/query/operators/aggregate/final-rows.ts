@@ -58,7 +58,7 @@ export function aggregateReducer(
       values[first + i] = isSorted
         ? resultOfInputs(measures[i]!, accumulators[i]!)
         : accumulators[i]!.finish();
-    return hasKeyObject ? Object.assign({}, key[0], make(values)) : make(values);
+    return hasKeyObject ? { ...(key[0] as object), ...make(values) } : make(values);
   };
 
   const inBatches = grouping && finalInBatches(operator, accumulators);

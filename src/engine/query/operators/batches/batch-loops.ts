@@ -228,8 +228,8 @@ export function filterLoop(
   return (batch, base) => {
     if (!hasAll(batch, uses) || (!isPure && changeableColumns(batch, uses).length > 0))
       return undefined;
-    const rows = distinct?.of(batch, uses);
+    const rows = distinct?.newRowsOf(batch, uses);
     const kept = passed.subarray(0, loop(rows ? withRows(batch, rows) : batch, base));
-    return withRows(batch, rows ? distinct!.withEqual(kept, batch.rows, passed) : kept);
+    return withRows(batch, rows ? distinct!.passing(kept, batch.rows, passed) : kept);
   };
 }

@@ -20,7 +20,6 @@ import {
   withNested,
 } from "./columns.ts";
 import { DistinctRows } from "./distinct-rows.ts";
-import { gathered } from "./gathered.ts";
 import { type HeldResults, ResultColumn } from "./result-column.ts";
 
 export interface MappedFunction {
@@ -128,16 +127,13 @@ export class BatchedMap {
 
   /** Undefined unless one call can stand for all rows with the same values. */
   #onceForEach(plan: Plan, batch: Batch, base: number): Computed | undefined {
-    const distinct = plan.loop && this.#distinct?.of(batch, plan.uses);
-    if (distinct === undefined) return undefined;
-    const { rows, computed } = this.#computed(plan, withRows(batch, distinct), base);
-    const firsts = this.#distinct!.firsts.subarray(0, batch.rows.at(-1)! + 1);
-    if (rows.length === distinct.length && !computed.some(hasObjects))
-      return {
-        rows: batch.rows,
-        computed: computed.map((it) => gathered(it, firsts)),
-        hasFailed: false,
-      };
+    const newRows = plan.loop && this.#distinct?.newRowsOf(batch, plan.uses);
+    if (newRows === undefined) return undefined;
+    const own = this.#computed(plan, withRows(batch, newRows), base);
+    const computed =
+      own.rows.length === newRows.length &&
+      this.#distinct!.columnsOf(own.computed, newRows, batch.rows, plan.results);
+    if (computed) return { rows: batch.rows, computed, hasFailed: false };
     this.#distinct = undefined;
     this.#held.bytes = 0;
     return undefined;

@@ -21,6 +21,7 @@ import { ReusingBudget } from "../vectors/store.ts";
 import { Layout, Plans } from "./layout.ts";
 import { loopedLists } from "./looped-lists.ts";
 import { MapPlan, type Results } from "./map-plan.ts";
+import { parsedTexts } from "./parsed-texts.ts";
 import { fusedFilter } from "./rewrites/fused-filter.ts";
 import { testedMatch, withReadFields } from "./rewrites/read-fields.ts";
 import { withStoredSplits } from "./rewrites/split-lists.ts";
@@ -76,11 +77,12 @@ export function compiledMap(e: Expression, host: LoopHost, options: MapOptions):
     if (!buffers.has(key)) buffers.set(key, resultFor(encoding, held));
     return buffers.get(key)!;
   };
-  const [usedAsText, lists] = [JSON.stringify(used), loopedLists(e)];
+  const usedAsText = JSON.stringify(used);
+  const wanted = { lists: loopedLists(e), parsed: parsedTexts(e) };
   const change: ChangeBatch = (batch, base) => {
     const layout = new Layout(
       batch,
-      lists,
+      wanted,
       gives,
       mayCopy,
       mayFill,
@@ -97,7 +99,7 @@ export function compiledMap(e: Expression, host: LoopHost, options: MapOptions):
       return bound && new MapPlan(bound, { mayCopy, gives, varied, used });
     });
     if (!plan?.isPossible) return undefined;
-    const { columns } = layout;
+    const { columns, loopColumns } = layout;
     if (!plan.takes(columns) || (!mayCopy && plan.repeatsObjectOf(columns))) return undefined;
     const results = plan.encodings.map(resultAt);
     if (held.bytes > 0)
@@ -114,7 +116,7 @@ export function compiledMap(e: Expression, host: LoopHost, options: MapOptions):
             : it.numbers,
     );
     let count = plan.loop
-      ? plan.loop.run(host, columns, batch.rows, base, [held, passed, ...results, ...arrays])
+      ? plan.loop.run(host, loopColumns, batch.rows, base, [held, passed, ...results, ...arrays])
       : batch.rows.length;
     const hasFailed = count === undefined;
     if (count === undefined) {

@@ -28,6 +28,7 @@ import {
 import { childrenOf, has } from "../../expressions/walk.ts";
 import { asColumn, isData, knownFieldsOf, origins } from "../batches/columns.ts";
 import type { LoopedLists } from "./looped-lists.ts";
+import type { ParsedTexts } from "./parsed-texts.ts";
 
 export interface Slot {
   /** Its place among the flattened columns. */
@@ -98,9 +99,17 @@ export class Plans<Plan> {
   }
 }
 
+/** What a loop would have as columns of their own. */
+export interface Wanted {
+  readonly lists?: LoopedLists | undefined;
+  readonly parsed?: ParsedTexts | undefined;
+}
+
 export class Layout {
   /** The records themselves, and then all columns, depth first. */
   readonly columns: Column[] = [];
+  /** The same for a loop: repeated strings may have dictionaries that only it may read. */
+  readonly loopColumns: Column[] = [];
   /** Primitives that are equal for equal layouts. A string would take long to build and hash. */
   readonly #signature: unknown[];
   /** The places in it that say that a column has no missing number or date. */
@@ -108,10 +117,10 @@ export class Layout {
   readonly #rows: number;
 
   /** `variant` has the primitives that also decide a plan. */
-  constructor(batch: Batch, lists?: LoopedLists, ...variant: unknown[]) {
+  constructor(batch: Batch, wanted: Wanted = {}, ...variant: unknown[]) {
     this.#signature = variant;
     this.#rows = batch.rows.length;
-    this.#add(asColumn(batch), batch.rows, lists);
+    this.#add(asColumn(batch), batch.rows, wanted);
   }
 
   /**
@@ -140,10 +149,12 @@ export class Layout {
     return plan;
   }
 
-  #add(given: Column, rows: Int32Array, lists: LoopedLists | undefined): void {
+  #add(given: Column, rows: Int32Array, { lists, parsed }: Wanted): void {
     const column = lists?.reads ? withItems(given, rows, lists.reads === "items") : given;
     const fields = knownFieldsOf(column);
+    const coded = column.kind === "text" && !column.codes && parsed?.texts?.coded(column, rows);
     this.columns.push(column);
+    this.loopColumns.push(coded || column);
     const signature = this.#signature;
     signature.push(column.kind);
     if (column.kind === "values")
@@ -159,25 +170,28 @@ export class Layout {
         column.items?.mayBeNull,
         scalarsOf(column) !== undefined,
       );
-    else if (column.kind === "text") signature.push(dictionaryOf(column));
+    else if (column.kind === "text") signature.push(dictionaryOf(coded || column));
     else if (column.kind !== "bigint") {
       if (!column.mayLack) this.#complete.push(signature.length);
       signature.push(column.mayLack);
     }
     const inner = itemsOf(column)?.column ?? scalarsOf(column);
-    if (inner) this.#add(inner, rows, lists?.inner.get(EACH_ITEM));
+    const ofInner = itemsOf(column) ? undefined : parsed;
+    if (inner) this.#add(inner, rows, { lists: lists?.inner.get(EACH_ITEM), parsed: ofInner });
     if (fields === undefined) return;
     const { names, columns } = fields;
     signature.push(columns.length, fields.isList === true);
     for (let i = 0; i < columns.length; i++) {
       signature.push(names[i]);
-      this.#add(columns[i]!, rows, lists?.inner.get(names[i]!));
+      // The rows of missing records may hold anything.
+      const ofField = fields.present && !fields.areBlank ? undefined : parsed?.inner.get(names[i]!);
+      this.#add(columns[i]!, rows, { lists: lists?.inner.get(names[i]!), parsed: ofField });
     }
   }
 
   #slot(cursor: { next: number; readonly expectsNulls: boolean }): Slot {
     const index = cursor.next++;
-    const column = this.columns[index]!;
+    const column = this.loopColumns[index]!;
     const inner = knownFieldsOf(column);
     const fields = new Map(inner?.names.map((name) => [name, this.#slot(cursor)]));
     if (column.kind === "text")

@@ -14,6 +14,7 @@ import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown, KeyTable } from "../../../../base/bytes/key-table.ts";
 import { textAt } from "../batches/columns.ts";
 import { gatherInts, gatherPlaces, gatherShorts, type Texts } from "../batches/gather.ts";
+import { withDictionary } from "../batches/text-dictionary.ts";
 import { ByteStore, type SharedBytes, writeValues } from "./byte-stores.ts";
 import {
   type Budget,
@@ -23,7 +24,6 @@ import {
   scatterInts,
   writeArray,
 } from "./store.ts";
-import { withDictionary } from "./text-dictionary.ts";
 
 const ENTRIES_MAX = 2048;
 /** A small chunk would never fill a dictionary, so it is judged when it has so many. */

@@ -146,7 +146,8 @@ test.each([
   ["s.split(/[^\\w]/).length", "😀,é"],
   ["s.trim()", "é "],
 ])("%s goes back to strings if they are faster for its texts", async (body, text) => {
-  const [{ f, run }, texts] = [await compile(`[${body}]`), Array(3000).fill(text)];
+  const { f, run } = await compile(`[${body}]`);
+  const texts = Array.from({ length: 3000 }, (_, at) => text + at);
   expect(run(texts)?.length).not.toBe(3000);
   const before = cuts;
   expect([run(texts), cuts]).toEqual([texts.map(f), before]);

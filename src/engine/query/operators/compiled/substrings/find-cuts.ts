@@ -69,7 +69,7 @@ export class Cuts {
         size = left.size;
         this.#all = new Map(states);
         for (const e of nodes) if (!left.has(e) && !hasMemo(e)) this.#add(e);
-        for (const list of this.#neededWhole()) left.add(this.makerOf(list));
+        for (const list of this.#neededWhole(hasMemo)) left.add(this.makerOf(list));
       }
     };
     addAll([]);
@@ -221,10 +221,12 @@ export class Cuts {
   }
 
   /** The lists that must be made. */
-  #neededWhole(): Expression[] {
+  #neededWhole(hasMemo: (e: Expression) => boolean): Expression[] {
     if (this.#all.size === 0) return [];
     const { e } = this.#bound;
-    const operands = nodesOf(e).flatMap((user) =>
+    // A choice may be written branch by branch, even if it has a memo.
+    const users = nodesOf(e).filter((it) => it.kind === "operator" || !hasMemo(it));
+    const operands = users.flatMap((user) =>
       childrenOf(user).filter((it, at) => this.#isList(it) && !this.#onlyAsks(user, it, at)),
     );
     return this.#isList(e) ? [e, ...operands] : operands;

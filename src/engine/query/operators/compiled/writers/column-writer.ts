@@ -4,7 +4,6 @@
  * throws too, but any value.
  */
 
-import type { TextColumn } from "../../../../../api/batch.ts";
 import { requiredTexts } from "../../../../../formats/text/lines/required-texts.ts";
 import { DAY_MS } from "../../../../../types/times.ts";
 import {
@@ -18,7 +17,7 @@ import { helperOf } from "../../../expressions/own-functions.ts";
 import { fixedNumber } from "../../../expressions/quick/fixed-string.ts";
 import { quickInteger } from "../../../expressions/quick/parsers.ts";
 import { keptValues } from "../../../expressions/tree.ts";
-import { isPrimitive, mayBeNull, NUMBER, type ValueType } from "../../../expressions/value-type.ts";
+import { isPrimitive, mayBeNull } from "../../../expressions/value-type.ts";
 import { childrenOf, isMissing, nodesOf, sharedObjects } from "../../../expressions/walk.ts";
 import { isAbsent } from "../layout.ts";
 import { isChosenRecord } from "../rewrites/chosen-records.ts";
@@ -32,11 +31,11 @@ import {
 } from "../runtime/text-functions.ts";
 import { clockOf, zoneOfGetter } from "../runtime/time-functions.ts";
 import { byteMatcher } from "../substrings/byte-matcher.ts";
-import { BLAME, type Bound } from "./cell-writer.ts";
-import { type Dependency, EntryMemo, isLookup, PERIODS, PeriodMemo, TICK_MS } from "./memos.ts";
-import { SearchWriter } from "./search-writer.ts";
+import type { Bound } from "./cell-writer.ts";
+import { MemoWriter } from "./memo-writer.ts";
+import { isLookup } from "./memos.ts";
 
-export class ColumnWriter extends SearchWriter {
+export class ColumnWriter extends MemoWriter {
   /** For each, `counts` has the number of calls, and the sum. */
   readonly counters: string[] = [];
   readonly #sharedObjects: ReadonlySet<Expression>;
@@ -49,47 +48,18 @@ export class ColumnWriter extends SearchWriter {
     this.#kept = keptValues(bound.e, bound.inference.types);
   }
 
-  /** A new date that follows from a day, such as the first of its month, is made once a day. */
-  protected override hasTime(e: Expression): boolean {
-    return super.hasTime(e) || (e.kind === "call" && e.name === "new Date" && this.hasMemo(e));
-  }
-
-  protected override time(e: Expression): string {
-    const dependency = this.dependencies.get(e);
-    return dependency
-      ? this.once(dependency, () => this.#byMemo(call("getTime", e), NUMBER, dependency))
-      : super.time(e);
-  }
-
-  protected hasMemo(e: Expression): boolean {
-    return this.dependencies.has(e);
-  }
-
-  /** The code of the entry, or the period, on which alone `e` depends. */
-  keyOf(e: Expression): string | undefined {
-    const dependency = this.dependencies.get(e);
-    return dependency && this.#keyOf(dependency);
-  }
-
-  #keyOf({ key, path, zone }: Dependency): string {
-    if (key === "entry") return this.code(path);
-    const time = this.wallTime(path, zone);
-    const period = this.shared(`Math.floor(${time} / ${key || DAY_MS})`);
-    return key > 0
-      ? period
-      : this.shared(`${period} + ((${time} - ${period} * ${DAY_MS}) / ${TICK_MS} | 0)`);
-  }
-
   override step(e: Expression): void {
     if (this.slot(e)) this.isOrphan(e);
     else if (this.hasTime(e) && !this.#sharedObjects.has(e)) this.time(e);
     else if (isChosenRecord(e) && !nodesOf(e).some((it) => this.#kept.has(it))) this.check(e);
     else if ((e.kind === "array" || e.kind === "object") && !this.#sharedObjects.has(e))
       for (const each of childrenOf(e)) this.step(each);
+    else if (this.isOnlyTested(e)) this.truth(e);
     else if (!this.stepDecimal(e)) this.value(e);
   }
 
   override truth(e: Expression): string {
+    if (this.isOnlyTested(e)) return this.truthByMemo(e);
     const kind = this.slot(e)?.kind;
     if (kind === "text") return this.shared(`${this.length(e)} > 0`);
     if (kind === "number") return this.number(e);
@@ -120,7 +90,7 @@ export class ColumnWriter extends SearchWriter {
     }
     const dependency = this.dependencies.get(e);
     if (dependency && (isPrimitive(this.type(e)) || isLookup(e)))
-      return this.#byMemo(e, this.type(e), dependency);
+      return this.byMemo(e, this.type(e), dependency);
     if (e.kind === "check" && this.hasKnownForm(e.args[0]!)) return this.require(e.args[0]!);
     if (e.kind === "count") return this.#count(e);
     const rounded = roundedBy(e);
@@ -131,39 +101,6 @@ export class ColumnWriter extends SearchWriter {
     if (e.kind === "check" && this.#splitPart(e.args[0]!, "0")) return "undefined";
     if (e.kind === "operator") return this.ofMatch(e) ?? this.#operator(e) ?? super.write(e);
     return (e.kind === "call" && this.#call(e)) || super.write(e);
-  }
-
-  #byMemo(e: Expression, type: ValueType, dependency: Dependency): string {
-    const { key, path } = dependency;
-    const isBoolean = type.kind === "boolean" && !type.isNullable;
-    if (key !== "entry") return this.#byPeriod(e, dependency, isBoolean);
-    const memo = new EntryMemo(e, dependency, isBoolean);
-    const name = this.constant(memo);
-    const table = this.cell<TextColumn>(path, `${name}table`, (it) => memo.tableOf(it));
-    const [known, fill] = [
-      `${table}[${this.code(path)}]`,
-      `(${BLAME}, ${name}.fill(${table}, ${this.column(path)}, ${this.row(path)}))`,
-    ];
-    const code = isBoolean
-      ? `(${known} || ${fill}) === 2`
-      : `${known} === ${name} ? ${fill} : ${known}`;
-    return this.unlessOrphan(path, `${name}.compute()`, code);
-  }
-
-  #byPeriod(e: Expression, dependency: Dependency, isBoolean: boolean): string {
-    const [memo, { path }] = [new PeriodMemo(e, dependency, isBoolean), dependency];
-    const time = this.slot(path) ? this.number(path) : this.time(path);
-    const period = this.#keyOf(dependency);
-    const [place, key] = [
-      this.shared(`${period} & ${PERIODS - 1}`),
-      dependency.key === 0 ? time : period,
-    ];
-    const [name, keys, results] = [memo, memo.keys, memo.results].map((it) => this.constant(it));
-    const fill = `(${BLAME}, ${name}.fill(${place}, ${key}, ${time}))`;
-    if (!isBoolean)
-      return this.variable(`${keys}[${place}] === ${key} ? ${results}[${place}] : ${fill}`);
-    this.line(`if (${keys}[${place}] !== ${key}) ${fill};`);
-    return this.variable(`${results}[${place}] === 1`);
   }
 
   #count({ args: [name, given] }: ExpressionOf<"count">): string {

@@ -6,7 +6,9 @@
 
 import type { TextColumn } from "../../../../../api/batch.ts";
 import { interned } from "../../../../../base/compiled.ts";
+import { noteFastPath } from "../../../../../base/fast-paths.ts";
 import { dateAt } from "../../../../../base/fine-date.ts";
+import { MIB } from "../../../../../base/limits.ts";
 import { DAY_MS } from "../../../../../types/times.ts";
 import { functionOf } from "../../../expressions/compile.ts";
 import {
@@ -19,10 +21,12 @@ import { isOpen, type Loop } from "../../../expressions/loops.ts";
 import { helperOf } from "../../../expressions/own-functions.ts";
 import { periodOfFormat } from "../../../expressions/quick/locales.ts";
 import { SELECTS } from "../../../expressions/standard.ts";
+import { isPrimitive } from "../../../expressions/value-type.ts";
 import { childrenOf, has, isSame, nodesOf, pathOf, transform } from "../../../expressions/walk.ts";
-import { ENTRIES_MAX, type Slot, slotOf } from "../layout.ts";
+import { type Slot, slotOf } from "../layout.ts";
 import { MATCHES } from "../runtime/text-functions.ts";
 import { clockOf, isDateOfValue, LOCAL_ZONE, zoneOfGetter } from "../runtime/time-functions.ts";
+import type { Bound } from "./cell-writer.ts";
 
 /**
  * The one column or new date that an expression reads, and what of a value decides the result: its
@@ -40,8 +44,10 @@ export const PERIODS = 32_768;
 /** An exact time is one place after its day for each tick, so the hours of a year lie apart. */
 export const TICK_MS: number = Math.ceil(DAY_MS / (PERIODS / 2));
 const KEPT_CHARS_MAX = 256;
-/** Entries share the first results. A large table keeps no other strings. */
+/** Entries share the first results. */
 const SHARED_STRINGS_MAX = 1024;
+/** The other strings that are kept for one dictionary take at most so much, with their headers. */
+const [KEPT_BYTES_MAX, STRING_BYTES] = [32 * MIB, 32];
 
 /** For each node that is worth a memo. */
 export function dependenciesOf(root: Expression, input: Slot): Map<Expression, Dependency> {
@@ -75,6 +81,27 @@ export function dependenciesOf(root: Expression, input: Slot): Map<Expression, D
     found.set(e, { ...first, key });
   }
   return found;
+}
+
+/**
+ * No memo holds a list or a match, so these are made for each row, even of a dictionary. It leaves
+ * out those of which only a remembered value is taken, or the truth.
+ */
+export function objectsOfRows(
+  { e: root, inference }: Bound,
+  dependencies: ReadonlyMap<Expression, Dependency>,
+): Set<Expression> {
+  const isObject = (e: Expression) => !isPrimitive(inference.types.get(e)!);
+  const reached = new Set([root]);
+  for (const e of reached) {
+    if (dependencies.has(e) && !isObject(e)) continue;
+    const children = childrenOf(e);
+    const isChoice = e.kind === "operator" && e.name === "?:";
+    const tested = e.kind === "sequence" ? children.length - 1 : Number(isChoice);
+    for (const [at, it] of children.entries())
+      if (at >= tested || dependencies.get(it)?.key !== "entry") reached.add(it);
+  }
+  return new Set([...reached].filter((e) => dependencies.has(e) && isObject(e)));
 }
 
 /** Whether it is a constant, or a literal of such, as in `text?.split(",") ?? []`. */
@@ -169,40 +196,52 @@ function isSmall(result: unknown): boolean {
   return typeof result !== "string" || result.length <= KEPT_CHARS_MAX;
 }
 
+interface Table {
+  /** By code: 1 for false and 2 for true, or the result. It is 0 or the memo until it is known. */
+  readonly results: Uint8Array | unknown[];
+  keptBytes: number;
+}
+
 export class EntryMemo {
   readonly compute: (text: unknown) => unknown;
   readonly #isBoolean: boolean;
   readonly #strings = new Map<string, string>();
-  readonly #tables = new WeakMap<Int32Array, Uint8Array | unknown[]>();
+  readonly #tables = new WeakMap<Int32Array, Table>();
 
   constructor(e: Expression, dependency: Dependency, isBoolean: boolean) {
     this.compute = ofValue(e, dependency);
     this.#isBoolean = isBoolean;
   }
 
-  /** By code: 1 for false and 2 for true, or the result. It is 0 or this memo until it is known. */
-  tableOf({ places }: TextColumn): Uint8Array | unknown[] {
+  resultsOf({ places }: TextColumn): Table["results"] {
     const entries = places.length / 2;
-    if (!this.#tables.has(places))
-      this.#tables.set(
-        places,
-        this.#isBoolean ? new Uint8Array(entries) : new Array(entries).fill(this),
-      );
-    return this.#tables.get(places)!;
+    if (!this.#tables.has(places)) {
+      const results = this.#isBoolean ? new Uint8Array(entries) : new Array(entries).fill(this);
+      this.#tables.set(places, { results, keptBytes: 0 });
+    }
+    return this.#tables.get(places)!.results;
   }
 
-  fill(table: unknown[], column: TextColumn, row: number): unknown {
-    const value = this.compute(column.at(row));
+  fill(results: unknown[], column: TextColumn, row: number): unknown {
+    noteFastPath("entry results", 1);
+    const text = column.at(row);
+    const value = this.compute(text);
     let result = this.#isBoolean ? Number(value) + 1 : value;
     if (!isSmall(result)) return result;
     if (typeof result === "string") {
       const strings = this.#strings;
       if (strings.size < SHARED_STRINGS_MAX && !strings.has(result))
         strings.set(interned(result), interned(result));
-      if (table.length > ENTRIES_MAX && !strings.has(result)) return result;
-      result = strings.get(result) ?? result;
+      const shared = strings.get(result);
+      if (shared === undefined) {
+        const table = this.#tables.get(column.places)!;
+        if (table.keptBytes > KEPT_BYTES_MAX) return result;
+        // A slice keeps its source in memory.
+        table.keptBytes += STRING_BYTES + Math.max(result.length, text?.length ?? 0);
+      }
+      result = shared ?? result;
     }
-    table[column.codes![row]!] = result;
+    results[column.codes![row]!] = result;
     return result;
   }
 }

@@ -31,7 +31,7 @@ import {
 } from "../substrings/list-cutters.ts";
 import type { Bound } from "./cell-writer.ts";
 import { FieldWriter } from "./field-writer.ts";
-import { type Dependency, dependenciesOf } from "./memos.ts";
+import { type Dependency, dependenciesOf, objectsOfRows } from "./memos.ts";
 
 /** Short substrings are mostly labels, which V8 hashes only once if they are the same string. */
 const LABEL_BYTES_MAX = 12;
@@ -41,6 +41,7 @@ type Found = readonly [start: string, length: string];
 
 export class SubstringWriter extends FieldWriter {
   protected readonly dependencies: ReadonlyMap<Expression, Dependency>;
+  protected readonly objectsOfRows: ReadonlySet<Expression>;
   readonly #cuts: Cuts;
   /** The name of the cutter for each call. */
   readonly #cutters = new Map<string, string>();
@@ -48,7 +49,8 @@ export class SubstringWriter extends FieldWriter {
   constructor(bound: Bound) {
     super(bound);
     this.dependencies = dependenciesOf(bound.e, bound.input);
-    this.#cuts = new Cuts(bound, (e) => this.dependencies.has(e));
+    this.objectsOfRows = objectsOfRows(bound, this.dependencies);
+    this.#cuts = new Cuts(bound, (e) => this.dependencies.has(e) && !this.objectsOfRows.has(e));
   }
 
   override get mayTakeLong(): boolean {

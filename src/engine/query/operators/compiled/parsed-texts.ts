@@ -1,0 +1,56 @@
+/**
+ * Finds the string columns that an expression takes longer to parse than to hash. If their strings
+ * repeat, as user agents in CSV do, its loop gets them as dictionaries, which have memos.
+ */
+
+import type { Expression } from "../../expressions/expression.ts";
+import { isOpen } from "../../expressions/loops.ts";
+import { has, makesList, nodesOf, pathsOf } from "../../expressions/walk.ts";
+import { RepeatedTexts } from "../batches/text-dictionary.ts";
+
+/** For one value. `inner` has its fields. */
+export interface ParsedTexts {
+  texts?: RepeatedTexts;
+  readonly inner: Map<string, ParsedTexts>;
+}
+
+const MATCHES = /^(test|exec|match|search|replace(All)?)$/;
+const CONVERTS = /^(normalize|to\w*(Lower|Upper)Case|(url|query)Par\w+|(de|en)codeURI\w*)$/;
+/** So many other calls take as long as one of those. */
+const PARSING_COST = 3;
+/** Each holds up to 5 MB. */
+const COLUMNS_MAX = 8;
+
+/** All tasks of a thread share the dictionaries, as they do the memos. */
+const known = new WeakMap<Expression, ParsedTexts>();
+
+export function parsedTexts(root: Expression): ParsedTexts {
+  return known.getOrInsertComputed(root, () => {
+    const record: ParsedTexts = { inner: new Map() };
+    const fieldOf = ({ inner }: ParsedTexts, name: string) =>
+      inner.getOrInsert(name, { inner: new Map() });
+    for (const path of parsedPaths(root).slice(0, COLUMNS_MAX))
+      path.reduce(fieldOf, record).texts = new RepeatedTexts();
+    return record;
+  });
+}
+
+export function parsedPaths(root: Expression): string[][] {
+  const costs = new Map<string, number>();
+  for (const e of nodesOf(root)) {
+    const [path, other] = costOf(e) > 0 ? pathsOf(e) : [];
+    if (!path || other || has(e, "scope", "count") || isOpen(e)) continue;
+    const key = JSON.stringify(path);
+    costs.set(key, (costs.get(key) ?? 0) + costOf(e));
+  }
+  return [...costs].flatMap(([key, cost]) => (cost < PARSING_COST ? [] : [JSON.parse(key)]));
+}
+
+/** No memo holds a list. */
+function costOf(e: Expression): number {
+  if (e.kind === "loop") return makesList(e) ? 0 : PARSING_COST;
+  if (e.kind !== "call") return 0;
+  const by = e.name === "match" ? e.args[1] : undefined;
+  if (by?.kind === "constant" && by.value instanceof RegExp && by.value.global) return 0;
+  return MATCHES.test(e.name) || CONVERTS.test(e.name) ? PARSING_COST : 1;
+}

@@ -78,6 +78,7 @@ export type FastPath =
   | "record cells"
   | "record keys"
   | "refused rows"
+  | "repeated cuts"
   | "repeated texts"
   | "replaced bytes"
   | "scanned keys"

@@ -1,6 +1,6 @@
 /** A function of strings that repeat is evaluated once for each, in any format and after a join. */
 
-import { csv, type Dataset, from, ndjson, parquet, run } from "sheaf";
+import { csv, type Dataset, from, ndjson, parquet, run, text } from "sheaf";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { FastPath } from "../../src/base/fast-paths.ts";
 import { counted, IN_THIS_THREAD } from "../support/fast-paths.ts";
@@ -41,7 +41,7 @@ async function rowsOn<T extends Result>(path: FastPath, dataset: Dataset<T>, exp
   return taken.rows;
 }
 
-const titled = (text = "") => text.replace(/\b\w/g, (first) => first.toUpperCase());
+const titled = (name = "") => name.replace(/\b\w/g, (first) => first.toUpperCase());
 
 describe.each(["csv", "ndjson"] as const)("a column of %s", (format) => {
   const table = tables[format];
@@ -108,6 +108,23 @@ test("a map stores the parts of a dictionary's entries as a column", async () =>
   const f = (r: Row) => ({ id: r.id, parts: r.agent!.split(",") });
   const [table, own] = [tables.parquet.filter((r) => r.agent), rows.filter((r) => r.agent)];
   expect(await rowsOn("substrings", table.map(f), own.map(f))).toBeGreaterThan(0);
+});
+
+test.each<(line: string) => Result>([
+  (line) => {
+    const [, id, agent] = /^(\d+)\|([^|]+)?\|/.exec(line)!;
+    return { id: Number(id), kind: /bot/i.test(agent!) ? "bot" : agent?.normalize("NFD") };
+  },
+  (line) => {
+    const [id, agent, unique] = line.split("|");
+    const words = agent!.split(" ").map((it) => encodeURIComponent(it).length * -0);
+    return { id: Number(id), words, other: encodeURIComponent(unique!) };
+  },
+])("a part of a line is parsed once for each of its values in %s", async (f) => {
+  const lines = rows.map((it) => [it.id, it.agent, it.unique].join("|"));
+  folder.write("a.log", lines.join("\n"));
+  const parsed = from(text(), { path: folder.at("a.log") }).map(f);
+  expect(await rowsOn("repeated cuts", parsed, lines.map(f))).toBeGreaterThan(0.7 * ROWS);
 });
 
 test("a function of a large joined table keeps its many different strings", async () => {

@@ -26,15 +26,32 @@ export function withDictionary(texts: Texts, rows: Int32Array): Texts | undefine
   return { bytes: batchTable.keys.bytes, places, codes: batchCodes };
 }
 
-/** A dictionary of `RepeatedTexts` starts anew before it has more. */
-const [ENTRIES_MAX, BYTES_MAX] = [65_536, 4 * MIB];
+/** A dictionary of repeated strings starts anew before it has more. */
+export const ENTRIES_MAX = 65_536;
+export const BYTES_MAX: number = 4 * MIB;
 /** Longer strings rarely repeat. */
-const MEAN_BYTES_MAX = 256;
+export const TEXT_BYTES_MAX = 256;
 const ROWS_MIN = 256;
-/** A batch gets the dictionary if it has so many rows for each new string. */
+/** Hashing pays if there are so many rows for each new string. */
 const ROWS_PER_ENTRY_MIN = 4;
-/** After so many rows that were hashed in vain, one row in `PAUSE` is. */
+/** After so many rows that were hashed in vain, it pauses for `PAUSE` times as many. */
 const [TRIAL_ROWS, PAUSE] = [32_768, 64];
+
+/** Decides whether strings repeat enough to be hashed. */
+export class Repeats {
+  isPaused = false;
+  /** The rows that may be hashed in vain. */
+  #credit = TRIAL_ROWS;
+
+  /** Takes the next rows, and how many of their strings were new. Returns whether that has paid. */
+  note(rows: number, added: number): boolean {
+    const hasPaid = !this.isPaused && ROWS_PER_ENTRY_MIN * added <= rows;
+    const gain = hasPaid ? 1 : this.isPaused ? 1 / PAUSE : -1;
+    this.#credit = Math.min(TRIAL_ROWS, this.#credit + gain * rows);
+    this.isPaused = this.#credit < (this.isPaused ? TRIAL_ROWS : 0);
+    return hasPaid;
+  }
+}
 
 /**
  * Codes one column of many batches, while its strings repeat. Entries keep their codes, and new
@@ -44,38 +61,28 @@ export class RepeatedTexts {
   readonly #table = new BatchKeyTable();
   #codes: Int32Array | undefined;
   #places: Int32Array | undefined;
-  /** The rows that may be hashed in vain. */
-  #credit = TRIAL_ROWS;
-  #isPaused = false;
+  readonly #repeats = new Repeats();
 
   /** For these rows of a column without codes. It gives the column itself unless codes pay. */
   coded(column: TextColumn, rows: Int32Array): TextColumn {
     if (rows.length < ROWS_MIN) return column;
-    const coded = this.#isPaused ? undefined : this.#withCodes(column, rows);
-    const gain = coded ? 1 : this.#isPaused ? 1 / PAUSE : -1;
-    this.#credit = Math.min(TRIAL_ROWS, this.#credit + gain * rows.length);
-    this.#isPaused = this.#credit < (this.#isPaused ? TRIAL_ROWS : 0);
-    if (coded) noteFastPath("repeated texts", rows.length);
-    return coded ?? column;
+    const added = this.#repeats.isPaused ? Infinity : this.#add(column, rows);
+    if (!this.#repeats.note(rows.length, added)) return column;
+    noteFastPath("repeated texts", rows.length);
+    const [bytes, at] = [this.#table.keys.written(), (row: number) => column.at(row)];
+    return { kind: "text", bytes, places: this.#places!, codes: this.#codes, at };
   }
 
-  #withCodes(column: TextColumn, rows: Int32Array): TextColumn | undefined {
+  /** Returns how many strings are new. It is infinite if they are too long. */
+  #add(column: TextColumn, rows: Int32Array): number {
     const table = this.#table;
     if (table.count + rows.length > ENTRIES_MAX || table.keys.position > BYTES_MAX) table.clear();
     const known = table.count;
     this.#codes ??= new Int32Array(BATCH_ROWS_MAX);
-    if (!addTexts(table, column, rows, this.#codes, MEAN_BYTES_MAX * rows.length)) return undefined;
+    if (!addTexts(table, column, rows, this.#codes, TEXT_BYTES_MAX * rows.length)) return Infinity;
     if (known === 0) this.#places = new Int32Array(2 * ENTRIES_MAX);
     listEntries(table, known, this.#places!);
-    if (ROWS_PER_ENTRY_MIN * (table.count - known) > rows.length) return undefined;
-    const at = (row: number) => column.at(row);
-    return {
-      kind: "text",
-      bytes: table.keys.written(),
-      places: this.#places!,
-      codes: this.#codes,
-      at,
-    };
+    return table.count - known;
   }
 }
 

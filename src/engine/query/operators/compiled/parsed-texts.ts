@@ -17,9 +17,9 @@ export interface ParsedTexts {
 const MATCHES = /^(test|exec|match|search|replace(All)?)$/;
 const CONVERTS = /^(normalize|to\w*(Lower|Upper)Case|(url|query)Par\w+|(de|en)codeURI\w*)$/;
 /** So many other calls take as long as one of those. */
-const PARSING_COST = 3;
+export const PARSING_COST = 3;
 /** Each holds up to 5 MB. */
-const COLUMNS_MAX = 8;
+export const COLUMNS_MAX = 8;
 
 /** All tasks of a thread share the dictionaries, as they do the memos. */
 const known = new WeakMap<Expression, ParsedTexts>();
@@ -47,7 +47,7 @@ export function parsedPaths(root: Expression): string[][] {
 }
 
 /** No memo holds a list. */
-function costOf(e: Expression): number {
+export function costOf(e: Expression): number {
   if (e.kind === "loop") return makesList(e) ? 0 : PARSING_COST;
   if (e.kind !== "call") return 0;
   const by = e.name === "match" ? e.args[1] : undefined;

@@ -91,6 +91,10 @@ export class ColumnWriter extends MemoWriter {
     const dependency = this.dependencies.get(e);
     if (dependency && (isPrimitive(this.type(e)) || isLookup(e)))
       return this.byMemo(e, this.type(e), dependency);
+    return this.byCut(e, () => this.#computed(e)) ?? this.#computed(e);
+  }
+
+  #computed(e: Expression): string {
     if (e.kind === "check" && this.hasKnownForm(e.args[0]!)) return this.require(e.args[0]!);
     if (e.kind === "count") return this.#count(e);
     const rounded = roundedBy(e);

@@ -1,15 +1,24 @@
-/** Writes the code that asks the memos of `memos.ts`, and fills them. */
+/** Writes the code that asks the memos of `memos.ts` and `substrings/cut-memos.ts`, and fills them. */
 
 import type { TextColumn } from "../../../../../api/batch.ts";
 import { DAY_MS } from "../../../../../types/times.ts";
 import { call, type Expression } from "../../../expressions/expression.ts";
 import { BOOLEAN, isPrimitive, NUMBER, type ValueType } from "../../../expressions/value-type.ts";
+import { isSame } from "../../../expressions/walk.ts";
+import { COLUMNS_MAX } from "../parsed-texts.ts";
+import { CutMemos, parsedCuts } from "../substrings/cut-memos.ts";
 import { BLAME } from "./cell-writer.ts";
 import { type Dependency, EntryMemo, PERIODS, PeriodMemo, TICK_MS } from "./memos.ts";
 import { SearchWriter } from "./search-writer.ts";
 
 export class MemoWriter extends SearchWriter {
   readonly #truths = new Map<Expression, Expression>();
+  readonly #parsedCuts = parsedCuts(this.bound.e, (e) =>
+    this.isCut(e) ? this.slot(e) : undefined,
+  );
+  readonly #cutMemos: (readonly [cut: Expression, CutMemos])[] = [];
+  /** Set while the code for a result that no memo has is written. */
+  #isMiss = false;
 
   /** A new date that follows from a day, such as the first of its month, is made once a day. */
   protected override hasTime(e: Expression): boolean {
@@ -51,6 +60,29 @@ export class MemoWriter extends SearchWriter {
   protected truthByMemo(e: Expression): string {
     const truth = this.#truths.getOrInsert(e, call("Boolean", e));
     return this.once(truth, () => this.byMemo(truth, BOOLEAN, this.dependencies.get(e)!));
+  }
+
+  /** Undefined unless `e` parses one cut. `write` writes it for the cuts that are new. */
+  protected byCut(e: Expression, write: () => string): string | undefined {
+    const cut = this.#isMiss || !isPrimitive(this.type(e)) ? undefined : this.#parsedCuts.get(e);
+    const memos = cut && this.#memosOf(cut);
+    if (!cut || !memos) return undefined;
+    const [name, results] = [this.constant(memos), this.constant(memos.newResults())];
+    const code = this.shared(`${name}.codeOf(${this.bytes(cut)})`);
+    const result = this.variable(`${results}[${code}]`);
+    this.#isMiss = true;
+    this.block(`if (${result} === ${name})`, this.newName(), () =>
+      this.line(`${result} = ${name}.keep(${results}, ${code}, ${write()});`),
+    );
+    this.#isMiss = false;
+    return result;
+  }
+
+  #memosOf(cut: Expression): CutMemos | undefined {
+    const all = this.#cutMemos;
+    if (!all.some(([it]) => isSame(it, cut)) && all.length < COLUMNS_MAX)
+      all.push([cut, new CutMemos()]);
+    return all.find(([it]) => isSame(it, cut))?.[1];
   }
 
   protected byMemo(e: Expression, type: ValueType, dependency: Dependency): string {

@@ -120,7 +120,7 @@ test.each([1, 3, 40])("groups of about %i rows are computed as columns", async (
           };
         }),
     );
-    expect(taken).toBeGreaterThan(2 * 15 * all.length);
+    expect(taken).toBeGreaterThan(2 * 17 * all.length);
   }
 });
 

@@ -1,7 +1,8 @@
-/** The batch form of `first`, `last`, `min` and `max`, for the frames of `block-frames.ts`. */
+/** The batch form of `first`, `last`, `min`, `max`, `lag` and `lead` (`block-frames.ts`). */
 
-import { type Column, withoutNull } from "../../../../api/batch.ts";
+import { type Column, rowRange, withoutNull } from "../../../../api/batch.ts";
 import type { MeasureNode } from "../../../../api/dataset/nodes.ts";
+import { blanked, canBlank } from "../batches/blanked.ts";
 import { hasScalarKeys } from "../batches/columns.ts";
 import { gathered } from "../batches/gathered.ts";
 import { BLOCK_ROWS_MAX } from "../shuffle/encoded-rows.ts";
@@ -35,6 +36,21 @@ export function chosenValues(
   if (input.kind !== "number" && input.kind !== "date") return undefined;
   findLeast(input.values, kind === "min" ? 1 : -1, frames, chosen);
   return gathered(input, chosen);
+}
+
+/** For frames that are whole groups. Undefined if the measure must get these values one by one. */
+export function shiftedValues(input: Column, frames: Frames, offset: number): Column | undefined {
+  if (!canBlank(input)) return undefined;
+  const { lows, highs, first, end } = frames;
+  const [chosen, present] = [new Int32Array(end).fill(first), new Int32Array(end)];
+  for (let row = first; row < end; row++) {
+    const other = row + offset;
+    if (other >= lows[row]! && other < highs[row]!) chosen[row] = other;
+    else present[row] = -1;
+  }
+  return areSmall(input, chosen)
+    ? blanked(gathered(input, chosen), present, rowRange(first, end))
+    : undefined;
 }
 
 function areSmall(column: Column, rows: Int32Array): boolean {

@@ -14,7 +14,7 @@ import type { OperatorOf } from "../../physical/operators.ts";
 import { truthsOf } from "../aggregate/input-values.ts";
 import { nearestOf } from "../batches/columns.ts";
 import { BLOCK_ROWS_MAX, MARK } from "../shuffle/encoded-rows.ts";
-import { chosenValues } from "./block-choices.ts";
+import { chosenValues, shiftedValues } from "./block-choices.ts";
 import type { RowBlock } from "./row-block.ts";
 
 /** The frame of a row is [low, high). Neither end moves back from row to row. */
@@ -39,7 +39,8 @@ export function blockResults(
   const isTotal = /^(count|sum|average)$/.test(measure.kind);
   if (!isShifted && !isTotal && !/^(first|last|min|max)$/.test(measure.kind)) return undefined;
   findGroups(marks, first, end, frame === "peers" ? MARK.other : MARK.first);
-  if (isShifted) return shiftedOf(input, first, end, frame === "lag" ? -distance : distance);
+  const frames = { lows, highs, first, end };
+  if (isShifted) return shiftedValues(input, frames, frame === "lag" ? -distance : distance);
   if (frame === "running" || frame === "rows")
     endAtRows(first, end, frame === "rows" ? Math.min(distance, end) : end);
   if (frame === "range" || frame === "duration") {
@@ -48,7 +49,7 @@ export function blockResults(
     if (!narrowToRanges(key.values, first, end, distance)) return undefined;
   }
   if (isTotal) return totalsOf(measure, accumulator, input, rows);
-  return chosenValues(measure, input, { lows, highs, first, end });
+  return chosenValues(measure, input, frames);
 }
 
 function ranksOf(marks: Uint8Array, first: number, end: number, isDense: boolean): Float64Array {
@@ -72,17 +73,6 @@ function findGroups(marks: Uint8Array, first: number, end: number, mark: number)
     highs[row] = high;
     high ^= (high ^ row) & ~((marks[row]! - mark) >> 31);
   }
-}
-
-/** `lag` and `lead` of numbers and dates. */
-function shiftedOf(input: Column, first: number, end: number, offset: number): Column | undefined {
-  if (input.kind !== "number" && input.kind !== "date") return undefined;
-  const values = new Float64Array(end);
-  for (let row = first; row < end; row++) {
-    const other = row + offset;
-    values[row] = other >= lows[row]! && other < highs[row]! ? input.values[other]! : Number.NaN;
-  }
-  return { kind: input.kind, values, mayLack: true };
 }
 
 function endAtRows(first: number, end: number, distance: number): void {

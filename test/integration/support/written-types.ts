@@ -5,6 +5,7 @@ import { parquetMetadata } from "hyparquet";
 import * as sheaf from "sheaf";
 import { typeOfLeaf } from "../../../src/formats/parquet/parquet-types.ts";
 import { typeName } from "../../../src/types/type-names.ts";
+import { IN_THIS_THREAD } from "../../support/fast-paths.ts";
 import { RunFolder } from "./run-folder.ts";
 
 export type Files = Record<string, string | Uint8Array>;
@@ -19,7 +20,12 @@ export async function outputOf(expression: string, files: Files, ending = "csv")
   const [output, warnings] = [folder.at(`out.${ending}`), [] as string[]];
   const onEvent = (event: sheaf.JobEvent) =>
     void (event.type === "warning" && warnings.push(event.message));
-  const { steps } = await sheaf.run(build(scope), { output, partitions: 1, onEvent });
+  const { steps } = await sheaf.run(build(scope), {
+    ...IN_THIS_THREAD,
+    output,
+    partitions: 1,
+    onEvent,
+  });
   const bytes = readFileSync(output);
   return { bytes, text: bytes.toString(), warnings, steps: steps.length };
 }

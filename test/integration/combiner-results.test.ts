@@ -4,7 +4,7 @@
  */
 
 import { expect, test } from "vitest";
-import { failJob } from "./support/text-job.ts";
+import { failOnce } from "./support/text-job.ts";
 
 const ASYNC = "a combiner cannot be async. Remove `async`";
 
@@ -18,7 +18,7 @@ test.each([
   ["a promise of an object", "json()", "{ n: 1 }", "async (a, b) => a", ASYNC],
   ["a promise, in the reduce form", "json()", "{ n: 1 }", "{ async reduce() {} }", ASYNC],
 ])("a combiner returns %s", async (_what, codec, value, combine, words) => {
-  const failed = await failJob(`  intermediate: { key: string(), value: ${codec} },
+  const failed = await failOnce(`  intermediate: { key: string(), value: ${codec} },
   map(_position, line, emit) {
     for (const _ of "abc") emit("a", ${value});
   },
@@ -32,7 +32,7 @@ test.each([
 });
 
 test("the name distinguishes a combiner from another function with the same text", async () => {
-  const failed = await failJob(`  intermediate: { key: string(), value: int() },
+  const failed = await failOnce(`  intermediate: { key: string(), value: int() },
   map(_position, line, emit) { for (const _ of "abc") emit("a", 2 ** 52); },
   reduce: (_key, values, emit) => emit([...values].reduce((a, b) => a + b)),
   combine: (a, b) => a + b,`);

@@ -95,7 +95,8 @@ describe("sheaf eval", () => {
         "job.ts",
         (await sheaf(folder.path, "eval", LINE, "a.csv", "--print-job")).stdout,
       );
-      const { code, stderr } = await sheaf(folder.path, "run", "job.ts", "-o", "-");
+      const words = ["run", "job.ts", "-o", "-", "--max-attempts", "1"];
+      const { code, stderr } = await sheaf(folder.path, ...words);
       expect([code, stderr]).toEqual([1, expect.stringContaining("'01234', which begins with")]);
     });
 

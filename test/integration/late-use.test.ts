@@ -8,6 +8,7 @@ import { RunFolder } from "./support/run-folder.ts";
 import {
   failedAttempts,
   failJob,
+  failOnce,
   runJob,
   STRINGS_TO_INTS,
   textJob,
@@ -100,7 +101,7 @@ ${WORDS}
 
   test("values, a second time", async () => {
     for (const inline of [false, true]) {
-      const failed = await failJob(
+      const failed = await failOnce(
         `${STRINGS_TO_INTS}
 ${WORDS}
   reduce(_key, values, emit) {

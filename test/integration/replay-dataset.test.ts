@@ -18,7 +18,7 @@ test("a record of a later step runs alone with its side, though its task read to
   .map(({ n }, { kinds }) => ({ n, a: kinds.get("a").count }))
   .map(({ n }) => ({ x: inverse(n) }));`;
   using folder = new KeptFolder({ "job.ts": job, "in/a.txt": LINES });
-  const command = await folder.failure("--max-attempts", "1");
+  const command = await folder.failure();
   const { code, stdout, stderr } = await folder.sheaf([...command, "--whole-task"]);
   expect(stdout).toMatch(
     /^The record: \{ n: 0 \}\n.* at record 200\n\njob.ts:8 map gives \{ n: 0, a: 2 \}\n$/,
@@ -58,7 +58,7 @@ test("a replay warns if new code folds a field that was not kept", async () => {
   const job = `${HEAD}export default rows.sortBy("n")
   .aggregate((of) => ({ sum: of.fold((it) => it, ${fold}) }));`;
   using folder = new KeptFolder({ "job.ts": job, "in/a.txt": LINES });
-  const command = await folder.failure("--max-attempts", "1");
+  const command = await folder.failure();
   writeFileSync(folder.at("job.ts"), job.replace("it.n", "it.kind"));
   const { stderr } = await folder.sheaf([...command, "--new-code"]);
   expect(stderr).toContain("warning: This code reads other fields than the run did.");

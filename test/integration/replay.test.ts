@@ -25,7 +25,7 @@ const LINES = "apple 3\npear 4\nbroken\nplum 5\nlost\n";
 describe("sheaf replay", () => {
   test("runs the record that failed, with what it emits and prints, and writes nothing", async () => {
     using folder = new KeptFolder({ "job.ts": PRICES, "in/a.txt": LINES });
-    const command = await folder.failure();
+    const command = await folder.failure("--max-attempts", "4");
     expect(command).toEqual(["replay", expect.stringMatching(/^r-[0-9a-f]{16}$/), "map/0"]);
     const temporary = folder.at("tmp");
     mkdirSync(temporary);
@@ -251,7 +251,7 @@ describe("sheaf replay of input on S3", () => {
 });
 
 describe("a run that fails", () => {
-  const call = ["run", "job.ts", "in", "-o", "out", "-q"];
+  const call = ["run", "job.ts", "in", "-o", "out", "-q", "--max-attempts", "2"];
 
   test("keeps nothing where SHEAF_HISTORY is off, and names no command", async () => {
     using folder = new KeptFolder({ "job.ts": PRICES, "in/a.txt": LINES });

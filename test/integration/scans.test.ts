@@ -97,7 +97,7 @@ test("a scan drops rows by their dictionary codes and by the keys of a join", as
   expect(stdout).toBe(`sum\n${some.reduce((sum, row) => sum + row.id * row.weight, 0)}\n`);
   expect(stderr).toMatch(new RegExp(`scan t.parquet +${some.length.toLocaleString("en")} `));
   folder.write("job.js", job("some.map((row) => ({ n: row.id === 50006 ? row.no.such : 1 }))"));
-  await expect(analyzed(folder)).rejects.toThrow(/"id":50006.*row 50,?006/s);
+  await expect(analyzed(folder, "--max-attempts", "1")).rejects.toThrow(/"id":50006.*row 50,?006/s);
   folder.write("job.js", job('all.semiJoin(from([{ k: 110001 }]), "id", "k")'));
   const joined = await analyzed(folder, "--map-tasks", "1");
   expect(joined.stdout).toBe("id,tag,size,weight\n110001,t1,1,8\n");
@@ -138,7 +138,9 @@ test("only the used fields of a struct are read, also after an edit with a cache
   expect((await analyzed(folder, "--cache", "cache")).stdout).toBe(
     "n,has\n0,false\n,false\n2,true\n",
   );
-  await expect(run("fails.js", "-o", "-")).rejects.toThrow('{"at":{"geo":{"zip":"0150"}}}');
+  await expect(run("fails.js", "-o", "-", "--max-attempts", "1")).rejects.toThrow(
+    '{"at":{"geo":{"zip":"0150"}}}',
+  );
 });
 
 test("a filter by a partition column skips no folder whose value an earlier filter may change", async () => {

@@ -12,6 +12,7 @@ import { RunFolder } from "./support/run-folder.ts";
 const ROWS = 20_000;
 const ODD = ROWS - 7;
 const OPTIONS = { inline: true, slots: 1, splitBytes: 2 ** 24 };
+const ONE_ATTEMPT = { slots: 1, splitBytes: 2 ** 24, maxAttempts: 1 };
 const lines = Array.from({ length: ROWS }, (_, id) => {
   const kind = id === ODD ? "constructor" : ["sale", "refund", "gift"][id % 3];
   return `${id},${kind},${id % 4 || ""},${id === ODD ? "%" : `a%20${id % 9}`},0,0,0,0,0\n`;
@@ -106,7 +107,7 @@ test("a handler does not take what is thrown after its block", async () => {
   using folder = folderFor(
     "rows.map((r) => { try { sure(r.id); } catch { return {}; } return { n: sure(r.n) }; })",
   );
-  expect((await folder.fail({ splitBytes: 2 ** 24 })).error.message).toContain("none");
+  expect((await folder.fail(ONE_ATTEMPT)).error.message).toContain("none");
 });
 
 test.each([
@@ -139,7 +140,7 @@ test("a rare branch throws the program's own error, and names its record", async
   using folder = folderFor(
     'rows.map((r) => { if (r.note === "%") throw new Odd("no note"); return { id: r.id + 1 }; })',
   );
-  const { error } = await folder.fail({ splitBytes: 2 ** 24 });
+  const { error } = await folder.fail(ONE_ATTEMPT);
   expect(error.message).toContain("no note");
   expect(error.message).toContain(`${ODD},constructor`);
 });
@@ -149,7 +150,7 @@ test.each([
   "map((r) => ({ n: 1 / (Object.isFrozen(r) ? r.none.n : 1) }))",
 ])("a frozen record is frozen for %s", async (call) => {
   using folder = folderFor(`rows.map((r) => Object.freeze({ ...r })).${call}`);
-  const { error } = await folder.fail({ splitBytes: 2 ** 24 });
+  const { error } = await folder.fail(ONE_ATTEMPT);
   expect(error.message).toMatch(/read only property|properties of undefined/);
 });
 

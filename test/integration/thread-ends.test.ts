@@ -6,7 +6,14 @@ import { describe, expect, test } from "vitest";
 import { Command } from "./support/command.ts";
 import { FILL_HEAP } from "./support/fill-heap.ts";
 import { jobFile, RunFolder } from "./support/run-folder.ts";
-import { failedAttempts, failJob, STRINGS_TO_INTS, textJob, WORDS } from "./support/text-job.ts";
+import {
+  failedAttempts,
+  failJob,
+  failOnce,
+  STRINGS_TO_INTS,
+  textJob,
+  WORDS,
+} from "./support/text-job.ts";
 
 describe("the job's code ends its thread", () => {
   test("process.exit: the message has the line, the record and the console output", async () => {
@@ -154,7 +161,7 @@ ${WORDS}
     ["a promise that rejects and nobody awaits", 'void Promise.reject(new Error("lost"));'],
     ["a timer that throws", 'setTimeout(() => { throw new Error("lost"); }, 1); await pause(9);'],
   ])("%s: the message has the line", async (_what, statement) => {
-    const failed = await failJob(`${STRINGS_TO_INTS}
+    const failed = await failOnce(`${STRINGS_TO_INTS}
   async map(_position, line, emit) {
     const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
     ${statement}
@@ -200,7 +207,7 @@ ${WORDS}
   });
 
   test("a promise that is awaited: its record is blamed", async () => {
-    const failed = await failJob(`${STRINGS_TO_INTS}
+    const failed = await failOnce(`${STRINGS_TO_INTS}
   async map(_position, line, emit) {
     const later = async () => { await null; throw new Error("lost"); };
     if (line.startsWith("beta")) await later();

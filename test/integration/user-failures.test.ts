@@ -8,6 +8,7 @@ import { RunFolder } from "./support/run-folder.ts";
 import {
   failedAttempts,
   failJob,
+  failOnce,
   runJob,
   STRINGS_TO_INTS,
   THREE_LINES,
@@ -91,7 +92,7 @@ To skip such records, pass --skip-bad-records N: they are kept in _bad/ of the o
   });
 
   test("a value that is not an Error, in an async function, in a function of a dependency", async () => {
-    const thrown = await failJob(`${STRINGS_TO_INTS}
+    const thrown = await failOnce(`${STRINGS_TO_INTS}
   async map() { await null; throw { status: 404 }; },
   reduce: sum,`);
     expect(thrown.error.message).toContain("Thrown: { status: 404 } (not an Error");
@@ -181,7 +182,7 @@ ${WORDS}
         // Users try out jobs with R = 1, so the error in the function must be reported there too.
         [1, "with R = 1 it must return 0."],
       ] as const) {
-        const failed = await failJob(
+        const failed = await failOnce(
           `${STRINGS_TO_INTS}\n${WORDS}\n  partition: ${partition},\n  reduce: sum,`,
           { inline, partitions },
         );
@@ -198,7 +199,7 @@ ${WORDS}
     ["returns a number out of range", "() => 7", "put the key 'alpha' into partition 7;"],
   ])("a partition function that %s, of keys that are combined", async (_what, partition, words) => {
     for (const partitions of [1, 2]) {
-      const failed = await failJob(
+      const failed = await failOnce(
         `${STRINGS_TO_INTS}\n${WORDS}\n  partition: ${partition},\n  combine: sum,\n  reduce: sum,`,
         { partitions },
       );
@@ -207,7 +208,7 @@ ${WORDS}
   });
 
   test("a function that returns a line of output", async () => {
-    const failed = await failJob(`${STRINGS_TO_INTS}
+    const failed = await failOnce(`${STRINGS_TO_INTS}
 ${WORDS}
   reduce: sum,
   output: textOutput({ line(key) { return key.no.such; } }),`);
@@ -257,7 +258,7 @@ describe("emit gets a value that is invalid for its codec", () => {
     ["NaN for int()", "emit(line, NaN)", "int() cannot carry NaN"],
   ])("%s", async (_what, call, words) => {
     for (const combine of ["", "combine: sum, "]) {
-      const failed = await failJob(
+      const failed = await failOnce(
         `${STRINGS_TO_INTS}\n  map(_position, line, emit) { ${call}; },\n  ${combine}reduce: sum,`,
       );
       expect(failed.error.code).toBe("VALUE_INVALID");
@@ -269,7 +270,7 @@ describe("emit gets a value that is invalid for its codec", () => {
 
   test("NaN for float(), with and without a combiner", async () => {
     for (const combine of ["", "combine: sum, ", "combine: max, "]) {
-      const failed = await failJob(`  intermediate: { key: string(), value: float() },
+      const failed = await failOnce(`  intermediate: { key: string(), value: float() },
   map(_position, line, emit) { emit("a", Number(line)); },
   ${combine}reduce: sum,`);
       expect(failed.error.code).toBe("VALUE_INVALID");
@@ -293,7 +294,7 @@ describe("emit gets a value that is invalid for its codec", () => {
   });
 
   test("in reduce: the message names the key", async () => {
-    const failed = await failJob(
+    const failed = await failOnce(
       `${STRINGS_TO_INTS}\n${WORDS}\n  reduce(_key, _values, emit) { emit("x"); },`,
     );
     expect(failed.error.code).toBe("VALUE_INVALID");
@@ -312,7 +313,7 @@ describe("emit gets a value that is invalid for its codec", () => {
     ],
     ["an array", "array(int())", "[2 ** 52]", "combine: ([a], [b]) => [a + b]"],
   ])("of %s past 2^53 while combining, and names the key", async (_, codec, value, combine) => {
-    const failed = await failJob(`  intermediate: { key: string(), value: ${codec} },
+    const failed = await failOnce(`  intermediate: { key: string(), value: ${codec} },
   map(_position, line, emit) {
     for (const word of ["small", "large", "large"]) emit(word, ${value});
   },
@@ -324,7 +325,7 @@ describe("emit gets a value that is invalid for its codec", () => {
   });
 
   test("of sum past 2^53 in reduce, and names the key", async () => {
-    const failed = await failJob(`${STRINGS_TO_INTS}
+    const failed = await failOnce(`${STRINGS_TO_INTS}
   map(_position, line, emit) {
     for (const word of ["small", "large", "large"]) emit(word, 2 ** 52);
   },
@@ -350,7 +351,7 @@ describe("emit gets a value that is invalid for its codec", () => {
     ],
   ])("%s, and names the key", async (_what, value, combine, words) => {
     for (const inline of [false, true]) {
-      const failed = await failJob(
+      const failed = await failOnce(
         `  intermediate: { key: string(), value: float() },
   map(_position, line, emit) {
     for (const n of [0, 1]) emit("large", ${value});
@@ -367,7 +368,7 @@ describe("emit gets a value that is invalid for its codec", () => {
   });
 
   test("a key over the limit", async () => {
-    const failed = await failJob(`${STRINGS_TO_INTS}
+    const failed = await failOnce(`${STRINGS_TO_INTS}
   map(_position, line, emit) { emit(line.repeat(200_000), 1); },
   reduce: sum,`);
     expect(failed.error.code).toBe("RECORD_TOO_LARGE");
@@ -376,7 +377,7 @@ describe("emit gets a value that is invalid for its codec", () => {
   });
 
   test("a record over a quarter of the memory", async () => {
-    const failed = await failJob(`  intermediate: { key: string(), value: string() },
+    const failed = await failOnce(`  intermediate: { key: string(), value: string() },
   map(_position, line, emit) { emit(line, "#".repeat(5_000_000)); },
   reduce: identity,`);
     expect(failed.error.code).toBe("RECORD_TOO_LARGE");

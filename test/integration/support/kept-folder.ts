@@ -12,9 +12,13 @@ export class KeptFolder extends RunFolder {
     return await new Command(this.path, words, false, all).ended();
   }
 
-  /** Runs a job that fails, and gives the words of the command that its error names. */
+  /**
+   * Runs a job that fails, and gives the words of the command that its error names. Each retry
+   * starts a thread, so there is none unless `flags` ask for it.
+   */
   async failure(...flags: readonly string[]): Promise<string[]> {
-    const { code, stderr } = await this.sheaf(["run", "job.ts", "in", "-o", "out", "-q", ...flags]);
+    const words = ["run", "job.ts", "in", "-o", "out", "-q", "--max-attempts", "1", ...flags];
+    const { code, stderr } = await this.sheaf(words);
     expect(code).toBe(1);
     const command = /in a debugger if you like: sheaf (replay .+)$/m.exec(stderr)?.[1];
     expect(stderr).toContain(`${command}`);

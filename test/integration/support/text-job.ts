@@ -20,6 +20,11 @@ export async function failJob(fields: string, changes: Changes = {}): Promise<Ru
   return await folder.fail(changes);
 }
 
+/** The same without retries, for a test of the message alone. Each retry starts a thread. */
+export async function failOnce(fields: string, changes: Changes = {}): Promise<RunFailure> {
+  return await failJob(fields, { maxAttempts: 1, ...changes });
+}
+
 /** Runs such a job, which must succeed. */
 export async function runJob(fields: string, changes: Changes = {}): Promise<RunResult> {
   using folder = new RunFolder({ ...THREE_LINES, "job.ts": textJob(fields) });

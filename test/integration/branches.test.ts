@@ -9,7 +9,7 @@ const COUNT = 3000;
 const IDS = `id\n${Array.from({ length: COUNT }, (_, id) => `${id}\n`).join("")}`;
 
 /** The records of each branch, in the order of their ids. */
-async function resultsOf(rows: string, branches: readonly string[], options = {}) {
+async function resultsOf(rows: string, branches: readonly string[], skipBadRecords = 0) {
   using folder = new RunFolder({
     "in/ids.csv": IDS,
     "job.ts": `import { csv, from, outputs } from "sheaf";
@@ -19,7 +19,9 @@ async function resultsOf(rows: string, branches: readonly string[], options = {}
       export default outputs({ ${branches.map((it, at) => `b${at}: ${it}.write({ format: "ndjson" })`)} });`,
   });
   const output = folder.at("out");
-  await run(folder.at("job.ts"), { inputs: [folder.at("in")], output, slots: 1, ...options });
+  // Only threads skip records.
+  const options = { slots: 1, skipBadRecords, inline: skipBadRecords === 0 };
+  await run(folder.at("job.ts"), { inputs: [folder.at("in")], output, ...options });
   return branches.map((_, at) =>
     globSync(`${output}/b${at}/part-*`)
       .map((path) => readFileSync(path, "utf8"))
@@ -55,9 +57,7 @@ describe.each([
 test("nor while their results are held, because a record may be skipped", async () => {
   const rows = `ids.map(({ id }) => structuredClone(${RECORD}))`;
   const branches = ["rows", "rows.filter(() => Math.random() < 1)", CHANGING, CHANGING];
-  expect(await resultsOf(rows, branches, { skipBadRecords: 1 })).toEqual(
-    [0, 0, 1, 1].map(expected),
-  );
+  expect(await resultsOf(rows, branches, 1)).toEqual([0, 0, 1, 1].map(expected));
 });
 
 test.each([
@@ -74,7 +74,7 @@ test.each([
 test("nor if several sinks hold a long list", async () => {
   const rows =
     "ids.filter(({ id }) => id < 9).map(({ id }) => structuredClone({ id, tags: Array(300).fill(0) }))";
-  const found = await resultsOf(rows, ["rows", "rows", CHANGING], { skipBadRecords: 1 });
+  const found = await resultsOf(rows, ["rows", "rows", CHANGING], 1);
   expect(found.map(([{ tags }]) => tags.length)).toEqual([300, 300, 301]);
 });
 

@@ -28,7 +28,7 @@ export default ${dataset};`;
 
 async function recordsOf(dataset: string, changes: Changes = {}) {
   using folder = folderOf(dataset);
-  const { text, result, events } = await folder.run({ cwd: folder.path, ...changes });
+  const { text, result, events } = await folder.run({ slots: 1, ...changes });
   const warnings = events.flatMap((event) => (event.type === "warning" ? event.message : []));
   return {
     records: text
@@ -43,7 +43,7 @@ async function recordsOf(dataset: string, changes: Changes = {}) {
 
 async function errorOf(dataset: string, changes: Changes = {}): Promise<string> {
   using folder = folderOf(dataset);
-  return (await folder.fail({ cwd: folder.path, maxAttempts: 1, ...changes })).error.message;
+  return (await folder.fail({ slots: 1, maxAttempts: 1, ...changes })).error.message;
 }
 
 function sheaf(folder: RunFolder, ...words: string[]): string {
@@ -261,7 +261,7 @@ describe("large records", () => {
 });
 
 describe("with little memory", () => {
-  const options = { inputs: [], memoryBytes: MEMORY };
+  const options = { inputs: [], slots: 2, memoryBytes: MEMORY };
 
   test("one key may have any number of records on either side of a join", async () => {
     const [hot, two] = [

@@ -1,6 +1,7 @@
 /** `replace: "partitions"` as users run it. `stores.test.ts` has it for each store. */
 
 import { readdirSync, renameSync, rmSync, statSync } from "node:fs";
+import { run as runHere } from "sheaf";
 import { expect, test } from "vitest";
 import { fileAt } from "../../src/files/commit/partitions/stored-table.ts";
 import { verifyOutput } from "../../src/files/commit/verify-output.ts";
@@ -38,10 +39,16 @@ async function write(folder: RunFolder, name: string, ...words: string[]): Promi
   expect(code, stderr).toBe(0);
 }
 
+/** Writes the table that a test begins with. This needs neither a process nor a thread. */
+async function prepare(folder: RunFolder, name: string, input: string): Promise<void> {
+  const options = { inputs: [folder.at(input)], output: folder.at("t"), inline: true };
+  await runHere(folder.at(`job.js#${name}`), options);
+}
+
 test.each(["this machine", "a cluster"])("a run on %s keeps the other partitions", async (on) => {
   using folder = new RunFolder(FILES);
   await using cluster = on === "a cluster" ? await ClusterProcesses.start(folder, 1) : undefined;
-  await write(folder, "whole", "all.csv", "-o", "t");
+  await prepare(folder, "whole", "all.csv");
   rmSync(folder.at("t/day=c"), { recursive: true });
   await write(
     folder,
@@ -66,7 +73,7 @@ test("a table as its own input, and a named output, are refused", async () => {
 
 test("a file of another tool keeps its name, and the table its column types", async () => {
   using folder = new RunFolder(FILES);
-  await write(folder, "narrow", "all.csv", "-o", "t");
+  await prepare(folder, "narrow", "all.csv");
   rmSync(folder.at(".t.sheaf"), { recursive: true });
   renameSync(folder.at("t/day=b/part-00000.parquet"), folder.at("t/day=b/data_0.parquet"));
   const total = async () =>
@@ -84,7 +91,7 @@ test("a file of another tool keeps its name, and the table its column types", as
 
 test("an output that is one partition leaves no manifest in its table", async () => {
   using folder = new RunFolder(FILES);
-  await write(folder, "whole", "all.csv", "-o", "t");
+  await prepare(folder, "whole", "all.csv");
   await write(folder, "one", "late.csv", "-o", "t/day=b", "--overwrite");
   expect(contentOf(folder)).toBe("1563");
   expect(verifyOutput(folder.at("t/day=b")).problems).toEqual([]);
@@ -116,13 +123,14 @@ test("columns take the types of the table, unless a value or the program objects
     const fields = await storedFields((await fileAt(await storeOf(path), path, ""))!);
     return fields.map(({ name, type }) => `${name} ${storedName(type)}`);
   };
-  await write(folder, "first", "a.csv", "-o", "t");
+  await prepare(folder, "first", "a.csv");
   for (const name of ["plain", "opaque"]) {
     await write(folder, name, "b.csv", "-o", "t");
     expect(await fieldsOf("b")).toEqual(await fieldsOf("a"));
   }
   const refusal = async (name: string, input: string) =>
-    (await sheaf(folder.path, "run", `job.js#${name}`, input, "-o", "t")).stderr;
+    (await sheaf(folder.path, "run", `job.js#${name}`, input, "-o", "t", "--max-attempts", "1"))
+      .stderr;
   expect(await refusal("plain", "fine.csv")).toContain("The existing table has that type");
   expect(await refusal("zoned", "b.csv")).toContain(
     '{ "at": "timestamp(ms)", "times": ["timestamp(us)"], "inner": { "n": "int16" } } to write()',
@@ -150,7 +158,7 @@ test.each([
     "a.parquet": await tableOf(columns, [{ day: "a", price: "0.10", id, wide: "1.50" }]),
     "b.parquet": await tableOf(columns, [{ day: "b", price: "0.30", id, wide: "1.50" }]),
   });
-  await write(folder, "first", "a.parquet", "-o", "t");
+  await prepare(folder, "first", "a.parquet");
   await write(folder, "next", "b.parquet", "-o", "t");
   const { stdout } = await sheaf(folder.path, "eval", 'rows.sortBy("day")', "t");
   expect(stdout).toBe(`price,id,wide,day\n0.1,${id},1.5,a\n0.3,${id},1.5,b\n`);

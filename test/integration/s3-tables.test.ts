@@ -1,5 +1,6 @@
 /** A table on S3 whose parts are not listed by a manifest in the prefix that a run writes to. */
 
+import { run as runHere } from "sheaf";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { isOwnServer, TestBucket } from "../support/s3/bucket.ts";
 import { sheaf } from "./support/command.ts";
@@ -44,12 +45,19 @@ async function write(...all: Parameters<typeof run>): Promise<void> {
   expect(code, stderr).toBe(0);
 }
 
+/** Writes the table that a test begins with. This needs neither a process nor a thread. */
+async function prepare(name: string): Promise<void> {
+  const options = { inputs: [folder.at("all.csv")], output: bucket.url(table), inline: true };
+  await runHere(folder.at(`job.js#${name}`), options);
+}
+
 async function valuesOf(key: string): Promise<string[]> {
   const { code, stdout, stderr } = await sheaf(
     folder.path,
     "eval",
     'rows.select("v")',
     bucket.url(key),
+    "--inline",
   );
   expect(code, stderr).toBe(0);
   return stdout.trim().split("\n").slice(1).sort();
@@ -66,13 +74,14 @@ test.runIf(isOwnServer).each([
   ["a partition of a copy", "whole", "y=1/m=2", ["a", "c", "new"]],
   ["a named output", "named", "whole", ["new"]],
 ])("%s is replaced only with --overwrite, and by the commit", async (what, job, inner, values) => {
-  await write(job, "all.csv", table);
+  await prepare(job);
   if (what.endsWith("copy")) await loseManifest();
   const parts = await partsOf(table);
   for (const key of parts) bucket.held.get(key).modifiedMs -= 3_600_000;
   const output = `${table}/${inner}`;
   expect((await run("one", "late.csv", output)).stderr).toContain("pass --overwrite");
-  expect((await run("failing", "late.csv", output, "--overwrite")).stderr).toContain("bug");
+  const failed = await run("failing", "late.csv", output, "--overwrite", "--max-attempts", "1");
+  expect(failed.stderr).toContain("bug");
   expect(await partsOf(table)).toEqual(parts);
   await write("one", "late.csv", output, "--overwrite");
   expect(await partsOf(output)).toHaveLength(1);
@@ -85,7 +94,7 @@ test.each([
   ["a folder of a table", "whole", "months", "/y=1"],
   ["a named output", "named", "some", "/whole"],
 ])("replacing a partition of %s keeps the others", async (what, first, second, inner) => {
-  await write(first, "all.csv", table);
+  await prepare(first);
   if (what.includes("copy")) await loseManifest();
   if (what.endsWith("_SUCCESS")) await bucket.remove(`${table}/_SUCCESS`);
   await write(second, "late.csv", table + inner);
@@ -93,7 +102,7 @@ test.each([
 });
 
 test("a copy with the parts of two runs in a partition that stays is refused", async () => {
-  await write("whole", "all.csv", table);
+  await prepare("whole");
   await loseManifest();
   await bucket.put(`${table}/y=2/m=1/part-00000-0123456789abcdef.csv`, "v\nolder\n");
   expect((await run("some", "late.csv", table)).stderr).toContain(
@@ -103,7 +112,7 @@ test("a copy with the parts of two runs in a partition that stays is refused", a
 });
 
 test("a new partition that the manifest of an inner folder would hide is refused", async () => {
-  await write("whole", "all.csv", table);
+  await prepare("whole");
   await write("months", "late.csv", `${table}/y=1`);
   folder.write("added.csv", "y,m,v\n1,3,added\n");
   expect((await run("some", "added.csv", table)).stderr).toContain("y=1 is an output of its own");

@@ -86,7 +86,7 @@ describe("a job on S3 has the same output as a local one", () => {
     ["an index of files by their names", INDEX],
   ])("%s, and warns of nothing", async (_name, job) => {
     using folder = folderWith(job);
-    const local = await folder.run({ partitions: 4 });
+    const local = await folder.run({ partitions: 4, slots: 1 });
     const inputs = [bucket.url("in/")];
     const remote = await runOnS3(folder, bucket, {
       inputs,
@@ -105,7 +105,7 @@ describe("a job on S3 has the same output as a local one", () => {
 
   test.each([1, 2, 3])("despite every kind of fault (seed %i)", async (seed) => {
     using folder = folderWith(seed % 2 === 0 ? SORT : WORD_COUNT);
-    const local = await folder.run({ partitions: 4 });
+    const local = await folder.run({ partitions: 4, slots: 1 });
     bucket.proxy.plan = seededFaults(seed, 0.15, seed === 1 ? FAULTS : QUICK_FAULTS);
     const inputs = [bucket.url("in/")];
     const remote = await runOnS3(folder, bucket, {
@@ -135,7 +135,7 @@ describe("a job on S3 has the same output as a local one", () => {
 
   test("in one object with all parts in order", async () => {
     using folder = folderWith(SORT);
-    const local = await folder.run({ partitions: 3 });
+    const local = await folder.run({ partitions: 3, slots: 1 });
     const options = { cwd: folder.path, partitions: 3, inputs: [bucket.url("in/")], oneFile: true };
     const output = bucket.url(`${out}/all.txt`);
     const result = await run(folder.at("job.ts"), { ...options, output });
@@ -150,7 +150,7 @@ describe("a job on S3 has the same output as a local one", () => {
     expect(again).toMatchObject({ code: "OUTPUT_EXISTS" });
     folder.write("job.ts", WORD_COUNT);
     await run(folder.at("job.ts"), { ...options, output, overwrite: true });
-    const counts = await folder.run({ partitions: 3 });
+    const counts = await folder.run({ partitions: 3, slots: 1 });
     expect((await bucket.get(`${out}/all.txt`)).toString("latin1")).toBe(counts.parts.join(""));
     expect(await names()).toEqual(left);
     expect(await uploads()).toEqual([]);
@@ -238,7 +238,7 @@ describe("a run that ends early", () => {
       "job.ts",
       WORD_COUNT.replace("reduce: sum", "reduce() { throw new Error('no'); }"),
     );
-    const { code } = await start(folder, ["--overwrite"]).ended();
+    const { code } = await start(folder, ["--overwrite", "--max-attempts", "2"]).ended();
     expect(code).toBe(1);
     expect(await bucket.keys(`${out}/`)).toEqual(before);
     expect(await uploads()).toEqual([]);

@@ -74,7 +74,7 @@ export default from(text())
   /** The parts of a run on this machine, in latin1. Call it after `open`. */
   async expected(): Promise<string[]> {
     const output = this.#folder.freshOutput();
-    const words = ["run", this.file, "in", "-o", output, ...this.flags];
+    const words = ["run", this.file, "in", "-o", output, "--slots", "1", ...this.flags];
     const { code, stderr } = await sheaf(this.#folder.path, ...words);
     expect(code, stderr).toBe(0);
     expect(stderr).not.toContain("warning");

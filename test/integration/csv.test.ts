@@ -113,7 +113,7 @@ export default defineJob({
 `,
     [`in/a.${format}`]: `${header}${rows.join("\n")}\n`,
   });
-  const inline = await folder.run({ inline: true });
+  const inline = await folder.run({ inline: true, splitBytes: 256 * 1024 });
   const threads = await folder.run({ splitBytes: 1024 ** 2 });
   expect(threads.parts).toEqual(inline.parts);
 });

@@ -49,6 +49,8 @@ const table = () => from(parquet({ columns }), { path: folder.at("a.parquet") })
 
 beforeAll(() => run(fromCsv(), { output: folder.at("a.parquet"), slots: 1, mapTasks: 1 }));
 afterAll(() => folder[Symbol.dispose]());
+/** For the model. No query changes its records. */
+const records = await fromCsv().toArray(OPTIONS);
 
 function textOf(records: readonly unknown[]): string[] {
   const spell = (_: string, it: unknown) => (typeof it === "bigint" ? `${it}n` : (it ?? `${it}`));
@@ -141,7 +143,7 @@ test.each(Object.keys(QUERIES))("%s", async (name) => {
   const taken = counted("longs");
   const found = await query(table()).toArray(OPTIONS);
   expect(taken.rows).toBeGreaterThan(ROWS / 2);
-  const { output } = await testDataset(query(from(await fromCsv().toArray(OPTIONS))), {});
+  const { output } = await testDataset(query(from(records)), {});
   expect(textOf(found)).toEqual(textOf(output));
 });
 
@@ -149,9 +151,8 @@ test("undeclared columns have numbers where they are safe, and all digits", asyn
   const path = folder.at("a.parquet");
   const found = await from(parquet(), { path }).toArray(OPTIONS);
   const usual = (it?: bigint) => (Number.isSafeInteger(Number(it)) ? Number(it) : it);
-  const all = await fromCsv().toArray(OPTIONS);
   expect(textOf(found)).toEqual(
-    textOf(all.map((it) => ({ ...it, big: usual(it.big), small: usual(it.small) }))),
+    textOf(records.map((it) => ({ ...it, big: usual(it.big), small: usual(it.small) }))),
   );
 });
 

@@ -98,20 +98,22 @@ test("a wide decimal that is large and round keeps its order, and gets a decimal
   );
 });
 
+async function rowsOf(rows: string): Promise<string[]> {
+  const orders = `${rows}.map((it) => ({ amount: it.amount })).sortBy("amount").take(3).concat(
+    ${rows}.aggregate((of) => ({ amount: of.max("amount") })))`;
+  const few = "const few = sales.filter((it) => it.shop === 1 && it.user === 1).distinct('price');";
+  folder.write("job.ts", `${HEAD}\n${few}\nexport default ${orders};`);
+  return (await sheaf(folder.path, "run", "job.ts", "-o", "-")).stdout.split("\n");
+}
+
+let typed: string[] | undefined;
+
 test.each([
   'few.groupBy("user").flatMap((_, rows) => rows)',
   "few.mapAsync(async (it) => it)",
   'few.using({ all: few.asMap("price") }).map((it, { all }) => ({ amount: all.get(it.price).amount }))',
 ])("a wide decimal keeps its order although %s loses its type", async (lost) => {
-  const rowsOf = async (rows: string) => {
-    const orders = `${rows}.map((it) => ({ amount: it.amount })).sortBy("amount").take(3).concat(
-      ${rows}.aggregate((of) => ({ amount: of.max("amount") })))`;
-    const few =
-      "const few = sales.filter((it) => it.shop === 1 && it.user === 1).distinct('price');";
-    folder.write("job.ts", `${HEAD}\n${few}\nexport default ${orders};`);
-    return (await sheaf(folder.path, "run", "job.ts", "-o", "-")).stdout.split("\n");
-  };
-  const typed = await rowsOf("few");
+  typed ??= await rowsOf("few");
   expect(typed).toHaveLength(6);
   expect(await rowsOf(lost)).toEqual(typed);
 });

@@ -97,6 +97,17 @@ const QUERIES: Record<string, [(rows: Rows) => unknown, ...FastPath[]]> = {
   ],
 };
 
+const models = new Map<unknown, string[]>();
+
+/** The model reads the CSV, so its result serves both tables. */
+async function modelOf(query: (rows: Rows) => Rows): Promise<string[]> {
+  if (!models.has(query)) {
+    const { output } = await testDataset(query(from(await fromCsv().toArray(OPTIONS))), {});
+    models.set(query, textOf(output));
+  }
+  return models.get(query)!;
+}
+
 describe.each(["declared", "undeclared"] as const)("of %s columns", (name) => {
   test.each(Object.keys(QUERIES))("%s gives the values and the file of records", async (key) => {
     const [query, ...paths] = QUERIES[key] as [(rows: Rows) => Rows, ...FastPath[]];
@@ -109,9 +120,8 @@ describe.each(["declared", "undeclared"] as const)("of %s columns", (name) => {
     for (const { path, rows } of taken) expect(rows, path).toBeGreaterThan(ROWS / 2);
     vi.stubEnv("SHEAF_KERNELS", "off");
     expect(fast).toEqual(await written(folder.at("plain.parquet")).finally(vi.unstubAllEnvs));
-    const { output } = await testDataset(query(from(await fromCsv().toArray(OPTIONS))), {});
     const found = await from(parquet(), { path: folder.at("fast.parquet") }).toArray(OPTIONS);
-    expect(textOf(found)).toEqual(textOf(output));
+    expect(textOf(found)).toEqual(await modelOf(query));
   });
 
   test("sums have every digit", async () => {

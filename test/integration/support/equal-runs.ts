@@ -28,7 +28,7 @@ export async function expectEqual(
   splitBytes = 1024,
 ): Promise<RunResult> {
   using folder = new RunFolder({ "job.ts": source, "in/text.txt": input });
-  const inline = await folder.run({ partitions: 3, inline: true });
+  const inline = await folder.run({ partitions: 3, inline: true, splitBytes });
   for (const setting of [
     { slots: 1, splitBytes: 1 << 20 },
     { slots: 2, splitBytes },

@@ -1,23 +1,21 @@
 /** A job whose stored steps are unusable restarts from its inputs, unless a sink forbids that. */
 
-import { cpSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { expect, test } from "vitest";
-import { packageFacts } from "../../src/base/package-facts.ts";
+import { readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { afterAll, expect, test } from "vitest";
+import { otherBuild } from "../integration/support/other-build.ts";
 import { jobFile, RunFolder } from "../integration/support/run-folder.ts";
 import { ClusterProcesses, kill } from "./support/cluster-processes.ts";
 import { GatedGraph } from "./support/gated-graph.ts";
 
 const INPUT = { "in/a.txt": "the cat and the dog\nran over a hill to see one sea\n".repeat(20) };
 
+/** The tests share the other build, and so the cache of its compiled code. */
+const builds = new RunFolder();
+afterAll(() => builds[Symbol.dispose]());
+
 /** Replaces the master and the worker by those of another build. */
-async function upgrade(cluster: ClusterProcesses, folder: RunFolder): Promise<void> {
-  const { root } = packageFacts();
-  for (const name of ["bin", "dist", "package.json"])
-    cpSync(join(root, name), folder.at(`next/${name}`), { recursive: true });
-  symlinkSync(join(root, "node_modules"), folder.at("next/node_modules"));
-  folder.write("next/dist/build-id.txt", "next");
-  cluster.program = [process.execPath, folder.at("next/bin/sheaf")];
+async function upgrade(cluster: ClusterProcesses): Promise<void> {
+  cluster.program = [process.execPath, otherBuild(builds.at("next"), "next")];
   await kill(cluster.master);
   await cluster.restart(cluster.masters[0]!);
   const [old] = cluster.workers;
@@ -25,8 +23,8 @@ async function upgrade(cluster: ClusterProcesses, folder: RunFolder): Promise<vo
   await cluster.restartWorker(old!);
 }
 
-function damaging(damage: (path: string) => void): typeof upgrade {
-  return async (cluster, folder) => {
+function damaging(damage: (path: string) => void) {
+  return async (cluster: ClusterProcesses, folder: RunFolder): Promise<void> => {
     await kill(cluster.workers[0]!);
     for (const name of readdirSync(folder.path, { recursive: true, encoding: "utf8" }))
       if (/^\.cluster-out.*runs-/.test(name) && statSync(folder.at(name)).isFile())
@@ -89,7 +87,7 @@ test.each([
   await using cluster = await ClusterProcesses.start(folder, 1, { pingTimeout: "10s" });
   const { command } = cluster.begin("job.ts");
   await expect.poll(() => folder.has(`at-${place}`)).toBe(true);
-  await upgrade(cluster, folder);
+  await upgrade(cluster);
   rmSync(folder.at(`hold-${place}`));
   expect(await command.ended()).toMatchObject({ code, stderr: expect.stringContaining(says) });
   expect(folder.read("rows")).toBe(rows);

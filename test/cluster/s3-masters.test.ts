@@ -92,23 +92,6 @@ describe("a master killed while it publishes, ", () => {
   });
 });
 
-test("a leader that was suspended while it published does not remove the output of its successor", async () => {
-  await s3.start(3);
-  const blocked = blockFrom(isFinish, "no answer");
-  const running = s3.run("word-count.ts");
-  await blocked;
-  const leader = await s3.processes.leader();
-  leader.command.process.kill("SIGSTOP");
-  s3.bucket.proxy.calm();
-  const { code, stderr } = await running.ended();
-  expect(code, stderr).toBe(0);
-  const expected = whole(await s3.folder.expected());
-  expect(await foundAt(s3.bucket, s3.out)).toEqual(expected);
-  leader.command.process.kill("SIGCONT");
-  await leader.command.shows("is no longer the leader");
-  expect(await foundAt(s3.bucket, s3.out)).toEqual(expected);
-});
-
 /** Each map writes a line to the console, and has a bad record. */
 const NOISY = (pass: string) =>
   jobFile({
@@ -136,4 +119,21 @@ test("the output contains bad records and console output that a dead leader had 
   expect(left.filter((name) => name.startsWith("_bad/RUN/map-"))).toHaveLength(2);
   expect(left.filter((name) => name.startsWith("_logs/RUN/map-"))).toHaveLength(2);
   expect(left.filter((name) => !/^_(bad|logs|SUCCESS)/.test(name))).toEqual([]);
+});
+
+test("a leader that was suspended while it published does not remove the output of its successor", async () => {
+  await s3.start(3);
+  const blocked = blockFrom(isFinish, "no answer");
+  const running = s3.run("word-count.ts");
+  await blocked;
+  const leader = await s3.processes.leader();
+  leader.command.process.kill("SIGSTOP");
+  s3.bucket.proxy.calm();
+  const { code, stderr } = await running.ended();
+  expect(code, stderr).toBe(0);
+  const expected = whole(await s3.folder.expected());
+  expect(await foundAt(s3.bucket, s3.out)).toEqual(expected);
+  leader.command.process.kill("SIGCONT");
+  await leader.command.shows("is no longer the leader");
+  expect(await foundAt(s3.bucket, s3.out)).toEqual(expected);
 });

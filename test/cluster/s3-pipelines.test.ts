@@ -97,30 +97,6 @@ test("a dataset restarts if the bucket loses its runs", async () => {
   expect([parts, uploads, await between()]).toEqual([await graph.expected(), [], []]);
 });
 
-test.each([
-  ["map", 1],
-  ["reduce", 1],
-  ["reduce", 3],
-] as const)(
-  "the leader killed in the %s phase of a step between, one of %i",
-  async (phase, masters) => {
-    // On a busy machine, a worker must not be declared lost for a late answer.
-    await s3.start(masters, { pingTimeout: "10m" });
-    const gated = steps(phase);
-    const running = s3.run(gated.file);
-    await gated.reached(2);
-    expect(await between()).not.toEqual([]);
-    const leader = await s3.processes.leader();
-    await kill(leader.command);
-    if (masters === 1) await s3.processes.restart(leader);
-    gated.open();
-    const { code, stderr } = await running.ended();
-    expect(code, stderr).toBe(0);
-    expect(gated.repeatedTasks()).toEqual([]);
-    expect(await foundAt(s3.bucket, s3.out)).toEqual(await expected(gated));
-  },
-);
-
 test("if a worker is killed while it uploads a run, another one does it", async () => {
   await s3.start();
   const gated = steps("reduce");
@@ -188,3 +164,28 @@ test.each([
   );
   expect(await foundAt(s3.bucket, s3.out)).toEqual(NOTHING);
 });
+
+// These come last, because they need other clusters.
+test.each([
+  ["map", 1],
+  ["reduce", 1],
+  ["reduce", 3],
+] as const)(
+  "the leader killed in the %s phase of a step between, one of %i",
+  async (phase, masters) => {
+    // On a busy machine, a worker must not be declared lost for a late answer.
+    await s3.start(masters, { pingTimeout: "10m" });
+    const gated = steps(phase);
+    const running = s3.run(gated.file);
+    await gated.reached(2);
+    expect(await between()).not.toEqual([]);
+    const leader = await s3.processes.leader();
+    await kill(leader.command);
+    if (masters === 1) await s3.processes.restart(leader);
+    gated.open();
+    const { code, stderr } = await running.ended();
+    expect(code, stderr).toBe(0);
+    expect(gated.repeatedTasks()).toEqual([]);
+    expect(await foundAt(s3.bucket, s3.out)).toEqual(await expected(gated));
+  },
+);

@@ -5,11 +5,10 @@
  * covers, so a result that is taken from the cache shows there.
  */
 
-import { cpSync, mkdirSync, symlinkSync } from "node:fs";
-import { join } from "node:path";
-import { packageFacts } from "../../../src/base/package-facts.ts";
+import { mkdirSync, symlinkSync } from "node:fs";
 import type { WebServer } from "../../support/web-server.ts";
 import { zipFile } from "../../support/zip-file.ts";
+import { otherBuild } from "./other-build.ts";
 import type { RunFolder } from "./run-folder.ts";
 
 export interface Project {
@@ -189,16 +188,10 @@ export default lines.map(() => box.get(Object)[0]).sortBy((it) => it).map(later)
       "node_modules/outside/rate.js": `module.exports = ${n};`,
     },
   }),
-  "the build of Sheaf"(n, folder) {
-    const [root, copy] = [packageFacts().root, folder.at("sheaf")];
-    if (!folder.has("sheaf")) {
-      for (const name of ["bin", "dist", "package.json"])
-        cpSync(join(root, name), join(copy, name), { recursive: true });
-      symlinkSync(join(root, "node_modules"), join(copy, "node_modules"), "junction");
-    }
-    folder.write("sheaf/dist/build-id.txt", String(n));
-    return { job: UNSEEN, sheaf: join(copy, "bin", "sheaf") };
-  },
+  "the build of Sheaf": (n, folder) => ({
+    job: UNSEEN,
+    sheaf: otherBuild(folder.at("sheaf"), String(n)),
+  }),
   "the time zone": (n) => ({
     job: mapping("new Date(0).getHours()"),
     env: { TZ: `Etc/GMT-${n}` },

@@ -152,9 +152,11 @@ function causeChain(thrown: unknown): unknown[] {
 
 /** Describes one value without its causes; for an AggregateError, with its first errors. */
 function messageWithParts(value: unknown, bundle: JobBundle, isPart = false): string {
-  // Jobs pass on the response of a server as the cause of an error.
-  if (value instanceof Response) return `the response ${value.status} ${value.statusText}`.trim();
-  if (!isErrorLike(value)) return `Thrown: ${show(value)} (not an Error, so it has no stack)`;
+  if (!isErrorLike(value)) {
+    // Jobs pass on the response of a server as a cause. Node takes 50 ms to load this class.
+    if (value instanceof Response) return `the response ${value.status} ${value.statusText}`.trim();
+    return `Thrown: ${show(value)} (not an Error, so it has no stack)`;
+  }
   const message = textAt(value, "message");
   const name = className(textAt(value, "name") || "Error", bundle);
   // Messages of SheafErrors are whole sentences, so they need no name before them.

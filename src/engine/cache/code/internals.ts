@@ -47,9 +47,13 @@ interface Place {
 const GENERATED_LINE = 2;
 const IGNORED = /^\[\[(Prototype|Scopes|PrivateMethods|Entries|IsGenerator|\w+Location)\]\]$/;
 
+/** The scripts that this thread had at the latest listing, which walks its whole heap. */
+const listed = new Map<string, Script>();
+
 export class Internals {
   readonly #bundle: JobBundle;
   readonly #inspector = new Inspector();
+  /** Each keeps its identity for as long as this object lives. */
   readonly #scripts = new Map<string, Script>();
   readonly #properties = new WeakMap<object, Property[]>();
   readonly #ownScripts = new Set<string>();
@@ -59,7 +63,7 @@ export class Internals {
   constructor(bundle: JobBundle) {
     this.#bundle = bundle;
     this.#inspector.session.on("Debugger.scriptParsed", ({ params }) => {
-      if (!this.#scripts.has(params.scriptId)) this.#scripts.set(params.scriptId, params);
+      listed.set(params.scriptId, params);
     });
     for (const own of [dependenciesOf, getterOf])
       this.#ownScripts.add(placeIn(this.#propertiesOf(own))!.scriptId);
@@ -83,12 +87,15 @@ export class Internals {
   }
 
   #scriptOf(id: string): Script | undefined {
-    if (!this.#scripts.has(id)) {
+    if (this.#scripts.has(id)) return this.#scripts.get(id);
+    if (!listed.has(id)) {
+      listed.clear();
       // A debugger that is enabled is told all scripts.
       this.#inspector.ask("Debugger.enable", { maxScriptsCacheSize: 0 });
       this.#inspector.ask("Debugger.disable", {});
     }
-    return this.#scripts.get(id);
+    if (listed.has(id)) this.#scripts.set(id, listed.get(id)!);
+    return listed.get(id);
   }
 
   close(): void {

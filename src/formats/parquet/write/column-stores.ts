@@ -86,8 +86,9 @@ export function storeOf(column: WrittenColumn, size: { bytes: number }, type = c
       size.bytes += Buffer.byteLength(stored);
     if (stored !== undefined) return stored;
     const isFraction = typeof value === "number" && /int|decimal/.test(type.kind);
-    // Nanoseconds are fine enough for any Date, so only their range refuses one.
-    const isFar = type.kind === "timestamp" && type.unit === "ns" && value instanceof Date;
+    // Nanoseconds are fine enough for any valid Date, so only their range refuses one.
+    const isDate = value instanceof Date && !Number.isNaN(value.getTime());
+    const isFar = isDate && type.kind === "timestamp" && type.unit === "ns";
     const other = isFraction ? "float" : typeof value === "object" && !isFar ? "json" : "string";
     const way = statement(name, type === column.type ? other : "json", column.format);
     const advice = column.isAdopted

@@ -240,6 +240,7 @@ test("a batch with a value that its column refuses leaves nothing behind", () =>
 test.each([
   ["timestamp(ns)", new Date("9999-12-31"), /1677-09-21 to 2262-04-11, the range .*"string"/],
   ["timestamp(ms)", new FineDate(0, 1), /milliseconds at most/],
+  ["timestamp(ns)", new Date(Number.NaN), /Convert it with map/],
 ] as const)("a column of %s says why it refuses a Date", (name, at, why) => {
   const { encode } = parquetEncoder([{ name: "at", type: typeNamed(name).type }]);
   expect(() => encode({ at })).toThrow(why);

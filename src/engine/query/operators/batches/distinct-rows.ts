@@ -39,7 +39,10 @@ interface Codes {
 /** Each combination that has occurred has a number, in the order of their first rows. */
 export class DistinctRows {
   readonly #texts = new RepeatedTexts();
-  /** What the results were computed from. Empty while some are lacking. */
+  /**
+   * What the results were computed from. It waits in `#pending` until those of the new rows have
+   * come, so after a function has failed, the next batch forgets all.
+   */
   #sources: readonly unknown[] = [];
   #pending: readonly unknown[] = [];
   /** By combination: its number, plus 1. */
@@ -57,7 +60,8 @@ export class DistinctRows {
   readonly #ofRows = new Int32Array(BATCH_ROWS_MAX);
   /** By row: the first one of the batch with its combination. */
   readonly #firsts = new Int32Array(BATCH_ROWS_MAX);
-  readonly #newRows = new Int32Array(BATCH_ROWS_MAX);
+  /** The new rows, and later the first ones. */
+  readonly #listed = new Int32Array(BATCH_ROWS_MAX);
 
   /**
    * The first row of each new combination; undefined if the columns have no codes. Their results go
@@ -82,7 +86,7 @@ export class DistinctRows {
     this.#calls += count;
     this.#repeats += rows.length - count;
     noteFastPath("distinct rows", rows.length - count);
-    return this.#newRows.subarray(0, count);
+    return this.#listed.subarray(0, count);
   }
 
   /** Those of `rows` that pass a filter, given the new ones that do. `to` may hold the latter. */
@@ -142,7 +146,7 @@ export class DistinctRows {
     for (let i = 0; i < rows.length; i++) {
       const combination = ofRows[rows[i]!]!;
       if (numbers[combination] === 0) {
-        this.#newRows[this.#count - known] = rows[i]!;
+        this.#listed[this.#count - known] = rows[i]!;
         this.#combinations[this.#count] = combination;
         numbers[combination] = ++this.#count;
       }
@@ -158,7 +162,7 @@ export class DistinctRows {
       const value = valueAt(column, rows[i]!);
       const chars = typeof value === "string" ? value.length : 0;
       if (chars > KEPT_CHARS_MAX) return false;
-      this.#keptBytes += VALUE_BYTES + chars;
+      this.#keptBytes += VALUE_BYTES + 2 * chars;
       // A slice would keep its source in memory.
       this.#values[at].push(chars < SLICED_CHARS_MIN ? value : ` ${value}`.slice(1));
     }
@@ -168,7 +172,7 @@ export class DistinctRows {
   /** The first row of each combination in the batch. `firsts` gets that for each row. */
   #distinct(rows: Int32Array, firsts: Int32Array): Int32Array {
     this.#firstRows = grown(this.#firstRows, this.#count);
-    const [known, numbers, listed] = [this.#firstRows, this.#ofRows, this.#newRows];
+    const [known, numbers, listed] = [this.#firstRows, this.#ofRows, this.#listed];
     let count = 0;
     for (let i = 0; i < rows.length; i++) {
       const number = numbers[rows[i]!]!;

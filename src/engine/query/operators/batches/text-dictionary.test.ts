@@ -1,3 +1,4 @@
+import { crc32 } from "node:zlib";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { rowRange, type TextColumn } from "../../../../api/batch.ts";
@@ -16,7 +17,7 @@ function columnOf(textOf: (row: number) => string | undefined): TextColumn {
   return result.take(ALL) as TextColumn;
 }
 
-test("RepeatedTexts gives each row its string, and an entry never changes", async () => {
+test("RepeatedTexts gives each row its string, and neither entries nor bytes change", async () => {
   const batch = fc.record({
     first: fc.nat(100_000),
     count: fc.constantFrom(1, 900, ROWS),
@@ -24,7 +25,7 @@ test("RepeatedTexts gives each row its string, and an entry never changes", asyn
   });
   const [seen, dictionaries] = [{ coded: 0, plain: 0 }, new Map<Int32Array, unknown[]>()];
   const property = fc.property(fc.array(batch, { minLength: 40 }), async (batches) => {
-    const texts = new RepeatedTexts();
+    const [texts, passedOn] = [new RepeatedTexts(), [] as [Uint8Array, number][]];
     for (const { first, count, step } of batches) {
       const column = columnOf((row) =>
         row % 50 === 7 ? undefined : `é${first + (row % count)}`.padEnd(200),
@@ -43,7 +44,9 @@ test("RepeatedTexts gives each row its string, and an entry never changes", asyn
         return entries[codes[row]!] === column.at(row);
       };
       expect(rows.every(isRight)).toBe(true);
+      passedOn.push([bytes, crc32(bytes)]);
     }
+    expect(passedOn.every(([bytes, sum]) => crc32(bytes) === sum)).toBe(true);
   });
   await fc.assert(property, { numRuns: 2 });
   expect(Math.min(seen.coded, seen.plain)).toBeGreaterThan(10);

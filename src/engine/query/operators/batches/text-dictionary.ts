@@ -26,7 +26,7 @@ export function withDictionary(texts: Texts, rows: Int32Array): Texts | undefine
   return { bytes: batchTable.keys.bytes, places, codes: batchCodes };
 }
 
-/** A dictionary of repeated strings starts anew before it has more. */
+/** A dictionary with at most so many has memos. One of repeated strings then starts anew. */
 export const ENTRIES_MAX = 65_536;
 export const BYTES_MAX: number = 4 * MIB;
 /** Longer strings rarely repeat. */
@@ -55,10 +55,11 @@ export class Repeats {
 
 /**
  * Codes one column of many batches, while its strings repeat. Entries keep their codes, and new
- * ones fill the room in `places`. So the column serves one loop, and must not be passed on.
+ * ones fill the room in `places`. So the column serves one loop, and must not be passed on. Its
+ * bytes may, since they are never overwritten.
  */
 export class RepeatedTexts {
-  readonly #table = new BatchKeyTable();
+  #table = new BatchKeyTable();
   #codes: Int32Array | undefined;
   #places: Int32Array | undefined;
   readonly #repeats = new Repeats();
@@ -75,8 +76,9 @@ export class RepeatedTexts {
 
   /** Returns how many strings are new. It is infinite if they are too long. */
   #add(column: TextColumn, rows: Int32Array): number {
+    if (this.#table.count + rows.length > ENTRIES_MAX || this.#table.keys.position > BYTES_MAX)
+      this.#table = new BatchKeyTable();
     const table = this.#table;
-    if (table.count + rows.length > ENTRIES_MAX || table.keys.position > BYTES_MAX) table.clear();
     const known = table.count;
     this.#codes ??= new Int32Array(BATCH_ROWS_MAX);
     if (!addTexts(table, column, rows, this.#codes, TEXT_BYTES_MAX * rows.length)) return Infinity;

@@ -27,6 +27,7 @@ import {
 } from "../../expressions/value-type.ts";
 import { childrenOf, has } from "../../expressions/walk.ts";
 import { asColumn, isData, knownFieldsOf, origins } from "../batches/columns.ts";
+import { ENTRIES_MAX } from "../batches/text-dictionary.ts";
 import type { LoopedLists } from "./looped-lists.ts";
 import type { ParsedTexts } from "./parsed-texts.ts";
 
@@ -56,13 +57,12 @@ export interface Slot {
   readonly moment?: string | undefined;
   /**
    * For texts with codes. A "small" dictionary has room for a result per entry. So has that of a
-   * "joined" table, where it pays only for what needs a string. That of a "large joined" one has
-   * none for many different strings.
+   * "joined" table, where it pays only for what needs a string. That of a "large joined" one pays
+   * only for what cannot be done on bytes.
    */
   readonly dictionary?: "small" | "joined" | "large joined" | "large" | undefined;
 }
 
-export const ENTRIES_MAX = 65_536;
 const JOINED_ENTRIES_MAX = 2 ** 20;
 const LAYOUTS_MAX = 32;
 /** Plans are dropped for new ones only after so many rows, which have paid for making them. */

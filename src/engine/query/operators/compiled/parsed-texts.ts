@@ -8,7 +8,7 @@ import { isOpen } from "../../expressions/loops.ts";
 import { has, makesList, nodesOf, pathsOf } from "../../expressions/walk.ts";
 import { RepeatedTexts } from "../batches/text-dictionary.ts";
 
-/** For one value. `inner` has its fields. */
+/** A tree like the record. `texts` is set where a field is parsed. */
 export interface ParsedTexts {
   texts?: RepeatedTexts;
   readonly inner: Map<string, ParsedTexts>;
@@ -21,7 +21,7 @@ export const PARSING_COST = 3;
 /** Each holds up to 5 MB. */
 export const COLUMNS_MAX = 8;
 
-/** All tasks of a thread share the dictionaries, as they do the memos. */
+/** All tasks and operators of a thread with one expression share its dictionaries and memos. */
 const known = new WeakMap<Expression, ParsedTexts>();
 
 export function parsedTexts(root: Expression): ParsedTexts {
@@ -46,7 +46,7 @@ export function parsedPaths(root: Expression): string[][] {
   return [...costs].flatMap(([key, cost]) => (cost < PARSING_COST ? [] : [JSON.parse(key)]));
 }
 
-/** No memo holds a list. */
+/** Of the node alone, in simple calls. One that gives a list has 0, since no memo holds that. */
 export function costOf(e: Expression): number {
   if (e.kind === "loop") return makesList(e) ? 0 : PARSING_COST;
   if (e.kind !== "call") return 0;

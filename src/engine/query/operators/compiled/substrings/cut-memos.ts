@@ -11,6 +11,7 @@ import { childrenOf, isSame, nodesOf } from "../../../expressions/walk.ts";
 import { BYTES_MAX, ENTRIES_MAX, Repeats, TEXT_BYTES_MAX } from "../../batches/text-dictionary.ts";
 import type { Slot } from "../layout.ts";
 import { costOf, PARSING_COST } from "../parsed-texts.ts";
+import type { KeptStrings } from "../runtime/kept-strings.ts";
 
 /** So many lookups are judged together. */
 const WINDOW = 2048;
@@ -52,8 +53,13 @@ export class CutMemos {
   readonly #table = new KeyTable();
   readonly #repeats = new Repeats();
   readonly #results: unknown[][] = [];
+  readonly #kept: KeptStrings;
   #lookups = 0;
   #added = 0;
+
+  constructor(kept: KeptStrings) {
+    this.#kept = kept;
+  }
 
   /** For one expression. An entry is this object until its result is known. */
   newResults(): unknown[] {
@@ -78,7 +84,8 @@ export class CutMemos {
   keep(results: unknown[], code: number, result: unknown): unknown {
     if (code === 0) return result;
     if (typeof result !== "string") results[code] = result;
-    else if (result.length <= TEXT_BYTES_MAX) results[code] = interned(result);
+    else if (result.length <= TEXT_BYTES_MAX && this.#kept.take(2 * result.length))
+      results[code] = interned(result);
     return result;
   }
 
@@ -89,6 +96,7 @@ export class CutMemos {
 
   #forget(): 0 {
     this.#table.clear();
+    this.#kept.release();
     for (const it of this.#results) it.length = 1;
     return 0;
   }

@@ -6,6 +6,7 @@ import { call, type Expression } from "../../../expressions/expression.ts";
 import { BOOLEAN, isPrimitive, NUMBER, type ValueType } from "../../../expressions/value-type.ts";
 import { isSame } from "../../../expressions/walk.ts";
 import { COLUMNS_MAX } from "../parsed-texts.ts";
+import { KeptStrings } from "../runtime/kept-strings.ts";
 import { CutMemos, parsedCuts } from "../substrings/cut-memos.ts";
 import { BLAME } from "./cell-writer.ts";
 import { type Dependency, EntryMemo, PERIODS, PeriodMemo, TICK_MS } from "./memos.ts";
@@ -13,6 +14,7 @@ import { SearchWriter } from "./search-writer.ts";
 
 export class MemoWriter extends SearchWriter {
   readonly #truths = new Map<Expression, Expression>();
+  readonly #kept = { bytes: 0 };
   readonly #parsedCuts = parsedCuts(this.bound.e, (e) =>
     this.isCut(e) ? this.slot(e) : undefined,
   );
@@ -81,7 +83,7 @@ export class MemoWriter extends SearchWriter {
   #memosOf(cut: Expression): CutMemos | undefined {
     const all = this.#cutMemos;
     if (!all.some(([it]) => isSame(it, cut)) && all.length < COLUMNS_MAX)
-      all.push([cut, new CutMemos()]);
+      all.push([cut, new CutMemos(new KeptStrings(this.#kept))]);
     return all.find(([it]) => isSame(it, cut))?.[1];
   }
 
@@ -89,9 +91,9 @@ export class MemoWriter extends SearchWriter {
     const { key, path } = dependency;
     const isBoolean = type.kind === "boolean" && !type.isNullable;
     if (key !== "entry") return this.#byPeriod(e, dependency, isBoolean);
-    const memo = new EntryMemo(e, dependency, isBoolean);
+    const memo = new EntryMemo(e, dependency, isBoolean, new KeptStrings(this.#kept));
     const name = this.constant(memo);
-    const table = this.cell<TextColumn>(path, `${name}table`, (it) => memo.resultsOf(it));
+    const table = this.cell<TextColumn>(path, `${name}table`, (it) => memo.tableOf(it));
     const [known, fill] = [
       `${table}[${this.code(path)}]`,
       `(${BLAME}, ${name}.fill(${table}, ${this.column(path)}, ${this.row(path)}))`,

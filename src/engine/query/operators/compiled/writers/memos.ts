@@ -8,7 +8,6 @@ import type { TextColumn } from "../../../../../api/batch.ts";
 import { interned } from "../../../../../base/compiled.ts";
 import { noteFastPath } from "../../../../../base/fast-paths.ts";
 import { dateAt } from "../../../../../base/fine-date.ts";
-import { MIB } from "../../../../../base/limits.ts";
 import { DAY_MS } from "../../../../../types/times.ts";
 import { functionOf } from "../../../expressions/compile.ts";
 import {
@@ -24,6 +23,7 @@ import { SELECTS } from "../../../expressions/standard.ts";
 import { isPrimitive } from "../../../expressions/value-type.ts";
 import { childrenOf, has, isSame, nodesOf, pathOf, transform } from "../../../expressions/walk.ts";
 import { type Slot, slotOf } from "../layout.ts";
+import type { KeptStrings } from "../runtime/kept-strings.ts";
 import { MATCHES } from "../runtime/text-functions.ts";
 import { clockOf, isDateOfValue, LOCAL_ZONE, zoneOfGetter } from "../runtime/time-functions.ts";
 import type { Bound } from "./cell-writer.ts";
@@ -46,8 +46,6 @@ export const TICK_MS: number = Math.ceil(DAY_MS / (PERIODS / 2));
 const KEPT_CHARS_MAX = 256;
 /** Entries share the first results. */
 const SHARED_STRINGS_MAX = 1024;
-/** The other strings that are kept for one dictionary take at most so much, with their headers. */
-const [KEPT_BYTES_MAX, STRING_BYTES] = [32 * MIB, 32];
 
 /** For each node that is worth a memo. */
 export function dependenciesOf(root: Expression, input: Slot): Map<Expression, Dependency> {
@@ -196,35 +194,34 @@ function isSmall(result: unknown): boolean {
   return typeof result !== "string" || result.length <= KEPT_CHARS_MAX;
 }
 
-interface Table {
-  /** By code: 1 for false and 2 for true, or the result. It is 0 or the memo until it is known. */
-  readonly results: Uint8Array | unknown[];
-  keptBytes: number;
-}
-
+/** Only the strings for the latest dictionary count, since the others are mostly garbage. */
 export class EntryMemo {
   readonly compute: (text: unknown) => unknown;
   readonly #isBoolean: boolean;
+  readonly #kept: KeptStrings;
   readonly #strings = new Map<string, string>();
-  readonly #tables = new WeakMap<Int32Array, Table>();
+  readonly #tables = new WeakMap<Int32Array, Uint8Array | unknown[]>();
 
-  constructor(e: Expression, dependency: Dependency, isBoolean: boolean) {
+  constructor(e: Expression, dependency: Dependency, isBoolean: boolean, kept: KeptStrings) {
     this.compute = ofValue(e, dependency);
     this.#isBoolean = isBoolean;
+    this.#kept = kept;
   }
 
-  resultsOf({ places }: TextColumn): Table["results"] {
-    const entries = places.length / 2;
+  /** By code: 1 for false and 2 for true, or the result. It is 0 or this memo until it is known. */
+  tableOf({ places }: TextColumn): Uint8Array | unknown[] {
     if (!this.#tables.has(places)) {
-      const results = this.#isBoolean ? new Uint8Array(entries) : new Array(entries).fill(this);
-      this.#tables.set(places, { results, keptBytes: 0 });
+      const entries = places.length / 2;
+      const table = this.#isBoolean ? new Uint8Array(entries) : new Array(entries).fill(this);
+      this.#tables.set(places, table);
+      this.#kept.release();
     }
-    return this.#tables.get(places)!.results;
+    return this.#tables.get(places)!;
   }
 
-  fill(results: unknown[], column: TextColumn, row: number): unknown {
+  fill(table: unknown[], column: TextColumn, row: number): unknown {
     noteFastPath("entry results", 1);
-    const text = column.at(row);
+    const [text, code] = [column.at(row), column.codes![row]!];
     const value = this.compute(text);
     let result = this.#isBoolean ? Number(value) + 1 : value;
     if (!isSmall(result)) return result;
@@ -232,16 +229,13 @@ export class EntryMemo {
       const strings = this.#strings;
       if (strings.size < SHARED_STRINGS_MAX && !strings.has(result))
         strings.set(interned(result), interned(result));
-      const shared = strings.get(result);
-      if (shared === undefined) {
-        const table = this.#tables.get(column.places)!;
-        if (table.keptBytes > KEPT_BYTES_MAX) return result;
-        // A slice keeps its source in memory.
-        table.keptBytes += STRING_BYTES + Math.max(result.length, text?.length ?? 0);
-      }
-      result = shared ?? result;
+      // A slice keeps its source in memory, and beyond ASCII a character may take two bytes.
+      const chars = Math.max(result.length, text?.length ?? 0);
+      const isAscii = text?.length === column.places[2 * code + 1];
+      if (!strings.has(result) && !this.#kept.take(isAscii ? chars : 2 * chars)) return result;
+      result = strings.get(result) ?? result;
     }
-    results[column.codes![row]!] = result;
+    table[code] = result;
     return result;
   }
 }

@@ -61,11 +61,17 @@ describe.each(["csv", "ndjson"] as const)("a column of %s", (format) => {
     expect(await rowsOn("repeated texts", table.map(f), rows.map(f))).toBeGreaterThan(0.9 * ROWS);
   });
 
-  test("is hashed only in the rows that the cheaper tests of a filter pass", async () => {
+  test("is hashed only in the rows that pass a test of another field", async () => {
     const f = ({ isNew, agent }: Row) => isNew && !/bot/i.test(agent ?? "");
-    const hashed = await rowsOn("repeated texts", table.filter(f), rows.filter(f));
-    expect(hashed).toBeGreaterThan(0.25 * ROWS);
-    expect(hashed).toBeLessThan(0.34 * ROWS);
+    const g = (r: Row) => ({ id: r.id, name: r.isNew ? r.agent?.normalize("NFD") : "old" });
+    const whole = counted("repeated texts");
+    const hashed = [
+      await rowsOn("repeated cuts", table.filter(f), rows.filter(f)),
+      await rowsOn("repeated cuts", table.map(g), rows.map(g)),
+    ];
+    expect(Math.min(...hashed)).toBeGreaterThan(0.15 * ROWS);
+    expect(Math.max(...hashed)).toBeLessThan(0.34 * ROWS);
+    expect(whole.rows).toBe(0);
   });
 
   test("gets none if its strings differ", async () => {

@@ -5,50 +5,24 @@
  */
 
 import { BATCH_ROWS_MAX } from "../../../../api/batch.ts";
-import {
-  type Expression,
-  operator,
-  resultOf,
-  sequence,
-  stepsOf,
-} from "../../expressions/expression.ts";
+import { type Expression, operator } from "../../expressions/expression.ts";
 import { mayFail } from "../../expressions/typing.ts";
-import { childrenOf, has, sharedObjects } from "../../expressions/walk.ts";
-import { allOf } from "../../logical/predicates.ts";
+import { childrenOf, has } from "../../expressions/walk.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
 import { narrowedTo } from "../batches/columns.ts";
 import { isOfRow, Layout, Plans, type Slot, slotOf } from "./layout.ts";
 import { loopedLists } from "./looped-lists.ts";
-import { parsedPaths, parsedTexts } from "./parsed-texts.ts";
+import { parsedTexts } from "./parsed-texts.ts";
 import { bind, type LoopHost, RowLoop, uncut } from "./row-loop.ts";
 import type { Bound } from "./writers/cell-writer.ts";
 import { ColumnWriter } from "./writers/column-writer.ts";
 
 const plansByExpression = new WeakMap<Expression, Plans<RowLoop[]>>();
-const halves = new WeakMap<Expression, readonly Expression[]>();
 /** More comparisons cost more than the branches that would skip them. */
 const CHEAP_NODES_MAX = 16;
 
 /** The result gives undefined for a batch that the user's function must take. */
 export function compiledFilter(e: Expression, host: LoopHost): ChangeBatch {
-  const [first, second] = halves.getOrInsertComputed(e, halvesOf).map((it) => filterOf(it, host));
-  if (second === undefined) return first!;
-  return (batch, base) => {
-    const passed = first!(batch, base);
-    return passed?.rows.length ? second(passed, base) : passed;
-  };
-}
-
-/** Strings that are parsed may be hashed first, so the conjuncts before that are a filter apart. */
-function halvesOf(e: Expression): readonly Expression[] {
-  if (has(e, "count") || sharedObjects(e).size > 0) return [e];
-  const [own, ...others] = conjunctsOf(resultOf(e));
-  const all = [sequence(stepsOf(e), own!), ...others];
-  const first = all.findIndex((it) => parsedPaths(it).length > 0);
-  return first > 0 ? [allOf(all.slice(0, first)), allOf(all.slice(first))] : [e];
-}
-
-function filterOf(e: Expression, host: LoopHost): ChangeBatch {
   const plans = plansByExpression.get(e) ?? new Plans<RowLoop[]>();
   plansByExpression.set(e, plans);
   const passed = new Int32Array(BATCH_ROWS_MAX);

@@ -5,7 +5,8 @@
 
 import type { Expression } from "../../expressions/expression.ts";
 import { isOpen } from "../../expressions/loops.ts";
-import { has, makesList, nodesOf, pathsOf } from "../../expressions/walk.ts";
+import { SELECTS } from "../../expressions/standard.ts";
+import { childrenOf, has, makesList, pathsOf } from "../../expressions/walk.ts";
 import { RepeatedTexts } from "../batches/text-dictionary.ts";
 
 /** A tree like the record. `texts` is set where a field is parsed. */
@@ -35,15 +36,30 @@ export function parsedTexts(root: Expression): ParsedTexts {
   });
 }
 
+/** All rows are hashed, so it leaves out what is parsed only after a test of another field. */
 export function parsedPaths(root: Expression): string[][] {
   const costs = new Map<string, number>();
-  for (const e of nodesOf(root)) {
-    const [path, other] = costOf(e) > 0 ? pathsOf(e) : [];
-    if (!path || other || has(e, "scope", "count") || isOpen(e)) continue;
-    const key = JSON.stringify(path);
-    costs.set(key, (costs.get(key) ?? 0) + costOf(e));
+  /** By node: the one path that the tests around it read, if there are any. */
+  const reached = new Map<Expression, string | undefined>([[root, undefined]]);
+  for (const [e, tested] of reached) {
+    const key = costOf(e) > 0 ? onlyPathOf(e) : undefined;
+    if (key && key === (tested ?? key)) costs.set(key, (costs.get(key) ?? 0) + costOf(e));
+    const [first, ...others] = childrenOf(e);
+    const selects = e.kind === "operator" && SELECTS.test(e.name);
+    const own = selects ? onlyPathOf(first!) : tested;
+    const mayBeRare = e.kind === "loop" || (selects && (!own || own !== (tested ?? own)));
+    if (first && !reached.has(first)) reached.set(first, tested);
+    for (const it of mayBeRare ? [] : others) if (!reached.has(it)) reached.set(it, own);
   }
   return [...costs].flatMap(([key, cost]) => (cost < PARSING_COST ? [] : [JSON.parse(key)]));
+}
+
+/** As JSON. Undefined unless the value follows from one field alone. */
+function onlyPathOf(e: Expression): string | undefined {
+  const [path, other] = pathsOf(e);
+  return path && !other && !has(e, "scope", "count") && !isOpen(e)
+    ? JSON.stringify(path)
+    : undefined;
 }
 
 /** Of the node alone, in simple calls. One that gives a list has 0, since no memo holds that. */

@@ -4,8 +4,9 @@ import type { TextColumn } from "../../../../../api/batch.ts";
 import { DAY_MS } from "../../../../../types/times.ts";
 import { call, type Expression } from "../../../expressions/expression.ts";
 import { BOOLEAN, isPrimitive, NUMBER, type ValueType } from "../../../expressions/value-type.ts";
-import { isSame } from "../../../expressions/walk.ts";
-import { COLUMNS_MAX } from "../parsed-texts.ts";
+import { isSame, pathOf } from "../../../expressions/walk.ts";
+import type { Slot } from "../layout.ts";
+import { COLUMNS_MAX, parsedPaths } from "../parsed-texts.ts";
 import { KeptStrings } from "../runtime/kept-strings.ts";
 import { CutMemos, parsedCuts } from "../substrings/cut-memos.ts";
 import { BLAME } from "./cell-writer.ts";
@@ -15,9 +16,8 @@ import { SearchWriter } from "./search-writer.ts";
 export class MemoWriter extends SearchWriter {
   readonly #truths = new Map<Expression, Expression>();
   readonly #kept = { bytes: 0 };
-  readonly #parsedCuts = parsedCuts(this.bound.e, (e) =>
-    this.isCut(e) ? this.slot(e) : undefined,
-  );
+  readonly #hashedPaths = parsedPaths(this.bound.e).map((it) => JSON.stringify(it));
+  readonly #parsedCuts = parsedCuts(this.bound.e, (e) => this.#slotOfCut(e));
   readonly #cutMemos: (readonly [cut: Expression, CutMemos])[] = [];
   /** Set while the code for a result that no memo has is written. */
   #isMiss = false;
@@ -78,6 +78,14 @@ export class MemoWriter extends SearchWriter {
     );
     this.#isMiss = false;
     return result;
+  }
+
+  /** A column counts as a cut if no dictionary is tried for it. */
+  #slotOfCut(e: Expression): Slot | undefined {
+    const [slot, path] = [this.slot(e), pathOf(e)];
+    if (path === undefined) return this.isCut(e) ? slot : undefined;
+    const isPlain = slot?.kind === "text" && slot.dictionary === undefined;
+    return isPlain && !this.#hashedPaths.includes(JSON.stringify(path)) ? slot : undefined;
   }
 
   #memosOf(cut: Expression): CutMemos | undefined {

@@ -317,3 +317,10 @@ export function sharesObjects(column: Column): boolean {
 export function hasObjects(column: Column): boolean {
   return column.kind === "values" ? column.isPrimitive !== true : column.kind === "date";
 }
+
+/** For the lists that describe columns, such as their names. */
+export function areEqual(one: readonly unknown[], other: readonly unknown[]): boolean {
+  if (one.length !== other.length) return false;
+  for (let i = 0; i < one.length; i++) if (one[i] !== other[i]) return false;
+  return true;
+}

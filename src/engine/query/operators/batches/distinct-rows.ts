@@ -17,7 +17,7 @@ import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { MIB } from "../../../../base/limits.ts";
 import { AS_LIST, type FieldUses } from "../../expressions/uses.ts";
 import { SLICED_CHARS_MIN } from "./column-values.ts";
-import { fieldsOf, hasObjects } from "./columns.ts";
+import { areEqual, fieldsOf, hasObjects } from "./columns.ts";
 import { gathered } from "./gathered.ts";
 import type { ResultColumn } from "./result-column.ts";
 import { RepeatedTexts } from "./text-dictionary.ts";
@@ -47,15 +47,16 @@ export class DistinctRows {
   #pending: readonly unknown[] = [];
   /** By combination: its number, plus 1. */
   #numbers: Int32Array = new Int32Array(0);
-  /** By number: its combination, and for a moment its first row in the batch, plus 1. */
+  /** By number. */
   #combinations: Int32Array = new Int32Array(0);
+  /** By number, within `#distinct`: its first row in the batch, plus 1. Otherwise all are 0. */
   #firstRows: Int32Array = new Int32Array(0);
   #count = 0;
   #verdicts: Int32Array = new Int32Array(0);
   #values: unknown[][] = [];
   #keptBytes = 0;
   #calls = 0;
-  #repeats = 0;
+  #sparedCalls = 0;
   /** By row: its combination, and then its number. */
   readonly #ofRows = new Int32Array(BATCH_ROWS_MAX);
   /** By row: the first one of the batch with its combination. */
@@ -68,15 +69,13 @@ export class DistinctRows {
    * to `passing` or `columnsOf`.
    */
   newRowsOf(batch: Batch, uses: FieldUses): Int32Array | undefined {
-    if (this.#calls > TRIAL_CALLS && this.#repeats < REPEATS_MIN) return undefined;
+    if (this.#calls > TRIAL_CALLS && this.#sparedCalls < REPEATS_MIN) return undefined;
     const [{ rows }, sources] = [batch, [] as unknown[]];
     const columns = this.#codesOf(usedColumns(batch, uses, sources), rows);
     const all = columns.reduce((product, it) => product * it.size, 1);
     if (columns.length === 0 || all > COMBINATIONS_MAX || rows.length === 0) return undefined;
     this.#pending = [...sources, ...columns.map((it) => it.dictionary)];
-    const [now, before] = [this.#pending, this.#sources];
-    const isSame = now.length === before.length && now.every((it, at) => it === before[at]);
-    if (!isSame || this.#keptBytes > KEPT_BYTES_MAX) this.#forget();
+    if (!areEqual(this.#pending, this.#sources) || this.#keptBytes > KEPT_BYTES_MAX) this.#forget();
     this.#sources = [];
     this.#numbers = grown(this.#numbers, all);
     this.#combinations = grown(this.#combinations, Math.min(all, this.#count + rows.length));
@@ -84,7 +83,7 @@ export class DistinctRows {
     for (const it of columns) combine(it.codes, it.size, rows, this.#ofRows);
     const count = this.#number(rows);
     this.#calls += count;
-    this.#repeats += rows.length - count;
+    this.#sparedCalls += rows.length - count;
     noteFastPath("distinct rows", rows.length - count);
     return this.#listed.subarray(0, count);
   }

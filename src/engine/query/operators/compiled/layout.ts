@@ -26,7 +26,7 @@ import {
   type ValueType,
 } from "../../expressions/value-type.ts";
 import { childrenOf, has } from "../../expressions/walk.ts";
-import { asColumn, isData, knownFieldsOf, origins } from "../batches/columns.ts";
+import { areEqual, asColumn, isData, knownFieldsOf, origins } from "../batches/columns.ts";
 import { ENTRIES_MAX } from "../batches/text-dictionary.ts";
 import type { LoopedLists } from "./looped-lists.ts";
 import type { ParsedTexts } from "./parsed-texts.ts";
@@ -258,12 +258,6 @@ function scalarsOf(column: Column): Column | undefined {
   return !flags && !items && nonNull?.kind !== "values" && nonNull?.kind !== "bigint"
     ? nonNull
     : undefined;
-}
-
-export function areEqual(one: readonly unknown[], other: readonly unknown[]): boolean {
-  if (one.length !== other.length) return false;
-  for (let i = 0; i < one.length; i++) if (one[i] !== other[i]) return false;
-  return true;
 }
 
 /** The column of a path of the input, also through an item of a list. */

@@ -10,8 +10,7 @@ import type { Expression } from "../../expressions/expression.ts";
 import type { FieldsAt } from "../../expressions/front-end/machine.ts";
 import type { Path } from "../../expressions/uses.ts";
 import type { ChangeBatch } from "../batches/batch-ways.ts";
-import { asColumn, fieldsOf } from "../batches/columns.ts";
-import { areEqual } from "./layout.ts";
+import { areEqual, asColumn, fieldsOf } from "../batches/columns.ts";
 
 /** An expression, and the answers of `FieldsAt` that it rests on. */
 interface Version {

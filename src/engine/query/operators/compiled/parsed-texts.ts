@@ -31,13 +31,13 @@ export function parsedTexts(root: Expression): ParsedTexts {
     const fieldOf = ({ inner }: ParsedTexts, name: string) =>
       inner.getOrInsert(name, { inner: new Map() });
     for (const path of parsedPaths(root).slice(0, COLUMNS_MAX))
-      path.reduce(fieldOf, record).texts = new RepeatedTexts();
+      (JSON.parse(path) as string[]).reduce(fieldOf, record).texts = new RepeatedTexts();
     return record;
   });
 }
 
-/** All rows are hashed, so it leaves out what is parsed only after a test of another field. */
-export function parsedPaths(root: Expression): string[][] {
+/** As JSON. All rows are hashed, so it omits what is parsed only after a test of another field. */
+export function parsedPaths(root: Expression): string[] {
   const costs = new Map<string, number>();
   /** By node: the one path that the tests around it read, if there are any. */
   const reached = new Map<Expression, string | undefined>([[root, undefined]]);
@@ -51,7 +51,7 @@ export function parsedPaths(root: Expression): string[][] {
     if (first && !reached.has(first)) reached.set(first, tested);
     for (const it of mayBeRare ? [] : others) if (!reached.has(it)) reached.set(it, own);
   }
-  return [...costs].flatMap(([key, cost]) => (cost < PARSING_COST ? [] : [JSON.parse(key)]));
+  return [...costs.keys()].filter((key) => costs.get(key)! >= PARSING_COST);
 }
 
 /** As JSON. Undefined unless the value follows from one field alone. */

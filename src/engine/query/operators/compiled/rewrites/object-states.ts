@@ -39,7 +39,8 @@ import {
   transform,
   withChildren,
 } from "../../../expressions/walk.ts";
-import { areEqual, type Slot, slotOf } from "../layout.ts";
+import { areEqual } from "../../batches/columns.ts";
+import { type Slot, slotOf } from "../layout.ts";
 import { ofOutcomes, outcomesOf } from "./chosen-records.ts";
 import { ignoresNull } from "./ignored-nulls.ts";
 

@@ -16,7 +16,7 @@ import { SearchWriter } from "./search-writer.ts";
 export class MemoWriter extends SearchWriter {
   readonly #truths = new Map<Expression, Expression>();
   readonly #kept = { bytes: 0 };
-  readonly #hashedPaths = parsedPaths(this.bound.e).map((it) => JSON.stringify(it));
+  readonly #hashedPaths = parsedPaths(this.bound.e);
   readonly #parsedCuts = parsedCuts(this.bound.e, (e) => this.#slotOfCut(e));
   readonly #cutMemos: (readonly [cut: Expression, CutMemos])[] = [];
   /** Set while the code for a result that no memo has is written. */
@@ -89,10 +89,11 @@ export class MemoWriter extends SearchWriter {
   }
 
   #memosOf(cut: Expression): CutMemos | undefined {
-    const all = this.#cutMemos;
-    if (!all.some(([it]) => isSame(it, cut)) && all.length < COLUMNS_MAX)
-      all.push([cut, new CutMemos(new KeptStrings(this.#kept))]);
-    return all.find(([it]) => isSame(it, cut))?.[1];
+    const known = this.#cutMemos.find(([it]) => isSame(it, cut));
+    if (known || this.#cutMemos.length === COLUMNS_MAX) return known?.[1];
+    const memos = new CutMemos(new KeptStrings(this.#kept));
+    this.#cutMemos.push([cut, memos]);
+    return memos;
   }
 
   protected byMemo(e: Expression, type: ValueType, dependency: Dependency): string {

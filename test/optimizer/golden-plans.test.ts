@@ -86,6 +86,10 @@ const QUERIES = {
     .aggregate((of) => ({ sales: of.count(([, sale]) => sale !== undefined) }))`,
   "the keys of a small side filter the input of an aggregate": `shops
     .join(totals(), "id", "shop").filter(([shop]) => shop.town === 1 && shop.name !== "")`,
+  "also past a map that reads a list of its measures": `shops
+    .join(sales.groupBy("shop").aggregate((of) => ({ all: of.list("product") }))
+      .map(({ shop, all }) => ({ shop, path: all.join(">") })), "id", "shop")
+    .filter(([shop]) => shop.town === 1 && shop.name !== "")`,
   "a small side that keeps its unmatched rows is still probed": `shops.leftJoin(sales, "id", "shop")`,
   "so is either side of a full join": `sales.fullJoin(shops, "shop", "id")`,
   "rows without a match need only the distinct keys": `shops

@@ -10,7 +10,16 @@ import { speculationOf } from "../expressions/lift.ts";
 import { itemTypeOf } from "../expressions/loop-types.ts";
 import { isMovable, isReadOnly, pathOf, simplify, substitute } from "../expressions/tree.ts";
 import { mayFail, typeOf } from "../expressions/typing.ts";
-import { ANY, DATA, NUMBER, nullable, union, type ValueType } from "../expressions/value-type.ts";
+import {
+  ANY,
+  arrayOf,
+  DATA,
+  isPlain,
+  NUMBER,
+  nullable,
+  union,
+  type ValueType,
+} from "../expressions/value-type.ts";
 import { transform } from "../expressions/walk.ts";
 import { inputsOf, isScan, type NodeOf, type PlanNode, pickersOf } from "./plan.ts";
 import { typeOfRecords } from "./record-types.ts";
@@ -199,6 +208,7 @@ export class Properties {
       if (kind === "count" || kind === "countDistinct") return [name, { kind: "number" }];
       const of = by === undefined ? ANY : typeOf(this.picked(by, parent), input);
       if (columns) return [name, { kind: "tuple", items: columns.map(() => nullable(of)) }];
+      if (kind === "list" && isPlain(of)) return [name, arrayOf(of)];
       if (/^(min|max|minBy|maxBy|first|last)$/.test(kind))
         return [name, { ...of, isNullable: true }];
       const isNumber =

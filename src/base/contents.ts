@@ -18,11 +18,14 @@ export function contentsOf(value: object): readonly unknown[] | undefined {
   const keys = Reflect.ownKeys(value);
   if (isList && keys.length === value.length + 1) return value;
   if (isList || (prototype === Object.prototype && !Array.isArray(value))) {
-    const fields = keys
-      .filter((key) => !isList || key !== "length")
-      .map((key) => (typeof key === "string" ? Object.getOwnPropertyDescriptor(value, key)! : {}));
-    const arePlain = fields.every((field) => field.enumerable && "value" in field);
-    return arePlain ? fields.map((field): unknown => field.value) : undefined;
+    const values: unknown[] = [];
+    for (const key of keys) {
+      if (isList && key === "length") continue;
+      const field = typeof key === "string" ? Object.getOwnPropertyDescriptor(value, key)! : {};
+      if (!field.enumerable || !("value" in field)) return undefined;
+      values.push(field.value);
+    }
+    return values;
   }
   if (keys.length > 0) return undefined;
   if (types.isMap(value) && prototype === Map.prototype)

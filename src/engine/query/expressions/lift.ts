@@ -18,7 +18,7 @@ import {
   UNDEFINED,
   yieldedBy,
 } from "./expression.ts";
-import { effectsOfReading } from "./front-end/captured.ts";
+import { effectsOfReading, forgetReadings } from "./front-end/captured.ts";
 import { Closures } from "./front-end/closures.ts";
 import type { FieldsAt, Program } from "./front-end/machine.ts";
 import { isReplacedMethod } from "./front-end/natives.ts";
@@ -145,6 +145,7 @@ async function liftWith(
   try {
     // Each round finds the helpers of the functions that the round before has parsed.
     for (;;) {
+      forgetReadings();
       const missing = new Set(
         functions.flatMap((f) => (expressionOf(f) ? [] : lift(f, known, closures))),
       );
@@ -194,6 +195,7 @@ function lift(f: object, known: Known, closures: Closures): string[] {
 /** It runs within a task, which cannot wait for the parser. */
 function liftAgain(f: object, known: Known, mode: Mode, given: Given): Expression | undefined {
   const closures = new Closures(known.read);
+  forgetReadings();
   try {
     const { e, missing } = evaluate(f, known, closures, mode, given);
     return missing.length === 0 ? e : undefined;

@@ -129,15 +129,30 @@ export function entriesOf(
   return areNames ? all.map(([name, value]) => ({ name, value, changeable })) : undefined;
 }
 
+/** By value and paths. One function asks many times, and a large table takes milliseconds. */
+let readings = new WeakMap<object, Map<string, Effects | undefined>>();
+
+/** Must be called before functions are lifted, if the user's code may have run since the last. */
+export function forgetReadings(): void {
+  readings = new WeakMap();
+}
+
 /** Undefined if it is a constant. Otherwise, what reading it may do. */
 export function effectsOfReading(root: unknown, changeable: readonly Path[]): Effects | undefined {
   if (typeof root === "function") return ANY_EFFECTS;
   if (root === process.env) return READS;
+  if (!isObject(root)) return undefined;
+  return readings
+    .getOrInsert(root, new Map())
+    .getOrInsertComputed(JSON.stringify(changeable), () => effectsWithin(root, changeable));
+}
+
+function effectsWithin(root: object, changeable: readonly Path[]): Effects | undefined {
   let [objects, isActive, mayChange] = [0, false, false];
   let verdict: boolean | undefined;
   const isNative = () => (verdict ??= isTemporalNative());
-  const visit = (value: unknown, paths: readonly Path[], depth: number): void => {
-    if (!isObject(value) || isActive || ++objects > OBJECTS_MAX) return;
+  const visit = (value: object, paths: readonly Path[], depth: number): void => {
+    if (++objects > OBJECTS_MAX) return;
     // The front end refuses the methods that use the state of a global pattern.
     if ((isPattern(value) && !value.sticky) || isFormatter(value) || isImmutable(value, isNative))
       return;
@@ -150,7 +165,8 @@ export function effectsOfReading(root: unknown, changeable: readonly Path[]): Ef
       (!isFrozen && paths.some(([key]) => key === undefined || key.endsWith("()")));
     if (!contents?.some(isObject)) return;
     const pathsAt = pathsOfContents(value, paths);
-    for (const [at, each] of contents.entries()) visit(each, pathsAt(at), depth + 1);
+    for (let at = 0; at < contents.length && !isActive && objects <= OBJECTS_MAX; at++)
+      if (isObject(contents[at])) visit(contents[at] as object, pathsAt(at), depth + 1);
   };
   visit(root, changeable, 0);
   return isActive ? READS_ACTIVE : mayChange || objects > OBJECTS_MAX ? READS : undefined;
@@ -158,8 +174,11 @@ export function effectsOfReading(root: unknown, changeable: readonly Path[]): Ef
 
 /** What may change of each of the `contentsOf` a value. */
 function pathsOfContents(value: object, paths: readonly Path[]): (at: number) => Path[] {
-  if (types.isSet(value)) return () => belowExcept(paths, MAP_VALUE);
-  if (types.isMap(value)) return (at) => belowExcept(paths, at < value.size ? MAP_VALUE : MAP_KEY);
+  if (paths.length === 0) return () => [];
+  if (types.isSet(value) || types.isMap(value)) {
+    const [ofKey, ofValue] = [belowExcept(paths, MAP_VALUE), belowExcept(paths, MAP_KEY)];
+    return (at) => (at < value.size ? ofKey : ofValue);
+  }
   const names = Object.keys(value);
   return (at) => below(paths, names[at]!);
 }

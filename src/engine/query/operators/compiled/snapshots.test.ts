@@ -7,7 +7,8 @@ import { asBatch, asColumn } from "../batches/columns.ts";
 import { compiledFilter } from "./compiled-filter.ts";
 import { compiledMap } from "./compiled-map.ts";
 
-const MODULE = `var T = { list: [1, 2], map: new Map([[0, 10]]), at: new Date(100), more: { n: 0 } };`;
+const MODULE = `var T = { list: [1, 2], map: new Map([[0, 10]]), at: new Date(100), more: { n: 0 } };
+T.rows = Array.from({ length: 300 }, (_, id) => ({ id, a: 1, b: 2, c: 3 }));`;
 const BATCH = asBatch(
   { kind: "number", values: Float64Array.of(0), mayLack: false },
   rowRange(0, 1),
@@ -16,9 +17,12 @@ const BATCH = asBatch(
 test.each([
   "T.list.reverse()",
   "T.map.set(0, 20)",
+  "T.rows[299].c++",
   "T.at.setTime(200)",
   "{ delete T.more.n; T.more.other = 0; }",
-  "Object.defineProperty(T.more, 'n', { get: () => 5 })",
+  "Object.defineProperty(T.more, 'n', { get: () => 0 })",
+  "Object.defineProperty(T.more, 'hidden', { value: 1 })",
+  "Object.setPrototypeOf(T.more, { inherited: 1 })",
 ])("a loop takes a captured value for a constant until %s", async (change) => {
   const read = "(n) => T.list[n] + T.map.get(n) + T.at.getTime() + T.more.n";
   const { functions, e } = await lifted(MODULE, read, `() => ${change}`);

@@ -73,6 +73,25 @@ test.each([
   expect(has((await lifted(module, `(r) => ${body}`)).e, "opaque")).toBe(true);
 });
 
+test.each([
+  [true, "var T = await rows.toArray();"],
+  [true, "var T = (await rows.filter((it) => it.n).take(9).toArray()).sort((a, b) => a.n - b.n);"],
+  [true, "var of = (name) => from(csv(), { name }), T = await of('a').toArray();"],
+  [true, "async function load() { return [...(await rows.toArray())]; } var T = await load();"],
+  [false, "var T = await rows.toArray(), f = () => T[0].n++;"],
+  [false, "var p = rows.toArray(), T = await p; p.then((all) => { f = () => all[0].n++; });"],
+  [false, "var T = await cursor.toArray();"],
+  [false, "var T = await rows.pipe(cached).toArray();"],
+  [false, "var of = (own) => { if (own) return own; return rows; }, T = await of(c).toArray();"],
+  [false, "rows.toArray = cached; var T = await rows.toArray();"],
+])("the records of a query are constant (%s) after %s", (isConstant, code) => {
+  const head = 'import { csv, from } from "sheaf-runtime:index"; var rows = from(csv());';
+  const variables = new Variables(moduleTree(`${head} ${code}`)!);
+  const variable = [...variables.named.values()].find((it) => it?.id.name === "T")!;
+  const effects = effectsOfReading([{ n: 1 }], new Escapes(variables).changeable(variable));
+  expect(effects === undefined).toBe(isConstant);
+});
+
 /** How items are held. "keys" is a `Map` that has them as its keys, and "pairs" a list of entries. */
 type Shape = "list" | "record" | "map" | "keys" | "set" | "pairs" | "rows";
 const BUILT = (start: string, body: string) =>

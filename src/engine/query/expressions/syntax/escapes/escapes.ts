@@ -184,7 +184,7 @@ export class Escapes {
       case "ConditionalExpression":
         return [...this.#made(node.consequent), ...this.#made(node.alternate)];
       case "AwaitExpression":
-        return this.#made(node.argument);
+        return this.#setup.isQueryResult(node) ? NONE : this.#made(node.argument);
       case "ArrayExpression":
         return node.elements.flatMap((it) => {
           if (it?.type === "SpreadElement") return inside(ANY_KEY, this.#itemOf(it.argument));

@@ -1,6 +1,7 @@
 /** Recognizes the code that has ended before tasks run, and the containers that it builds. */
 
 import type { Node } from "@babel/types";
+import { DatasetObject } from "../../../../../api/dataset/methods.ts";
 import { isMember } from "../../../../../base/syntax.ts";
 import {
   ANY_KEY,
@@ -20,6 +21,8 @@ const GIVES_LIST = /^(Array\.from|Object\.(keys|values|entries))$/;
 const GIVES_NEW_LIST = /^(slice|filter|map|flatMap|flat|concat|toSorted|toReversed)$/;
 /** So many variables and calls may lie between a list and its maker. */
 const DEPTH_MAX = 12;
+/** And so many between a dataset and its `from`. */
+const CALLS_MAX = 100;
 
 const assignedNames = new WeakMap<object, ReadonlySet<string | undefined>>();
 
@@ -154,13 +157,43 @@ export class SetupCode {
 
   /** Whether it is an array that no other code has yet. */
   isNewList(node: Node, depth: number = DEPTH_MAX): boolean {
-    if (!isCall(node)) return node.type === "ArrayExpression";
+    if (!isCall(node)) return node.type === "ArrayExpression" || this.isQueryResult(node);
     const { callee } = node;
     if (GIVES_LIST.test(this.#calls.globalName(callee))) return true;
     if (!isMember(callee)) return false;
     const method = memberName(callee, callee.object) ?? "";
     if (method === "sort" || method === "reverse") return this.isNewList(callee.object, depth);
     return GIVES_NEW_LIST.test(method) && this.isList(callee.object, depth - 1);
+  }
+
+  /** Whether it is `await dataset.toArray()`, whose records are decoded for this call. */
+  isQueryResult(node: Node): boolean {
+    const call = node.type === "AwaitExpression" ? node.argument : undefined;
+    return (
+      call !== undefined && isCall(call) && this.#methodOfDataset(call, CALLS_MAX) === "toArray"
+    );
+  }
+
+  #methodOfDataset({ callee }: Call, depth: number): string | undefined {
+    const name = isMember(callee) && memberName(callee, callee.object);
+    const isOwn = name && Object.hasOwn(DatasetObject.prototype, name);
+    return isOwn && !this.#assignedNames.has(name) && this.#isDataset(callee.object, depth - 1)
+      ? name
+      : undefined;
+  }
+
+  /** Whether `from` has made it, or a method of such a value, perhaps within a helper. */
+  #isDataset(given: Node, depth: number): boolean {
+    const node = depth > 0 ? this.#variables.fixedValueOf(given) : undefined;
+    if (node?.type === "Identifier") return this.#isDataset(node, depth - 1);
+    if (node === undefined || !isCall(node)) return false;
+    if (this.#calls.sheafName(node.callee) === "from") return true;
+    const helper = this.#calls.functionOf(node.callee);
+    if (helper === undefined) return this.#methodOfDataset(node, depth) !== undefined;
+    const [result, other] = this.#calls.resultsOf(helper);
+    return (
+      result !== undefined && !other && !helper.generator && this.#isDataset(result, depth - 1)
+    );
   }
 
   #isParsed(node: Node): boolean {

@@ -123,6 +123,16 @@ const QUERIES: [name: string, FastPath, times: number, (rows: Invoices) => unkno
       }),
   ],
   [
+    "a sorted pair of looked-up strings",
+    "side lookups",
+    1,
+    (rows) =>
+      withSide(rows).map((it, { all }) => ({
+        id: it.id,
+        pair: [all.get(it.no)!.kind, all.get(it.prior!)?.kind].sort().join(),
+      })),
+  ],
+  [
     "arithmetic with a looked-up decimal",
     "side lookups",
     1,

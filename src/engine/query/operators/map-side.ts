@@ -30,7 +30,23 @@ interface SideIndex {
   readonly keyKind: "text" | "number";
 }
 
-export class MapSide {
+/** Records by their keys, as a lookup needs them. */
+export interface KeyedRecords {
+  readonly size: number;
+  /** Later ones stand for the names that an object inherits. A batch that finds one is refused. */
+  readonly ownRows?: number;
+  /** Undefined unless the keys are all strings or all numbers. */
+  readonly index: SideIndex | undefined;
+  /** The records, in the order of their positions. */
+  batches(): Iterable<Slice>;
+}
+
+export function keyedRecords(keys: readonly unknown[], records: Iterable<unknown>): KeyedRecords {
+  const batches = () => slicesOf(vectorOf(records, keys.length));
+  return { size: keys.length, index: indexOfKeys(keys), batches };
+}
+
+export class MapSide implements KeyedRecords {
   readonly size: number;
   readonly #node: MapNode;
   readonly #open: OpenValues;
@@ -59,27 +75,27 @@ export class MapSide {
     return recordsByKey(this.#node, all, addQuickLookups);
   }
 
-  /** Undefined unless the keys are all strings or all numbers. */
   get index(): SideIndex | undefined {
-    if (this.#index) return this.#index;
-    const keys = [...this.asMap().keys()];
-    if (keys.every((it) => typeof it === "string" || typeof it === "number"))
-      this.#index = indexOf(this.#vectorOf(keys), (it) => it);
+    this.#index ??= indexOfKeys([...this.asMap().keys()]);
     return this.#index;
   }
 
-  /** The records, in the order of their positions. */
   batches(): Iterable<Slice> {
-    if (!(this.#held instanceof Vector)) return slicesOf(this.#vectorOf(this.#held.values()));
+    if (!(this.#held instanceof Vector)) return slicesOf(vectorOf(this.#held.values(), this.size));
     noteFastPath("side columns", this.size);
     return slicesOf(this.#held);
   }
+}
 
-  #vectorOf(values: Iterable<unknown>): Vector {
-    const all = new Vector(new Budget(this.size));
-    for (const value of values) all.add(value);
-    return all;
-  }
+function vectorOf(values: Iterable<unknown>, count: number): Vector {
+  const all = new Vector(new Budget(count));
+  for (const value of values) all.add(value);
+  return all;
+}
+
+function indexOfKeys(keys: readonly unknown[]): SideIndex | undefined {
+  const areScalars = keys.every((it) => typeof it === "string" || typeof it === "number");
+  return areScalars ? indexOf(vectorOf(keys, keys.length), (it) => it) : undefined;
 }
 
 type Slice = [values: Column, rows: Int32Array];

@@ -277,11 +277,11 @@ const MAKES_LIST =
   /^(split|spread|concat|sorted(By)?|reversed|Array\.from|Object\.(keys|values|entries))$/;
 
 /** Whether the call is such as `text.split(...).method()`, so that no other code has its receiver. */
-function isOnNewList({ build }: Machine, call: Node, of: Value): of is Expression {
+function isOnNewList(machine: Machine, call: Node, of: Value): of is Expression {
   if (!isExpression(of) || !("callee" in call && isMember(call.callee))) return false;
   const isList =
     of.kind === "array" || makesList(of) || (of.kind === "call" && MAKES_LIST.test(of.name));
-  return isList && !has(of, "scope", "opaque") && build.isMadeBy(of, call.callee.object);
+  return isList && isOwnList(machine, of) && machine.build.isMadeBy(of, call.callee.object);
 }
 
 function comesFrom(e: Expression, kind: Expression["kind"]): boolean {

@@ -1,6 +1,7 @@
 /**
  * Runs `side.get(key)` and `side.has(key)` of an expression as left joins. A `Map` needs a string
- * for each key, and has its records all over the heap. A join's table has them as columns.
+ * for each key, and has its records all over the heap. A join's table has them as columns. So it is
+ * with the lookups in a large constant (`constant-tables.ts`).
  *
  * What always holds: the expression and later operators read only values of which they cannot tell
  * a copy from the frozen original. The keys of the map and of the batch are all strings, or all
@@ -32,7 +33,16 @@ import {
   NO_USES,
   usesEachItem,
 } from "../../expressions/uses.ts";
-import { field, has, isSame, nodesOf, pathOf, transform } from "../../expressions/walk.ts";
+import {
+  childrenOf,
+  field,
+  has,
+  isCallOf,
+  isSame,
+  nodesOf,
+  pathOf,
+  transform,
+} from "../../expressions/walk.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { resultUse } from "../../physical/used-fields.ts";
 import { changeableColumns, hasAll } from "../batches/batch-loops.ts";
@@ -52,10 +62,11 @@ import { compiledMap } from "../compiled/compiled-map.ts";
 import type { LoopHost } from "../compiled/row-loop.ts";
 import { mayCompareObjects } from "../compiled/writers/identities.ts";
 import type { FlowTask } from "../flow-task.ts";
-import type { MapSide } from "../map-side.ts";
+import type { KeyedRecords } from "../map-side.ts";
 import { mapSideOf } from "../sides.ts";
 import { Budget } from "../vectors/store.ts";
 import { Vector } from "../vectors/vector.ts";
+import { constantAskedBy, constantRecords } from "./constant-tables.ts";
 import { JoinTable, Probe } from "./join-table.ts";
 
 type Narrow = OperatorOf<"map" | "flatMap" | "filter">;
@@ -64,16 +75,19 @@ type Narrow = OperatorOf<"map" | "flatMap" | "filter">;
 const TABLES_SHARE = 1 / 4;
 
 interface Lookup {
-  readonly name: string;
+  /** The name of a side, or a constant. */
+  readonly source: string | object;
   /** It reads the same list as the whole expression, up to the lookup before. */
   readonly key: Expression;
-  /** Null for a side that cannot be one. */
-  readonly tables: WeakMap<MapSide, SideTable | null>;
+  /** By side or constant. Null for one that cannot be a table. */
+  readonly tables: WeakMap<object, SideTable | null>;
 }
 
 interface SideTable {
   readonly table: JoinTable;
   readonly keyKind: "text" | "number";
+  /** See `KeyedRecords`. */
+  readonly ownRows: number;
 }
 
 /** `e` reads a list of the record, and of what each lookup has found. */
@@ -102,7 +116,6 @@ export function withSideLookups(
 ): ChangeBatch | undefined {
   const { kind, sides } = operator;
   const names = sides.flatMap(({ name, node }) => (node.kind === "map" ? name : []));
-  if (names.length === 0) return undefined;
   if (!rewritten.has(operator))
     rewritten.set(operator, rewrite(given, resultUse(task.graph.used, operator), names));
   const { e, lookups = [], uses = NO_USES, seesShapes = false } = rewritten.get(operator) ?? {};
@@ -111,13 +124,15 @@ export function withSideLookups(
   const change = e && (givesCopies || [...ofFound.values()].every(namesIn)) && compile(e);
   if (!change) return undefined;
   const bytesMax = (TABLES_SHARE * task.spec.memoryBytes) / lookups.length;
-  const finders = lookups.map((it, at) => {
-    const side = mapSideOf(task, sides.find(({ name }) => name === it.name)!.node);
+  const finders = lookups.map(({ source, key, tables }, at) => {
+    const node = sides.find(({ name }) => name === source)?.node;
+    const side = node && mapSideOf(task, node);
     const read = namesIn(uses.get(String(at + 1))!);
-    return finderOf(it.key, host, () => {
-      if (!it.tables.has(side)) it.tables.set(side, tableOf(side, read, seesShapes, bytesMax));
-      return it.tables.get(side)!;
-    });
+    const build = () => {
+      const records = side ?? (read && !seesShapes && constantRecords(source as object, read));
+      return records ? tableOf(records, read, seesShapes, bytesMax) : null;
+    };
+    return finderOf(key, host, () => tables.getOrInsertComputed(side ?? (source as object), build));
   });
   const own = uses.get("0") ?? NO_USES;
   let isRefused = false;
@@ -157,27 +172,34 @@ function unlessMissed(key: Expression): Expression {
   });
 }
 
+function sideAskedBy(e: Expression, names: readonly string[]): string | undefined {
+  const side = isCallOf(e, "get", "has") ? e.args[0] : undefined;
+  const isSide = side?.kind === "field" && side.of.kind === "scope" && names.includes(side.name);
+  return isSide ? side.name : undefined;
+}
+
 function rewrite(
   given: Expression,
   wanted: FieldUse,
   names: readonly string[],
 ): Rewritten | undefined {
+  if (names.length === 0 && !nodesOf(given).some(constantAskedBy)) return undefined;
   const lookups: Lookup[] = [];
   const record = field(INPUT, "0");
   const e = transform(given, (it) => {
     if (it.kind === "input") return record;
-    if (it.kind !== "call" || !/^(get|has)$/.test(it.name)) return it;
-    const [side, key, other] = it.args;
-    if (side?.kind !== "field" || side.of.kind !== "scope" || !names.includes(side.name)) return it;
+    const source = sideAskedBy(it, names) ?? constantAskedBy(it);
+    const [, key, other] = childrenOf(it);
+    if (source === undefined) return it;
     if (key === undefined || other !== undefined || has(key, "scope", "count")) return it;
     // A key is computed for all rows, also for those that would not come to it.
     if (isOpen(key) || mayNotEnd(key)) return it;
     const sure = unlessMissed(key);
-    let at = lookups.findIndex((each) => each.name === side.name && isSame(each.key, sure));
-    if (at < 0) at = lookups.push({ name: side.name, key: sure, tables: new WeakMap() }) - 1;
+    let at = lookups.findIndex((each) => each.source === source && isSame(each.key, sure));
+    if (at < 0) at = lookups.push({ source, key: sure, tables: new WeakMap() }) - 1;
     // The key still fails where the function would.
     const found = sequence(sure === key ? [] : [key], field(INPUT, String(at + 1)));
-    return it.name === "get" ? found : operator("!==", found, UNDEFINED);
+    return isCallOf(it, "has") ? operator("!==", found, UNDEFINED) : found;
   });
   const whole = fieldUsesOf(e);
   const read = lookups
@@ -207,7 +229,7 @@ function finderOf(
 ): (batch: Batch, base: number) => { column: Column; rows: Int32Array } | undefined {
   const [keysOf, probe] = [compiledMap(key, host, { mayCopy: false }), new Probe("leftJoin", 0)];
   return (batch, base) => {
-    const { table, keyKind } = build() ?? {};
+    const { table, keyKind, ownRows = 0 } = build() ?? {};
     if (table === undefined) return undefined;
     const rows = batch.rows.subarray(0, table.rowsPerBatch);
     const result = keysOf(withRows(batch, rows), base);
@@ -216,6 +238,7 @@ function finderOf(
     if (keys.kind !== keyKind) return presentRows(keys, rows).length === 0 ? none : undefined;
     const [pairs] = probe.results(table, NO_COLUMN, probe.find(table, keys, rows)!);
     if (rows.every((row) => probe.firsts[row]! < 0)) return none;
+    if (ownRows < Infinity && rows.some((row) => probe.firsts[row]! >= ownRows)) return undefined;
     const column = pairs!.columns[1]!;
     return column.kind === "values" && column.inner ? { column, rows } : undefined;
   };
@@ -226,7 +249,7 @@ function finderOf(
  * records or in none.
  */
 function tableOf(
-  side: MapSide,
+  side: KeyedRecords,
   read: readonly string[] | undefined,
   seesShapes: boolean,
   bytesMax: number,
@@ -245,5 +268,5 @@ function tableOf(
     table.records.append(columnOf({ names, columns }), rows);
     if (table.recordBytes > bytesMax) return null;
   }
-  return { table, keyKind: keys.keyKind };
+  return { table, keyKind: keys.keyKind, ownRows: side.ownRows ?? Infinity };
 }

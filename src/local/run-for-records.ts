@@ -6,10 +6,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import type { AnyCodec } from "../api/codec/codec.ts";
 import type { JobResult } from "../api/results/report.ts";
 import { atExit } from "../base/at-exit.ts";
-import { ByteReader } from "../base/bytes/bytes.ts";
+import type { ByteReader } from "../base/bytes/bytes.ts";
 import { type SheafError, usage } from "../base/error.ts";
 import { Pacer } from "../base/pacer.ts";
 import { makeFolders } from "../base/paths/make-folders.ts";
@@ -17,7 +16,7 @@ import type { LoadedJob } from "../engine/bundle/load-bundle.ts";
 import type { RunOptions } from "../engine/plan/options.ts";
 import type { AroundLoad, JobSource } from "../engine/plan/resolve-job.ts";
 import { removeEmptyFolders } from "../files/commit/folders.ts";
-import { readStoredFields } from "../files/commit/part/stored-records.ts";
+import { readStoredRecords } from "../files/commit/part/stored-records.ts";
 import { run } from "./run.ts";
 
 /** The options of a run that has no output, and returns its records to the program. */
@@ -46,13 +45,30 @@ export interface DatasetRecords<T> extends JobResult {
 }
 
 /** Decodes the fields of a part. */
-type Decode = (key: Buffer, value: Buffer) => unknown;
+type Decode = (key: ByteReader, value: ByteReader) => unknown;
 
 export async function runForRecords(
   job: JobSource,
   options: RecordsOptions,
-  expectsQuick = false,
 ): Promise<DatasetRecords<unknown>> {
+  const [result, records] = await runToFolder(job, options, false);
+  let isRead = false;
+  return {
+    ...result,
+    records() {
+      if (isRead) throw readTwice();
+      isRead = true;
+      return paced(records);
+    },
+  };
+}
+
+/** The folder is removed once the records have been read. */
+async function runToFolder(
+  job: JobSource,
+  options: RecordsOptions,
+  expectsQuick: boolean,
+): Promise<[JobResult, Generator<unknown>]> {
   const parent = resolve(options.cwd ?? process.cwd(), options.workDirectory ?? tmpdir());
   const madeParent = makeFolders(parent);
   const folder = mkdtempSync(join(parent, "sheaf-records-"));
@@ -75,15 +91,7 @@ export async function runForRecords(
       { aroundLoad, expectsQuick },
       "records",
     );
-    let isRead = false;
-    return {
-      ...result,
-      records() {
-        if (isRead) throw readTwice();
-        isRead = true;
-        return recordsOf(result, decode!, remove);
-      },
-    };
+    return [result, recordsOf(result, decode!, remove)];
   } catch (error) {
     remove();
     throw error;
@@ -101,46 +109,46 @@ export async function toArray(dataset: JobSource, options: RecordsOptions): Prom
     throw usage(
       `toArray() has no option "${other}": it runs on this machine and returns the records. Use run().`,
     );
-  const records: unknown[] = [];
-  for await (const record of (await runForRecords(dataset, options, true)).records())
-    records.push(record);
-  return records;
+  const [, records] = await runToFolder(dataset, options, true);
+  const [all, pacer] = [[] as unknown[], new Pacer()];
+  for (const record of records) {
+    all.push(record);
+    if (pacer.isDue()) await pacer.pause();
+  }
+  return all;
 }
 
 async function decodeOf({ steps }: LoadedJob): Promise<Decode> {
-  const read = (codec: AnyCodec, bytes: Buffer): unknown => codec.readLast(new ByteReader(bytes));
   const last = steps.at(-1)?.job.definition;
-  if (last !== undefined) return (key, value) => [read(last.key, key), read(last.result, value)];
+  if (last !== undefined)
+    return (key, value) => [last.key.readLast(key), last.result.readLast(value)];
   const codecs = (
     await import("../engine/query/operators/encoding/stored-records.ts")
   ).storedCodecs();
   return (key, value) => {
-    read(codecs.key, key);
-    return read(codecs.value, value);
+    codecs.key.readLast(key);
+    return codecs.value.readLast(value);
   };
 }
 
-async function* recordsOf(
+function* recordsOf(
   { output, parts }: JobResult,
   decode: Decode,
   remove: () => void,
-): AsyncGenerator<unknown> {
-  const pacer = new Pacer();
+): Generator<unknown> {
   try {
-    for (const { name, bytes } of parts) {
-      let key: Buffer | undefined;
-      for (const field of readStoredFields(join(output, name), bytes)) {
-        if (key === undefined) {
-          key = field;
-          continue;
-        }
-        yield decode(key, field);
-        key = undefined;
-        if (pacer.isDue()) await pacer.pause();
-      }
-    }
+    for (const { name, bytes } of parts)
+      yield* readStoredRecords(join(output, name), bytes, decode);
   } finally {
     remove();
+  }
+}
+
+async function* paced(records: Iterable<unknown>): AsyncGenerator<unknown> {
+  const pacer = new Pacer();
+  for (const record of records) {
+    yield record;
+    if (pacer.isDue()) await pacer.pause();
   }
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { isAbsolute } from "node:path";
+import { isMainThread } from "node:worker_threads";
 import { stackOf } from "../../api/defined-in.ts";
 import { jobInvalid, messageOf } from "../../base/error.ts";
 import { MIB } from "../../base/limits.ts";
@@ -19,6 +20,8 @@ import { InProcessSlot } from "./in-process-slot.ts";
 
 /** With less input, or for a shorter run, starting threads costs more than they save. */
 const LARGE_BYTES = 8 * MIB;
+/** Each slot evaluates the queries at the top of a job file, so the other cores are busy too. */
+const THREADS_BYTES = isMainThread ? LARGE_BYTES : 8 * LARGE_BYTES;
 const LONG_MS = 2000;
 /** A run that has taken less CPU time has spent most of it on starting its threads. */
 const QUICK_CPU_MS = 1000;
@@ -79,7 +82,7 @@ export class LiveRun {
     const isLong = (this.#site.lastMs ?? (expectsQuick ? 0 : LONG_MS)) >= LONG_MS;
     this.#site.lastMs ??= 0;
     const isAsked = slots > 1 || (cache ?? audit ?? taskTimeoutMs) !== undefined;
-    const isLarge = inputBytes >= Math.max(LARGE_BYTES, 2 * (this.#site.quickBytes ?? 0));
+    const isLarge = inputBytes >= Math.max(THREADS_BYTES, 2 * (this.#site.quickBytes ?? 0));
     this.#inputBytes = inputBytes;
     if (files.length === 0 && (inline || !(isAsked || isLong || isLarge))) return undefined;
     startThreads();

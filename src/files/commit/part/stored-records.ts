@@ -7,7 +7,7 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import type { OutputFormat } from "../../../api/output.ts";
 import { assert } from "../../../base/assert.ts";
-import type { ByteReader, ByteWriter } from "../../../base/bytes/bytes.ts";
+import { ByteReader, type ByteWriter } from "../../../base/bytes/bytes.ts";
 import { MIB } from "../../../base/limits.ts";
 
 const LENGTH_BYTES = 4;
@@ -29,20 +29,31 @@ function writeField(part: ByteWriter, { bytes, position, end }: ByteReader): voi
   part.writeBytes(bytes, position, end);
 }
 
-/** Yields the encoded fields of a part: key, value, key, value, ... */
-export function* readStoredFields(path: string, sizeBytes: number): Generator<Buffer> {
+/** Yields what `decode` makes of each record of a part. It may not keep the two cursors. */
+export function* readStoredRecords<T>(
+  path: string,
+  sizeBytes: number,
+  decode: (key: ByteReader, value: ByteReader) => T,
+): Generator<T> {
+  const [key, value] = [new ByteReader(), new ByteReader()];
   let rest: Buffer = Buffer.alloc(0);
   for (const chunk of chunksOf(path, sizeBytes)) {
     const bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
     let at = 0;
-    while (at + LENGTH_BYTES <= bytes.length) {
-      const end = at + LENGTH_BYTES + bytes.readUInt32BE(at);
-      if (end > bytes.length) break;
-      yield bytes.subarray(at + LENGTH_BYTES, end);
-      at = end;
+    while (findField(key, bytes, at) && findField(value, bytes, key.end)) {
+      at = value.end;
+      yield decode(key, value);
     }
     rest = bytes.subarray(at);
   }
+}
+
+/** Points a cursor at the field that begins here. False unless the bytes have all of it. */
+function findField(field: ByteReader, bytes: Buffer, at: number): boolean {
+  const start = at + LENGTH_BYTES;
+  if (start > bytes.length) return false;
+  field.reset(bytes, start, start + bytes.readUInt32BE(at));
+  return field.end <= bytes.length;
 }
 
 function* chunksOf(path: string, sizeBytes: number): Generator<Buffer> {

@@ -89,9 +89,9 @@ describe("findingsOf", () => {
     };
     const run = runRecord([stepRecord(maps, { counters })], { memoryBytes: 64 * MB });
     expect(told(run)).toEqual([
-      "spills | The map tasks did not fit in slot memory. | Maps filled their 64 MB 12 " +
+      "spills | The map tasks did not fit in slot memory. | They filled their 64 MB 12 " +
         "times, and 1.2 GB were written and read once more to merge them. | With --memory 256MB " +
-        "the output of a map fits in memory.",
+        "the output of a task fits in memory.",
     ]);
   });
 
@@ -283,6 +283,8 @@ describe("findingsOf a dataset", () => {
     };
     expect(taking(8e6)[0]).toMatch(/rank.ts:3 map took 80 % of its step, about 4.0 s.*parse\(\)/);
     expect(taking(1e6)).toEqual([]);
+    map.opaque = 'reads "byId", which may change';
+    expect(taking(8e6)[0]).toContain("asMap");
   });
 
   it("names a join that multiplies records and its keys, however quick it was", () => {

@@ -68,7 +68,7 @@ test("maps that spill are told flags with which they do not", async () => {
     const { steps, ...rest } = runOfReport(folder.read("r.html"));
     const step = { ...steps[0]!, attempts: Buffer.from(steps[0]!.attempts, "base64") };
     const finding = findSpills(stepFacts({ ...rest, steps: [step] }, step));
-    return finding && /With (.*) the output of a map/.exec(plainText(finding.sentences[2]!))![1];
+    return finding && /With (.*) the output of a task/.exec(plainText(finding.sentences[2]!))![1];
   };
   const advised = await adviceWith("--memory 16MB");
   expect(advised).toMatch(/^--memory 64MB --split-size \dMB$/);

@@ -24,7 +24,13 @@ export function findOpaqueFunction({ step }: StepFacts): Finding | undefined {
         ` about ${durationInWords(costMs)}.`,
       ],
       [`It is opaque to the optimizer: ${opaque}.`],
-      ["Filters never move past it, so write those that do not need its result before it."],
+      opaque!.endsWith("which may change")
+        ? [
+            "If that is a table, read it as a dataset, and pass it with ",
+            { code: "using({ table: dataset.asMap(key) })" },
+            ".",
+          ]
+        : ["Filters never move past it, so write those that do not need its result before it."],
     ],
   };
 }

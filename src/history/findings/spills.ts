@@ -59,16 +59,16 @@ export function findSpills(facts: StepFacts): Finding | undefined {
     sentences: [
       [{ strong: "The map tasks did not fit in slot memory." }],
       [
-        `Maps filled their ${sizeInWords(run.memoryBytes)} ${counted(spills, "time")}, and ` +
+        `They filled their ${sizeInWords(run.memoryBytes)} ${counted(spills, "time")}, and ` +
           `${sizeInWords(rewrittenBytes)} were written and read once more to merge them.`,
       ],
       wanted <= MEMORY_BYTES_MAX
         ? [
             "With ",
             { code: `--memory ${size(wanted)}${split}` },
-            " the output of a map fits in memory.",
+            " the output of a task fits in memory.",
           ]
-        : [...smaller, " a map has less output, which then fits in memory."],
+        : [...smaller, " a task has less output, which then fits in memory."],
     ],
   };
 }

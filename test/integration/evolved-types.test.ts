@@ -70,6 +70,29 @@ test("a map with decimal keys stays a map after a function", async () => {
   );
 });
 
+test("a map whose values have no common type stays a map after a function", async () => {
+  const fileWith = (item: TypeName, value: unknown) =>
+    tableOf({ id: "int32", map: { kind: "map", key: named("int16"), item: named(item) } }, [
+      { id: 1, map: { 7: value } },
+    ]);
+  const files = {
+    "in/a": await fileWith("float64", 0.5),
+    "in/b": await fileWith("decimal(9,2)", "1.25"),
+  };
+  expect(await typesIn('rows.groupBy("id").flatMap((_, all) => [...all])', files)).toBe(
+    "id int32; key int16; value float64",
+  );
+});
+
+test.each([
+  ["if (r.map.a) r.map.c = 0.5", "key string; value float64"],
+  ['Reflect.set(r, "map", r.map.a ? { n: 1, text: "a" } : { n: 2 })', "n int64; text string"],
+])("a map that a function changes gets the type of all values: %s", async (change, types) => {
+  const map: DataType = { kind: "map", key: STRING, item: named("int32") };
+  const files = { in: await tableOf({ map }, [{ map: { a: 1 } }, { map: { b: 2 } }]) };
+  expect(await typesIn(`rows.map((r) => { ${change}; return r; })`, files)).toBe(types);
+});
+
 test("zones and the units of durations outlast other differences between files", async () => {
   const stating = (own: DataType, type: object) => ({ ...own, arrow: JSON.stringify({ type }) });
   const fileWith = (unit: 0 | 1, other: string) => {

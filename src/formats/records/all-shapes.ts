@@ -122,6 +122,9 @@ function typeOf(
   const examples = new Map(shape?.examples);
   if (examples.has("float") || examples.has("bigint") || examples.has("decimal"))
     examples.delete("int");
+  // Some of the objects that have replaced a map may look like one.
+  if (planned.kind === "map" && planned.isTentative && examples.has("object"))
+    examples.delete("map");
   const [kind = "null", other] = examples.keys();
   if (other !== undefined) {
     const way = isNested(kind) || isNested(other) || path !== field.name ? "json" : "string";
@@ -147,7 +150,11 @@ function typeOf(
     case "list":
       return { kind, item: typeOf(shape!.item, field, `${path}[]`, partOf(planned, "item")) };
     case "map": {
-      const key = typeOf(shape!.key, field, `${path}.key`, partOf(planned, "key"));
+      const plannedKey = partOf(planned, "key");
+      const key =
+        shape!.key === undefined && isComplete(plannedKey)
+          ? plannedKey
+          : typeOf(shape!.key, field, `${path}.key`, plannedKey);
       const item = typeOf(shape!.item, field, `${path}.value`, partOf(planned, "item"));
       return { kind, key, item };
     }

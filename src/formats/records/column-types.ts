@@ -7,6 +7,7 @@ import type { OutputColumnType } from "../../api/dataset/write-options.ts";
 import {
   type DataType,
   type Field,
+  isComplete,
   isProven,
   isScalar,
   isWideDecimal,
@@ -66,6 +67,25 @@ export function entriesReader(key: DataType): (map: unknown) => Entry[] | undefi
     if (kindOf(map, "") !== "object") return undefined;
     const entries = Object.entries(map as Row);
     return keyOf ? entries.map(([name, value]) => [keyOf(name) ?? name, value]) : entries;
+  };
+}
+
+/**
+ * For a map that a function may have replaced by another object. It accepts a value whose keys fit,
+ * and whose items are of the same sort, such as any numbers for integers.
+ */
+export function likelyEntriesReader({ key, item }: DataType & { kind: "map" }) {
+  const [entriesOf, fitsKey, fitsItem] = [entriesReader(key), fitTest(key), fitTest(item)];
+  const family = isScalar(item) ? scalarOf(item).family : "object";
+  const isItem = (value: unknown) =>
+    item.kind === "unknown" ||
+    value == null ||
+    (value instanceof Date ? "date" : typeof value) === family ||
+    fitsItem(value);
+  const isKey = isComplete(key) ? fitsKey : () => true;
+  return (map: unknown): Entry[] | undefined => {
+    const entries = entriesOf(map);
+    return entries?.every((it) => isKey(it[0]) && isItem(it[1])) ? entries : undefined;
   };
 }
 

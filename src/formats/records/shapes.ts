@@ -16,13 +16,20 @@ import {
   memberOf,
   nullable,
   someType,
+  tentative,
   UNKNOWN,
 } from "../../types/data-type.ts";
 import type { Decimal } from "../../types/decimal.ts";
 import type { Row } from "../rows/make-row.ts";
 import { codesIn, rowsWith, wholeShapes } from "../rows/record-shapes.ts";
 import { isTwin } from "../rows/twins.ts";
-import { entriesReader, fitTest, givenTypes, plannedFields } from "./column-types.ts";
+import {
+  entriesReader,
+  fitTest,
+  givenTypes,
+  likelyEntriesReader,
+  plannedFields,
+} from "./column-types.ts";
 import { type Destination, isTyped } from "./destination.ts";
 import { isNested, kindOf, rowOf, unwritable, type ValueKind } from "./record-values.ts";
 import { tellingRows } from "./telling-rows.ts";
@@ -64,13 +71,19 @@ export class Shape {
   readonly #all: Totals;
   /** The type that the plan gives this place. */
   readonly #planned: DataType;
-  /** Set if that proves a map. Its objects then have keys, and no fields. */
+  /** Set if that is a map. The objects that it accepts have keys, and no fields. */
   readonly entriesOf: ReturnType<typeof entriesReader> | undefined;
+  /** Whether it accepts only keys of the planned type, which so need no look. */
+  readonly testsKeys: boolean = false;
 
   constructor(planned = UNKNOWN, all: Totals = { fields: 0, changes: 0 }) {
     this.#all = all;
     this.#planned = planned;
-    if (planned.kind === "map" && !planned.isTentative) this.entriesOf = entriesReader(planned.key);
+    if (planned.kind !== "map") return;
+    this.entriesOf = planned.isTentative
+      ? likelyEntriesReader(planned)
+      : entriesReader(planned.key);
+    this.testsKeys = planned.isTentative === true && isComplete(planned.key);
   }
 
   note(kind: ValueKind, value: unknown): void {
@@ -132,11 +145,12 @@ export class Shape {
   }
 }
 
-/** The type of the keys or the items of a map or a list, unless that may have been replaced. */
+/** The type of the keys or the items of a map or a list. */
 export function partOf(type: DataType, place: "key" | "item"): DataType {
-  if (type.isTentative) return UNKNOWN;
-  if (type.kind === "map") return nullable(type[place]);
-  return type.kind === "list" && place === "item" ? nullable(type.item) : UNKNOWN;
+  const hasPart = type.kind === "map" || (type.kind === "list" && place === "item");
+  if (!hasPart) return UNKNOWN;
+  const part = nullable(type.kind === "map" ? type[place] : type.item);
+  return type.isTentative ? tentative(part) : part;
 }
 
 interface Tentative {
@@ -165,9 +179,8 @@ export class Shapes {
     this.#settled = new Set([...givenTypes(destination).keys(), ...destination.partitionBy]);
     for (const { name, type } of isTyped(this.#format) ? plannedFields(destination) : []) {
       if (this.#settled.has(name) || !isComplete(type)) continue;
-      // The keys of JSON and of likely maps are data, and may be too many to note as fields.
-      const hasMap = (it: DataType) => someType(it, ({ kind }) => kind === "map");
-      const isOpaque = someType(type, (it) => (it.isTentative && hasMap(it)) || it.kind === "json");
+      // The keys of JSON are data, and may be too many to note as fields.
+      const isOpaque = someType(type, (it) => it.kind === "json");
       this.#tentative.push({ name, type, fits: fitTest(type), isOpaque });
       if (isOpaque) this.#settled.add(name);
     }
@@ -287,7 +300,7 @@ function visit(value: unknown, shape: Shape | undefined, field: string, depth: n
       visit((value as Row)[name], shape?.field(name), field, depth + 1);
   } else if (kind === "map") {
     for (const [key, item] of entries ?? (value as Map<unknown, unknown>)) {
-      visit(key, shape?.inner("key"), field, depth + 1);
+      if (!(entries && shape?.testsKeys)) visit(key, shape?.inner("key"), field, depth + 1);
       visit(item, shape?.inner("item"), field, depth + 1);
     }
   } else if (value instanceof Float32Array || value instanceof Float64Array) {

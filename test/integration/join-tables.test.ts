@@ -4,6 +4,7 @@ import { csv, from, ndjson } from "sheaf";
 import { expect, test } from "vitest";
 import { counted, IN_THIS_THREAD } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
+import { outputOf } from "./support/written-types.ts";
 
 const OPTIONS = { slots: 1, mapTasks: 1 };
 const linesOf = (count: number, line: (index: number) => string) =>
@@ -84,4 +85,17 @@ test("a shuffle join probes with short chunks together, whatever their types", a
   ];
   expect(found.sort()).toEqual(expected.map((it) => JSON.stringify(it)).sort());
   expect(coalesced.rows).toBe(left.length);
+});
+
+test.each([
+  ['join(table, "id", "ID")', 1],
+  ['leftJoin(table, "id", "ID")', 1],
+  ['rangeJoin(table, "id", "id", "ID")', 1],
+  ['leftJoin(table, "id", "rare")', 0],
+])("a key that no record of the table has gets a warning: %s", async (call, count) => {
+  const table = 'read(ndjson(), "table")';
+  const query = `read(ndjson(), "in").${call.replace("table", table)}.count()`;
+  const files = { in: '{"id":1}\n'.repeat(50), table: '{"id":1}\n{"id":2,"rare":1}\n' };
+  const { warnings } = await outputOf(query, files);
+  expect(warnings).toEqual(Array(count).fill(expect.stringContaining("has a field 'ID'")));
 });

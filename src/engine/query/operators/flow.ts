@@ -167,9 +167,8 @@ export class Flow {
 
   async #into(operator: Operator, port: number, edge: Edge): Promise<Push> {
     const push = await this.#operatorPush(operator, port, edge);
-    const { fields } = operator.reads[port]!;
-    if (fields.length === 0 || (operator.kind === "join" && operator.isRuntimeFilter)) return push;
-    const watch = new FieldWatch(fields, operator.calls[0]?.site ?? operator.site);
+    const watch = FieldWatch.of(operator, port);
+    if (watch === undefined) return push;
     this.#endings.add({ finish: () => watch.finish(this.#parts.task) });
     const take = this.#ways.takerOf(push);
     return this.#ways.add(

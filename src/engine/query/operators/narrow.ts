@@ -3,14 +3,15 @@
  * closure, which calls that of the next operator. Each has code of its own, so V8 joins them.
  */
 
-import type { Batch } from "../../../api/batch.ts";
+import { type Batch, valueAt } from "../../../api/batch.ts";
 import type { Site, UserFunction } from "../../../api/dataset/nodes.ts";
 import { ownCopy } from "../../../base/compiled.ts";
 import { show } from "../../../base/wording/show.ts";
 import { nearest } from "../../../base/wording/suggest.ts";
 import { isTwin } from "../../../formats/rows/twins.ts";
 import { getterOf } from "../physical/graph-builder.ts";
-import type { Getter, OperatorOf } from "../physical/operators.ts";
+import type { Getter, Operator, OperatorOf } from "../physical/operators.ts";
+import { asColumn } from "./batches/columns.ts";
 import { type FlowTask, type Push, refusedAt } from "./flow-task.ts";
 import type { PacedResults } from "./paced-results.ts";
 import type { Meter } from "./profile.ts";
@@ -124,10 +125,18 @@ export class FieldWatch {
   #sample: object | undefined;
   #hasRecords = false;
 
-  constructor(fields: readonly string[], site: Site) {
+  private constructor(fields: readonly string[], site: Site) {
     this.#fields = fields;
     this.#unseen = fields;
     this.#site = site;
+  }
+
+  /** Undefined if the program names no field of the parent `port`. */
+  static of(operator: Operator, port: number): FieldWatch | undefined {
+    const { fields } = operator.reads[port]!;
+    if (fields.length === 0 || (operator.kind === "join" && operator.isRuntimeFilter))
+      return undefined;
+    return new FieldWatch(fields, operator.calls[0]?.site ?? operator.site);
   }
 
   before(next: Push, id: number): Push {
@@ -141,13 +150,20 @@ export class FieldWatch {
     return this.#unseen.length === 0;
   }
 
+  /** For records that are stored, and so reach the operator through no `Push`. */
+  lookAtAll(batch: Batch): void {
+    if (this.#unseen.length === 0 || this.seesAll(batch)) return;
+    const records = asColumn(batch);
+    for (const row of batch.rows) if (!this.#look(valueAt(records, row))) return;
+  }
+
   /** Returns whether a field is still unseen. */
   #look(record: unknown): boolean {
     const fields: object = Object(record);
     this.#hasRecords = true;
     if (typeof record === "object") this.#sample ??= record ?? undefined;
-    if (this.#unseen.some((name) => name in fields))
-      this.#unseen = this.#unseen.filter((name) => !(name in fields));
+    if (this.#unseen.some((name) => hasField(fields, name)))
+      this.#unseen = this.#unseen.filter((name) => !hasField(fields, name));
     return this.#unseen.length > 0;
   }
 
@@ -165,6 +181,11 @@ export class FieldWatch {
       );
     }
   }
+}
+
+/** A getter of the record's class is a field. What every object inherits is none. */
+function hasField(record: object, name: string): boolean {
+  return name in Object.prototype ? Object.hasOwn(record, name) : name in record;
 }
 
 function watching(look: (record: unknown) => boolean, next: Push): Push {

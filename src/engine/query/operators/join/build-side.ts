@@ -4,17 +4,20 @@ import { type Column, valueAt } from "../../../../api/batch.ts";
 import type { Getter, OperatorOf } from "../../physical/operators.ts";
 import { asColumn, pickedColumns } from "../batches/columns.ts";
 import type { FlowTask } from "../flow-task.ts";
+import { FieldWatch } from "../narrow.ts";
 import { readSideBatches } from "../sides.ts";
 
 /** A range has a second key, its upper bound. */
-export function readBuildSide(
+export async function readBuildSide(
   task: FlowTask,
   join: OperatorOf<"join">,
   port: number,
   take: (keys: readonly Column[], records: Column, rows: Int32Array) => void,
 ): Promise<void> {
   const picked = join.picked[port]!;
-  return readSideBatches(task, join.parents[port]!, (batch) => {
+  const watch = FieldWatch.of(join, port);
+  await readSideBatches(task, join.parents[port]!, (batch) => {
+    watch?.lookAtAll(batch);
     const [columns, whole] = [pickedColumns(batch, picked), asColumn(batch)];
     const pick = (get: Getter): Column => ({
       kind: "values",
@@ -26,4 +29,5 @@ export function readBuildSide(
       batch.rows,
     );
   });
+  watch?.finish(task);
 }

@@ -64,6 +64,7 @@ test.each([
   ".groupBy(({ Kind }) => ({ Kind })).count()",
   '.filter((r) => r.Kind === "a")',
   ".map((r) => (r.Kind ? 1 : 0))",
+  '.select("n", "Kind").filter((r) => r.Kind === "a").count()',
   '.map((r) => ({ ...r, one: 1 })).filter((r) => r.Kind === "a")',
   ".map(({ zip, ...r }) => ({ ...r, one: 1 })).aggregate((of) => ({ n: of.sum((r) => r.Kind) }))",
   '.map((r) => r).join(from([{ id: "a" }]), (r) => r.Kind, "id")',

@@ -86,7 +86,12 @@ async function lackWarning(
   { properties, likely, samples }: Reading,
 ): Promise<string | undefined> {
   const path = pathOf(value)!;
-  const [owner, name] = [typeAt(likely.typeOf(input), path.slice(0, -1)), path.at(-1)!];
+  // After `select` the records have the field, even if their table lacks it.
+  const [scan, inTable = path] = scannedPath(input, value, properties) ?? [];
+  const [owner, name] = [
+    typeAt(likely.typeOf(scan ?? input), inTable.slice(0, -1)),
+    inTable.at(-1)!,
+  ];
   if (name === EACH_ITEM) return undefined;
   if (formOf(owner) === "array" && !ARRAY_FIELD.test(name) && !(name in Array.prototype)) {
     const advice =
@@ -99,8 +104,7 @@ async function lackWarning(
     return undefined;
   if (owner.fields.size === 0 || (await samples.mayHave(name))) return undefined;
   const advice = fieldAdvice(name, [...owner.fields.keys()]);
-  const [scan, inTable] = scannedPath(input, value, properties) ?? [];
-  if (!scan || !inTable)
+  if (!scan)
     return `The records have no field ${showPath(path)} here, so it is undefined. ${advice}`;
   const file = samples.tableOf(scan).files.find(({ sizeBytes }) => sizeBytes > 0)?.name;
   const what = `${inTable.length === 1 ? "column" : "field"} ${showPath(inTable)}`;

@@ -11,6 +11,7 @@ import { expect, test } from "vitest";
 import { IN_THIS_THREAD } from "../support/fast-paths.ts";
 import oddNamesJob from "./support/odd-names-job.ts";
 import { RunFolder } from "./support/run-folder.ts";
+import { outputOf } from "./support/written-types.ts";
 
 const JOB = fileURLToPath(new URL("support/odd-names-job.ts", import.meta.url));
 const LINES = ["constructor __proto__ toString", "hasOwnProperty valueOf __proto__ valueOf"];
@@ -49,4 +50,17 @@ test("a computed key of a group may be named __proto__", async () => {
   expect(JSON.stringify(await counts.toArray(IN_THIS_THREAD))).toBe(
     '[{"__proto__":1,"count":1},{"__proto__":2,"count":2}]',
   );
+});
+
+test("a column of CSV may be named __proto__", async () => {
+  const query = 'read(csv(), "in").groupBy("__proto__").count()';
+  expect(await outputOf(query, { in: "id,__proto__\n1,a\n2,b\n3,b\n" })).toMatchObject({
+    text: "__proto__,count\na,1\nb,2\n",
+    warnings: [],
+  });
+});
+
+test("a name that records only inherit is no field of theirs", async () => {
+  const { warnings } = await outputOf('from([{ id: 1 }]).groupBy("__proto__").count()', {});
+  expect(warnings.join()).toContain("No record of a task has a field '__proto__'");
 });

@@ -114,6 +114,9 @@ export function isWideDecimal(type: DataType): type is ScalarType<"decimal"> {
   return type.kind === "decimal" && type.precision > EXACT_DIGITS;
 }
 
+/** The codes of the units in the `arrow` of a type. */
+export const ARROW_UNITS = { ms: 1, us: 2, ns: 3 } as const;
+
 /** In the `arrow` of a type, the unit of each duration: 0 for seconds, up to 3 for nanoseconds. */
 export const DURATION_UNIT = /(?<="typeId":18,"unit":)\d/g;
 

@@ -117,6 +117,30 @@ test("zones and the units of durations outlast other differences between files",
   );
 });
 
+test.each(["rows", 'rows.groupBy("id").flatMap((_, all) => [...all])'])(
+  "a timestamp whose unit is inferred keeps its zone, or has none: %s",
+  async (query) => {
+    const fileWith = (unit: "ms" | "ns", date: Date) => {
+      const arrow = JSON.stringify({ type: timestamp(unit === "ms" ? 1 : 3, "Europe/Berlin") });
+      const at: DataType = { kind: "timestamp", unit, isUtc: true, arrow };
+      const [inner, wall] = [structOf([{ name: "at", type: at }]), named(`timestamp(${unit})`)];
+      return tableOf({ id: "int32", at, inner, wall }, [
+        { at: date, inner: { at: date }, wall: date },
+      ]);
+    };
+    const files = {
+      "in/a": await fileWith("ms", new Date("9999-12-31")),
+      "in/b": await fileWith("ns", DAY),
+    };
+    const { fields } = tableFromIPC((await outputOf(query, files, "arrow")).bytes).schema;
+    expect(JSON.stringify(fields).match(/(?<="unit":2,"timezone":)[^,}]+/g)).toEqual([
+      '"Europe/Berlin"',
+      '"Europe/Berlin"',
+      "null",
+    ]);
+  },
+);
+
 test("a field that is copied keeps its type beside one that is inferred", async () => {
   const tables = randomTypes(1).chain(([type, values]) =>
     fc.tuple(fc.constant(type), fc.array(fc.record({ a: values }), { minLength: 1, maxLength: 5 })),

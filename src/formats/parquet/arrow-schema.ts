@@ -5,11 +5,10 @@
  */
 
 import * as arrow from "@uwdata/flechette";
-import { type DataType, type Field, hasDuration } from "../../types/data-type.ts";
+import { ARROW_UNITS, type DataType, type Field, hasDuration } from "../../types/data-type.ts";
 import { leafOf } from "./parquet-types.ts";
 
 export const EXTENSION = "ARROW:extension:name";
-const UNITS = { ms: 1, us: 2, ns: 3 } as const;
 
 /** Adds their entries to the columns of a file, where these say more than the types. */
 export function withArrowTypes(columns: readonly Field[], encoded: string): readonly Field[] {
@@ -115,9 +114,9 @@ function arrowTypeOf(type: DataType, inner: FieldOf): arrow.DataType {
     case "day":
       return arrow.dateDay();
     case "time":
-      return arrow.time(UNITS[type.unit]);
+      return arrow.time(ARROW_UNITS[type.unit]);
     case "timestamp":
-      return arrow.timestamp(UNITS[type.unit], type.isUtc ? "UTC" : null);
+      return arrow.timestamp(ARROW_UNITS[type.unit], type.isUtc ? "UTC" : null);
     default: {
       const { type_length: length } = leafOf(type);
       return length === undefined ? arrow.binary() : arrow.fixedSizeBinary(length);

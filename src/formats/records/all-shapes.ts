@@ -4,12 +4,14 @@ import { jobInvalid } from "../../base/error.ts";
 import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
 import {
+  ARROW_UNITS,
   type DataType,
   isComplete,
   isProven,
   memberOf,
   STRING,
   structOf,
+  tentative,
   UNKNOWN,
 } from "../../types/data-type.ts";
 import { DECIMAL_DIGITS_MAX } from "../../types/decimal.ts";
@@ -138,7 +140,7 @@ function typeOf(
     case "null":
       return field.empty;
     case "date":
-      return { kind: "timestamp", unit: shape!.digits[1] > 6 ? "ns" : "us", isUtc: true };
+      return timestampLike(planned, shape!.digits[1] > 6 ? "ns" : "us");
     case "bigint":
     case "decimal": {
       const [whole, scale] = shape!.digits;
@@ -159,7 +161,8 @@ function typeOf(
       return { kind, key, item };
     }
     case "object": {
-      const owner = planned.kind === "struct" && !planned.isOpen ? planned : UNKNOWN;
+      const owner =
+        planned.kind !== "struct" ? UNKNOWN : planned.isOpen ? tentative(planned) : planned;
       const fields = Array.from(shape!.fields, ([name, inner]) => {
         return { name, type: typeOf(inner, field, `${path}.${name}`, memberOf(owner, name)) };
       });
@@ -169,4 +172,15 @@ function typeOf(
     default:
       return typeNamed(kind).type;
   }
+}
+
+/** If only the unit of a planned timestamp does not fit, its zone stays, or its lack of one. */
+function timestampLike(planned: DataType, unit: "us" | "ns"): DataType {
+  if (planned.kind !== "timestamp" || planned.isInt96)
+    return { kind: "timestamp", unit, isUtc: true };
+  const stated = JSON.parse(planned.arrow ?? "{}").type;
+  const arrow = stated?.timezone
+    ? JSON.stringify({ type: { ...stated, unit: ARROW_UNITS[unit] } })
+    : undefined;
+  return { kind: "timestamp", unit, isUtc: planned.isUtc, arrow };
 }

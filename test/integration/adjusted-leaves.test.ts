@@ -156,6 +156,8 @@ describe.each([
     ["time(ms)", "time(us)", "00:00:02", everywhere(2e6, 2_000_000n)],
     ["decimal(20,2)", "decimal(22,4)", "123456789012345.67", everywhere("123456789012345.6700")],
     ["decimal(20,0)", "decimal(22,2)", "12345678901234567", everywhere("12345678901234567.00")],
+    ["uint64", "decimal(22,2)", 2n ** 63n, everywhere("9223372036854775808.00")],
+    ["int64", "decimal(22,2)", 3000, everywhere(3000)],
     ["int32", "int64", 3000, everywhere(3000, 3000n)],
     ["uint32", "uint64", 4e9, everywhere(4e9, 4_000_000_000n)],
     ["decimal(9,1)", "decimal(9,3)", "2.5", everywhere(2.5)],

@@ -4,7 +4,7 @@
  * file of their table has. Equal values of two files are then equal in JavaScript.
  */
 
-import { type DataType, durationIn } from "../../../types/data-type.ts";
+import { type DataType, durationIn, isWideDecimal } from "../../../types/data-type.ts";
 import { powerOfTen } from "../../../types/decimal.ts";
 import { type TimeZone, zoneNamed } from "../../../types/time-zones.ts";
 import { namesZone } from "../../../types/times.ts";
@@ -21,6 +21,8 @@ import { after, conversionTo, valueTypeOf } from "./value-types.ts";
 const UNITS = ["ms", "us", "ns"] as const;
 /** What stands for the scale of a nested number. Only a 64-bit integer is a bigint there. */
 const WIDTHS = { narrow: 0, long: 1, float: 2 };
+/** The digits of a 64-bit integer. */
+const LONG_DIGITS = 20;
 /** Ends the path of a duration. */
 const DURATION = " duration";
 /** In the path of a map's key. No quoted name has a tab. */
@@ -56,6 +58,8 @@ export function adjusted(
     if (scaleOf(stored, kind) !== undefined) return rescaled(leaf, kind, scales?.[path]);
     // Keys must stay distinct: two integers may be one float, and two wall-clock times one instant.
     if (path.includes(KEY)) return leaf;
+    const wide = longScaleOf(stored, kind) === 0 ? scales?.[widePath(path)] : undefined;
+    if (wide !== undefined) return asDecimal(leaf, scales![widePath(path, "decimal")] ?? wide);
     if (column.isNested && widthOf(stored) !== undefined) return widened(leaf, scales?.[path]);
     if (stored.kind !== "timestamp") return leaf;
     // Spark writes INT96 in UTC.
@@ -84,6 +88,8 @@ export function scalesOf(
       const stored = typeOfLeaf(leaf.element);
       const scale = scaleOf(stored, kind) ?? (column.isNested ? widthOf(stored) : undefined);
       if (scale !== undefined) scales.push([path, scale]);
+      const long = longScaleOf(stored, kind);
+      if (long !== undefined) scales.push([widePath(path), long]);
       const own = durationAt(leaf, durations);
       if (own !== undefined) scales.push([path + DURATION, own]);
       return leaf;
@@ -110,6 +116,27 @@ function rescaled(leaf: SchemaNode, kind: TypeName | undefined, scale = 0): Sche
       : { ...stored, unit: UNITS[scale / 3 - 1]! };
   const type = after(
     (value: Buffer) => unscaledOf(value) * powerOfTen(added),
+    valueTypeOf({ name: "", ...leafOf(readAs) }),
+  );
+  return { ...leaf, type, readAs };
+}
+
+/** For types whose integers may exceed a number. With a scale, these are read as strings. */
+function longScaleOf(stored: DataType, kind: TypeName | undefined): number | undefined {
+  if (isWideDecimal(stored)) return scaleOf(stored, kind);
+  return widthOf(stored) === WIDTHS.long && (kind ?? "json") === "json" ? 0 : undefined;
+}
+
+/** The path that such integers and decimals share. */
+function widePath(path: string, ending = "wide"): string {
+  return path.replace(/\w+$/, ending);
+}
+
+function asDecimal(leaf: SchemaNode, scale: number): SchemaNode {
+  const readAs: DataType = { kind: "decimal", precision: LONG_DIGITS + scale, scale };
+  const integerOf = leaf.type!.kinds.bigint!;
+  const type = after(
+    (value) => (integerOf(value) as bigint) * powerOfTen(scale),
     valueTypeOf({ name: "", ...leafOf(readAs) }),
   );
   return { ...leaf, type, readAs };

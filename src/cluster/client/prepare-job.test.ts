@@ -28,3 +28,8 @@ test("too long names of inputs, and too long variables, are refused", async () =
   const refused = prepare(["in"], Object.fromEntries(values));
   await expect(refused).rejects.toThrow(/^Cannot send the job's environment to a cluster: /);
 });
+
+test("a time zone in the variables gets a warning, since no task would have it", async () => {
+  const { warnings } = await prepare(["in"], { TZ: "Asia/Tokyo" });
+  expect(warnings).toEqual([expect.stringContaining("TZ does not change the time zone of tasks")]);
+});

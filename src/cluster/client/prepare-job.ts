@@ -51,6 +51,11 @@ export interface PreparedJob {
   readonly warnings: readonly string[];
 }
 
+/** Tasks run in threads, and all threads of a process have its zone. */
+const ZONE_WARNING =
+  "The variable TZ does not change the time zone of tasks, which is that of their worker. " +
+  'Name the zone in the program, as in dayIn("Asia/Tokyo", date), or start the workers with TZ.';
+
 /** Throws `USAGE`, `JOB_INVALID`, `USER_CODE`, `CANCELLED` as `run()` does. */
 export async function prepareJob(
   job: JobSource | ModuleText,
@@ -108,7 +113,8 @@ export async function prepareJob(
       priority: settingOf(options, "priority"),
       ...(fits(options.command) && { command: options.command }),
     };
-    return { bundle, spec, warnings: loaded.bundle.warnings };
+    const warnings = [...loaded.bundle.warnings, ...("TZ" in environment ? [ZONE_WARNING] : [])];
+    return { bundle, spec, warnings };
   } catch (error) {
     throw uncaught.error ?? error;
   } finally {

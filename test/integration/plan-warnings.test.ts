@@ -24,6 +24,10 @@ const folder = new RunFolder({
   ]),
   "later/a.csv": "id,ok\n1,0\n",
   "later/b.csv": "id,ok,note\n2,1,a\n",
+  "spelt/csv/a.csv": "id,user_id\n1,a\n",
+  "spelt/csv/b.csv": "id,userId\n2,b\n",
+  "spelt/parquet/a": await tableOf({ id: "int32", user_id: "string" }, [{ id: 1, user_id: "a" }]),
+  "spelt/parquet/b": await tableOf({ id: "int32", userId: "string" }, [{ id: 2, userId: "b" }]),
   "c.parquet": await tableOf({ device: DEVICE, seen: { kind: "list", item: DEVICE } }, [
     { device: { make: "a" }, seen: [{ make: "b" }] },
   ]),
@@ -162,6 +166,19 @@ test.each([
 ])("%s gets a warning", async (calls, warning) => {
   expect(await warningsOf("", calls)).toContain(warning);
 });
+
+test.each(["csv", "parquet"])(
+  "a column that some %s files spell otherwise gets one",
+  async (format) => {
+    const about = (rest: string) => warningsAbout(`from(${format}(${rest}`, `spelt/${format}`);
+    expect(await about(')).groupBy("user_id").count()')).toContain(
+      "Some files spell the column 'user_id' as 'userId', so it is missing in their records.",
+    );
+    expect(await about(")).map((r) => [r.id, r.user_id ?? r.userId])")).toBe("");
+    const declared = '{ columns: { user_id: "string" }, others: true }';
+    expect(await about(`${declared})).groupBy("user_id").count()`)).toBe("");
+  },
+);
 
 test("a column that only a later file has gets none, and a flag that is text gets one", async () => {
   expect(await warningsAbout("from(csv()).map((r) => [r.note, r.id > 1])", "later")).toBe("");

@@ -1,11 +1,14 @@
 /**
  * Warnings about missing values that a function overlooks: a column that some files lack is no
- * property of their records, and a nested field is null instead of undefined.
+ * property of their records, even if they have it in another spelling, and a nested field is null
+ * instead of undefined.
  */
 
 import type { Site } from "../../../../api/dataset/nodes.ts";
 import { show } from "../../../../base/wording/show.ts";
+import { areDistinct, looseName } from "../../../../formats/rows/columns.ts";
 import { memberOf } from "../../../../types/data-type.ts";
+import type { Expression } from "../../../query/expressions/expression.ts";
 import {
   equalityOperandsOf,
   field,
@@ -26,9 +29,16 @@ export function missingWarnings(
   nodes: readonly PlanNode[],
   reading: Reading,
 ): Promise<[Site, string][]> {
-  const covered = namesTestedForNull(nodes, reading);
+  const all = nodes
+    .flatMap((node) =>
+      inputsOf(node).flatMap((_, port) => reading.properties.evaluatedBy(node, port)),
+    )
+    .flatMap(nodesOf);
+  const covered = namesTestedForNull(all);
+  const read = new Set(all.flatMap((e) => (e.kind === "field" ? e.name : [])));
   return warningsOfInputs(nodes, async (node, port) => [
     ...listedWarnings(node, port, reading),
+    ...(await spellingWarnings(node, port, reading, read)),
     ...(await nestedNullWarnings(node, port, reading, covered)),
   ]);
 }
@@ -60,6 +70,31 @@ function listedWarnings(node: PlanNode, port: number, { properties, samples }: R
   });
 }
 
+/** For a column that other files spell in a way that the program never reads. */
+async function spellingWarnings(
+  node: PlanNode,
+  port: number,
+  { properties, samples }: Reading,
+  read: ReadonlySet<string>,
+): Promise<string[]> {
+  if (samples.tables.every(({ files }) => files.length < 2)) return [];
+  const warnings: string[] = [];
+  for (const value of properties.evaluatedBy(node, port).flatMap(nodesOf)) {
+    const [scan, [name] = []] = scannedPath(inputsOf(node)[port]!, value, properties) ?? [];
+    const table = scan && samples.tableOf(scan);
+    if (!table || name === undefined || !isUndeclared(table, name)) continue;
+    const partial = await samples.partialColumnsOf(table);
+    const isAlike = (it: string) => looseName(it) === looseName(name) && !areDistinct(it, name);
+    const other = partial.includes(name) && partial.find((it) => !read.has(it) && isAlike(it));
+    if (other)
+      warnings.push(
+        `Some files spell the column ${show(name)} as ${show(other)}, so it is missing in their ` +
+          "records. Declare it in columns, which finds both spellings.",
+      );
+  }
+  return warnings;
+}
+
 /** For `=== undefined`, and so for a default in a pattern, on a field within a stored column. */
 async function nestedNullWarnings(
   node: PlanNode,
@@ -85,11 +120,8 @@ async function nestedNullWarnings(
 }
 
 /** The fields that any function compares with null, or gives a default with `??`. */
-function namesTestedForNull(nodes: readonly PlanNode[], { properties }: Reading): Set<string> {
-  const all = nodes.flatMap((node) =>
-    inputsOf(node).flatMap((_, port) => properties.evaluatedBy(node, port)),
-  );
-  const tested = all.flatMap(nodesOf).flatMap((e) => {
+function namesTestedForNull(all: readonly Expression[]): Set<string> {
+  const tested = all.flatMap((e) => {
     if (e.kind === "operator" && e.name === "??") return e.args.slice(0, 1);
     return equalityOperandsOf(e).some((it) => isConstant(it, null)) ? equalityOperandsOf(e) : [];
   });

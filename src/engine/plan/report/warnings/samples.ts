@@ -12,6 +12,7 @@ const LAST_RECORDS = 100;
 export class Samples {
   readonly #tables: ReadonlyMap<Site, Table>;
   readonly #known = new Map<Table, Map<string, unknown[]>>();
+  readonly #partial = new Map<Table, readonly string[]>();
   #count = 0;
 
   constructor(tables: ReadonlyMap<Site, Table>) {
@@ -35,6 +36,23 @@ export class Samples {
       if ((await this.valuesOf(table, name))?.length !== 0) return true;
     }
     return false;
+  }
+
+  /** The columns that only some files have. Of CSV, it compares the first file with the last. */
+  async partialColumnsOf(table: Table): Promise<readonly string[]> {
+    const { source, files, schema } = table;
+    if (files.length < 2 || schema.kind !== "struct") return [];
+    if (otherFieldsOf(source.format) !== "texts")
+      return schema.fields.flatMap((it) => (it.mayBeAbsent ? it.name : []));
+    if (!this.#partial.has(table)) {
+      const [last] = await firstRecordsOf(source.format, files.slice(-1), 1);
+      const first = new Set(schema.fields.map(({ name }) => name));
+      this.#partial.set(
+        table,
+        last ? [...first.symmetricDifference(new Set(Object.keys(last)))] : [],
+      );
+    }
+    return this.#partial.get(table)!;
   }
 
   /** Some values of a column that are not missing. Undefined after too many samples. */

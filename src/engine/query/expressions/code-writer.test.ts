@@ -27,3 +27,11 @@ test("a list of chosen items is made without `concat`", () => {
   ]);
   expect(writer.statements).not.toContain("concat");
 });
+
+test("an index is written as a number, and any other name as a string", () => {
+  const [writer, names] = [new CodeWriter(), ["0", "12", "01", "-1", "1e3", "9007199254740993"]];
+  const result = writer.value({ kind: "array", args: names.map((it) => field(INPUT, it)) });
+  const read = new Function("record", `${writer.statements}; return ${result};`);
+  expect(read(Object.fromEntries(names.map((it) => [it, it])))).toEqual(names);
+  expect(writer.statements).toContain("record[12]");
+});

@@ -129,7 +129,7 @@ export class CodeWriter {
         return this.constant(e.value);
       case "field":
         return this.shared(
-          `${e.isOptional ? `${this.value(e.of)}?.` : this.#present(e.of)}[${JSON.stringify(e.name)}]`,
+          `${e.isOptional ? `${this.value(e.of)}?.` : this.#present(e.of)}[${keyCode(e.name)}]`,
         );
       case "object":
         return this.#object(e);
@@ -346,4 +346,12 @@ export class CodeWriter {
     if (parts.length === 1 && parts[0]!.except?.length) return texts[0]!.slice("...".length);
     return this.variable(`{ ${texts} }`);
   }
+}
+
+/**
+ * An index is written as a number. With `text["0"]`, V8's inline cache misses each time, and it
+ * never optimizes the function.
+ */
+function keyCode(name: string): string {
+  return /^(0|[1-9]\d{0,8})$/.test(name) ? name : JSON.stringify(name);
 }

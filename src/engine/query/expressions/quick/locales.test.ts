@@ -34,3 +34,19 @@ test.each(["toLocaleString", "toLocaleTimeString"] as const)(
     expect(standard.mock.calls).toEqual([["en-US"]]);
   },
 );
+
+test.each([
+  [Number, [0, -0, -1234.5678, 1e21, Infinity]],
+  [BigInt, [0n, -(10n ** 25n)]],
+] as const)("numbers without options share a formatter: %o", ({ prototype }, values) => {
+  const calls = LOCALES.flatMap((locale) => values.map((value) => [value, locale] as const));
+  const expected = calls.map(([value, locale]) => value.toLocaleString(locale));
+  const formats = calls.map(([, it]) => withFormatter("toLocaleString", [it]) as CallableFunction);
+  expect(calls.map(([value], at) => formats[at]!(value))).toEqual(expected);
+  using standard = vi.spyOn(prototype, "toLocaleString");
+  const method = quickLocaleMethod(prototype, "toLocaleString");
+  expect(calls.map(([value, locale]) => Reflect.apply(method as never, value, [locale]))).toEqual(
+    expected,
+  );
+  expect(standard).not.toHaveBeenCalled();
+});

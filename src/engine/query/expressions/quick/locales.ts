@@ -1,6 +1,7 @@
 /**
  * The methods that take a locale and options, such as `toLocaleDateString`. V8 makes a new formatter
- * for each call with options, which takes up to 100 µs. Here one serves all calls with equal ones.
+ * for each call on a number or with options, which takes up to 100 µs. Here one serves all calls
+ * with equal arguments.
  */
 
 import { types } from "node:util";
@@ -78,22 +79,22 @@ export function quickLocaleMethod(prototype: object, name: string): object {
   const standard = Reflect.get(prototype, name) as (...given: unknown[]) => string;
   const isOfDates = prototype === Date.prototype;
   const formatterOf = sharedFormatters(isOfDates ? "Intl.DateTimeFormat" : "Intl.NumberFormat");
-  /** Without options, V8 is quicker, but keeps the formatter of only one locale. */
+  /** For dates without options, V8 is quicker, but keeps the formatter of only one locale. */
   let ownLocale: Locale;
   return {
     [name](this: unknown, ...given: [Locale?, Options?]): string {
       if (given.length === 1) ownLocale ??= given[0];
-      const [locale, options = locale === undefined || locale === ownLocale ? undefined : {}] =
-        given;
+      const isKept = isOfDates && (given[0] === undefined || given[0] === ownLocale);
+      const [locale, options = isKept ? undefined : {}] = given;
       const value = isOfDates ? types.isDate(this) && getTime.call(this) : this;
       const isUsual =
-        typeof value === "number" &&
+        typeof value === (prototype === BigInt.prototype ? "bigint" : "number") &&
         !Number.isNaN(value) &&
         isObject(options) &&
         contentsOf(options) !== undefined;
       const shown = isUsual && isOfDates ? withDefaults(name, options) : options;
       if (!isUsual || (isOfDates && !isLikeIntl(name, shown))) return standard.apply(this, given);
-      return formatterOf(locale, shown).format(value);
+      return formatterOf(locale, shown).format(value as number);
     },
   }[name]!;
 }

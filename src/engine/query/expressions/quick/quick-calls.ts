@@ -58,6 +58,6 @@ function quickCall({ name, args }: ExpressionOf<"call">): unknown {
   if (!/^(toLocale(Date|Time)?String|localeCompare)$/.test(name)) return undefined;
   const given = args.slice(name === "localeCompare" ? 2 : 1);
   const values = given.flatMap((it) => (it.kind === "constant" ? [it.value] : []));
-  if (given.length !== 2) return undefined;
-  return values.length === 2 ? withFormatter(name, values) : withFormatters(name);
+  if (given.length > 2 || (given.length < 2 && name !== "toLocaleString")) return undefined;
+  return values.length === given.length ? withFormatter(name, values) : withFormatters(name);
 }

@@ -14,11 +14,8 @@ export function useQuickMethods(): void {
   replace(Date.prototype, "toISOString", quickIso.toISOString);
   for (const name of ["toLocaleString", "toLocaleDateString", "toLocaleTimeString"])
     replace(Date.prototype, name, quickLocaleMethod(Date.prototype, name));
-  replace(
-    Number.prototype,
-    "toLocaleString",
-    quickLocaleMethod(Number.prototype, "toLocaleString"),
-  );
+  for (const { prototype } of [Number, BigInt])
+    replace(prototype, "toLocaleString", quickLocaleMethod(prototype, "toLocaleString"));
   const { prototype } = Intl.DateTimeFormat;
   replace(prototype, "formatToParts", quickFormatToParts(prototype.formatToParts));
   const { get } = Reflect.getOwnPropertyDescriptor(prototype, "format")!;

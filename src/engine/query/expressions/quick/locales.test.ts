@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { quickLocaleMethod, withFormatter } from "./locales.ts";
+import { quickLocaleCompare, quickLocaleMethod, withFormatter } from "./locales.ts";
 
 const LOCALES = [
   undefined,
@@ -49,4 +49,23 @@ test.each([
     expected,
   );
   expect(standard).not.toHaveBeenCalled();
+});
+
+test("localeCompare shares a collator among calls with equal options", () => {
+  const texts = ["a10", "a9", "Ä", "z", "A9", ""];
+  const options = [
+    [],
+    [undefined],
+    ["sv"],
+    ["de", { numeric: true }],
+    [[], { caseFirst: "upper" }],
+  ];
+  const sorted = (compare: unknown) =>
+    options.map((it) => texts.toSorted((a, b) => Reflect.apply(compare as never, a, [b, ...it])));
+  const expected = sorted("".localeCompare);
+  using standard = vi.spyOn(String.prototype, "localeCompare");
+  const method = quickLocaleCompare() as string["localeCompare"];
+  expect(sorted(method)).toEqual(expected);
+  expect(standard.mock.calls.filter((it) => it[2] !== undefined)).toEqual([]);
+  expect(() => method.call("a", "b", "no locale", {})).toThrow(RangeError);
 });

@@ -99,6 +99,22 @@ export function quickLocaleMethod(prototype: object, name: string): object {
   }[name]!;
 }
 
+/** Stands for `localeCompare`, for which V8 keeps a collator only if it has no options. */
+export function quickLocaleCompare(): object {
+  const standard = String.prototype.localeCompare;
+  const collatorOf = remembering((...given) => new Intl.Collator(...given));
+  return {
+    localeCompare(this: string, other: string, ...given: [Locale?, Options?]): number {
+      // V8 has a fast path for this call.
+      if (given.length === 0) return standard.call(this, other);
+      const [locale, options] = given;
+      const isUsual = typeof this === "string" && typeof other === "string" && isObject(options);
+      if (!isUsual || !contentsOf(options)) return standard.call(this, other, locale, options);
+      return collatorOf(locale, options).compare(this, other);
+    },
+  }.localeCompare;
+}
+
 const REMEMBERED_MAX = 1024;
 
 /** A level for each word of a call, since to join them into one key takes most of a microsecond. */

@@ -6,7 +6,7 @@
 import { standIns } from "../../../../base/shipped-folder.ts";
 import { quickFormat, quickFormatToParts } from "./date-formats.ts";
 import { quickIso } from "./iso-string.ts";
-import { quickLocaleMethod } from "./locales.ts";
+import { quickLocaleCompare, quickLocaleMethod } from "./locales.ts";
 import { quickCreateHash } from "./quick-hash.ts";
 
 /** Only for a thread that is Sheaf's own. */
@@ -16,6 +16,7 @@ export function useQuickMethods(): void {
     replace(Date.prototype, name, quickLocaleMethod(Date.prototype, name));
   for (const { prototype } of [Number, BigInt])
     replace(prototype, "toLocaleString", quickLocaleMethod(prototype, "toLocaleString"));
+  replace(String.prototype, "localeCompare", quickLocaleCompare());
   const { prototype } = Intl.DateTimeFormat;
   replace(prototype, "formatToParts", quickFormatToParts(prototype.formatToParts));
   const { get } = Reflect.getOwnPropertyDescriptor(prototype, "format")!;

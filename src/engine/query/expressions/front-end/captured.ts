@@ -112,13 +112,16 @@ export function propertyOf(
   return { value: Reflect.get(of.value, name), changeable: below(changeable, name) };
 }
 
-/** Those of a plain object or of a map with strings as keys; undefined if they may change. */
+/** Of a plain object or a map with strings as keys. Undefined if they may change, or are more. */
 export function entriesOf(
   of: Captured,
   type: "Object" | "Map",
+  countMax: number,
 ): { name: string; value: unknown; changeable: Path[] }[] | undefined {
   const isOfType = Object.getPrototypeOf(of.value) === globalThis[type].prototype;
-  if (!isOfType || !keepsProperties(of)) return undefined;
+  if (!isOfType || types.isProxy(of.value)) return undefined;
+  const count = types.isMap(of.value) ? of.value.size : Object.keys(of.value).length;
+  if (count > countMax || !keepsProperties(of)) return undefined;
   if (type === "Object")
     return Object.keys(of.value).map((name) => ({ name, ...propertyOf(of, name)! }));
   const [all, changeable] = [

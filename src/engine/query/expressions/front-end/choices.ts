@@ -63,8 +63,9 @@ export function entryOf(
   type: "Object" | "Map",
 ): Value | undefined {
   if (!machine.isSpeculative || table.kind !== "captured" || !isExpression(given)) return undefined;
-  const entries = effectsOfReading(table.value, table.changeable) && entriesOf(table, type);
-  if (!entries || entries.length > ENTRIES_MAX) return undefined;
+  const entries =
+    effectsOfReading(table.value, table.changeable) && entriesOf(table, type, ENTRIES_MAX);
+  if (!entries) return undefined;
   const all = entries.map(({ name, value, changeable }): Entry => {
     return [name, () => captured(`${table.name}.${name}`, value, changeable)];
   });

@@ -67,8 +67,8 @@ export function ofTable(
 ): Value | undefined {
   if (table.kind !== "captured" || table.source || build.escapes(maker)) return undefined;
   if (!(isSpeculative && hasPattern(table.value)) && !hasFunctions(table)) return undefined;
-  const entries = entriesOf(table, "Object");
-  if (!entries || entries.length > UNROLLED_MAX) return undefined;
+  const entries = entriesOf(table, "Object", UNROLLED_MAX);
+  if (!entries) return undefined;
   const keys = entries.map((it) => constant(it.name));
   if (name === "Object.keys") return build.make({ kind: "array", args: keys }, maker);
   const values = entries.map((it) => captured(`${table.name}.${it.name}`, it.value, it.changeable));

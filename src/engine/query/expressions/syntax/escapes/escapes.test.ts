@@ -10,6 +10,7 @@ import { Escapes } from "./escapes.ts";
 
 const LISTS = 'var T = { west: ["CA", "WA"], south: ["TX"] };';
 const ROWS = 'var R = [{ id: "CA", tags: ["a"], n: 1 }, { id: "TX", tags: ["b"], n: 2 }];';
+const LOAD = `var load = () => JSON.parse('{ "rows": [{ "id": "CA" }] }');`;
 const FIRST_KEY = "if (list.includes(r.s)) return key;";
 
 test.each([
@@ -30,6 +31,12 @@ test.each([
   [`${ROWS} var I = R.reduce((all, it) => ({ ...all, [it.id]: it.n }), {});`, "I[r.s]"],
   [`${ROWS} var S = [...R].sort((a, b) => b.n - a.n);`, "S.find((it) => it.n < r.n)?.id"],
   [`${ROWS} var S = R.filter((it) => it.tags);`, "S.find((it) => it.tags.includes(r.s))?.id"],
+  [`${ROWS} var I = Map.groupBy(R, (it) => it.id);`, "I.get(r.s)?.[0].n"],
+  [`${LOAD} var I = new Map(load().rows.map((it) => [it.id, it]));`, "I.get(r.s)?.id"],
+  [
+    `${LOAD} var all = () => load().rows, I = {}; for (const it of all()) I[it.id] = it;`,
+    "I[r.s]?.id",
+  ],
   [`${ROWS} var I = { a: R[0] };`, "I[r.s] && I[r.s].n > 1"],
   [ROWS, "{ let best = R[0]; for (const it of R) if (it.n < r.n) best = it; return best.id; }"],
   [`${LISTS} var text = JSON.stringify(T, null, 2);`, "T.west.includes(r.s)"],
@@ -54,6 +61,9 @@ test.each([
     "z.n",
   ],
   ["var n = 0, f, L = []; L.map = (g) => { f = g; }; L.map(() => n++);", "n"],
+  ["var n = 0, f, J = JSON.parse('{}'); J.a = { map(g) { f = g; } }; J.a.map(() => n++);", "n"],
+  ["var f, M = Map.groupBy([{ n: 0 }], (it) => { f = () => it.n++; });", "M.get(r.s)[0].n"],
+  ["var L = [{ n: 0 }], M = Map.groupBy(L, () => 1), f = () => L[0].n++;", "M.get(r.s)[0].n"],
   ["var n = 0, f = () => [1].forEach(() => n++);", "n"],
   ["var n = 0; [1].forEach(async () => { await 0; n++; });", "n"],
   ["var n = 0, f; [1].forEach(function g() { f = g; n++; });", "n"],
@@ -71,6 +81,12 @@ test.each([
   ["var f, T = [{ n: 0 }].filter((_, at, all) => (f = () => all[at].n++));", "T[r.n].n"],
 ])("after %s, %s may change", async (module, body) => {
   expect(has((await lifted(module, `(r) => ${body}`)).e, "opaque")).toBe(true);
+});
+
+test("a large table that may change is refused in linear time", async () => {
+  const table = "Object.fromEntries(Array.from({ length: 20000 }, (_, id) => [id, { id }]))";
+  const { e } = await lifted(`var T = ${table}, f = () => T[0].id++;`, "(r) => T[r.n]?.id");
+  expect(has(e, "opaque")).toBe(true);
 });
 
 test.each([
@@ -120,6 +136,8 @@ const STEPS: Record<Shape, [Shape, string][]> = {
       "$.reduce((all, x) => [...all, x], [])",
       "$.reduce((all, x) => { all.push(x); return all; }, [])",
     ],
+    ...["[...Map.groupBy($, (x) => x.id).values()].flat()", "Map.groupBy($, () => 1).get(1)"],
+    ...["[...Map.groupBy($, (x) => x).keys()]", "((all) => all.slice())($)"],
     ...["(([a, b]) => [b, a])($)", "(([a, ...rest]) => [...rest, a])($)"],
     BUILT("[]", "for (const x of $) to.push(x);"),
   ]

@@ -16,6 +16,7 @@ import {
   inside,
   itemOf,
   listItemOf,
+  MAP_KEY,
   NONE,
   OWN_CLASS,
   once,
@@ -214,6 +215,8 @@ export class Escapes {
     if (name === "structuredClone") return PARTS;
     if (DETACHES.test(name) || (name === "JSON.parse" && !second)) return NONE;
     if (name === "Array.from" && second) return inside(ANY_KEY, this.#givenBy(second));
+    if (name === "Map.groupBy" && first && this.#setup.isList(first))
+      return [[MAP_KEY], ...inside(ANY_KEY, inside(ANY_KEY, listItemOf(this.#ofOperand(first))))];
     const copy = COPIES.get(name);
     if (copy && (second || !first)) return second ? PARTS : NONE;
     if (copy) return copy.ofResult(this.#made(first!), this.#itemOf(first!));

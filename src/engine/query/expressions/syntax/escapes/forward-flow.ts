@@ -5,6 +5,7 @@ import {
   ALL,
   ANY_KEY,
   below,
+  belowExcept,
   inside,
   iterated,
   listItemOf,
@@ -185,9 +186,17 @@ export class ForwardFlow {
     const copy = COPIES.get(name);
     if (copy) return isOnly ? copy.ofArgument(this.used(call)) : PARTS;
     if (name === "Object.freeze") return this.used(call);
+    if (name === "Map.groupBy" && call.arguments[0] === node) return this.#grouped(call);
     const f = isCall(call) && !hasSpread(call) ? this.#origins.functionOf(call.callee) : undefined;
     const parameter = f?.params[call.arguments.indexOf(node as never)];
     return parameter ? this.bound(parameter) : f ? NONE : ALL;
+  }
+
+  #grouped(call: Call): Paths {
+    const f = call.arguments[1] && this.#calls.functionOf(call.arguments[1]);
+    if (!f) return ALL;
+    const ofItem = listItemOf(belowExcept(this.used(call), MAP_KEY));
+    return iterated([...ofItem, ...(f.params[0] ? this.bound(f.params[0]) : NONE)]);
   }
 
   #returned(f: FunctionNode): Paths {

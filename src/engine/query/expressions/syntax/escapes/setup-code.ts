@@ -149,7 +149,8 @@ export class SetupCode {
     const node = depth > 0 ? this.#variables.fixedValueOf(given) : undefined;
     if (node === undefined) return false;
     if (node.type === "Identifier") return this.isList(node, depth - 1);
-    if (this.isNewList(node, depth) || this.#isParsed(node)) return true;
+    if (this.isNewList(node, depth) || this.#isParsed(node, depth)) return true;
+    if (this.#resultsOfHelper(node)?.every((it) => this.isList(it, depth - 1))) return true;
     const [frozen] = isCall(node) ? node.arguments : [];
     const freezes = isCall(node) && this.#calls.globalName(node.callee) === "Object.freeze";
     return freezes && frozen !== undefined && this.isList(frozen, depth - 1);
@@ -188,16 +189,31 @@ export class SetupCode {
     if (node?.type === "Identifier") return this.#isDataset(node, depth - 1);
     if (node === undefined || !isCall(node)) return false;
     if (this.#calls.sheafName(node.callee) === "from") return true;
-    const helper = this.#calls.functionOf(node.callee);
-    if (helper === undefined) return this.#methodOfDataset(node, depth) !== undefined;
-    const [result, other] = this.#calls.resultsOf(helper);
-    return (
-      result !== undefined && !other && !helper.generator && this.#isDataset(result, depth - 1)
-    );
+    const [result, other] = this.#resultsOfHelper(node) ?? [];
+    if (result === undefined) return this.#methodOfDataset(node, depth) !== undefined;
+    return !other && this.#isDataset(result, depth - 1);
   }
 
-  #isParsed(node: Node): boolean {
+  /** Whether it is parsed JSON, or a field of that which the program never assigns. */
+  #isParsed(given: Node, depth: number): boolean {
+    const node = depth > 0 ? this.#variables.fixedValueOf(given) : undefined;
+    const isParsed = (it: Node) => this.#isParsed(it, depth - 1);
+    if (node === undefined || node.type === "Identifier") return !!node && isParsed(node);
+    if (isMember(node)) {
+      const name = memberName(node, node.object);
+      return name !== undefined && !this.#assignedNames.has(name) && isParsed(node.object);
+    }
     const isParse = isCall(node) && this.#calls.globalName(node.callee) === "JSON.parse";
-    return isParse && node.arguments.length === 1;
+    return isParse ? node.arguments.length === 1 : !!this.#resultsOfHelper(node)?.every(isParsed);
+  }
+
+  /** What a call of one of the program's functions may give, if any. An async one must be awaited. */
+  #resultsOfHelper(node: Node): Node[] | undefined {
+    const call = node.type === "AwaitExpression" ? node.argument : node;
+    const helper = isCall(call) ? this.#calls.functionOf(call.callee) : undefined;
+    if (helper === undefined || helper.generator || (helper.async && call === node))
+      return undefined;
+    const results = this.#calls.resultsOf(helper);
+    return results.length > 0 ? results : undefined;
   }
 }

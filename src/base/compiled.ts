@@ -39,3 +39,11 @@ export function ownCopy<F extends (...given: never[]) => unknown>(key: string | 
 export function interned(text: string): string {
   return Object.keys({ __proto__: null, [text]: 0 })[0]!;
 }
+
+/**
+ * The code of a property's key. An index is a number: with `text["0"]`, V8's inline cache misses
+ * each time, and it never optimizes the function.
+ */
+export function keyCode(name: string): string {
+  return /^(0|[1-9]\d{0,8})$/.test(name) ? name : JSON.stringify(name);
+}

@@ -117,6 +117,7 @@ export type FastPath =
   | "substrings"
   | "substring states"
   | "table cells"
+  | "invariants"
   | "templated cells"
   | "temporal numbers"
   | "document bytes"

@@ -3,7 +3,7 @@
  * one. Users' names appear only as string literals, and other constants are passed as values.
  */
 
-import { interned } from "../../../base/compiled.ts";
+import { interned, keyCode } from "../../../base/compiled.ts";
 import { type Expression, type ExpressionOf, resultOf, stepsOf } from "./expression.ts";
 import { check } from "./interpret.ts";
 import {
@@ -346,12 +346,4 @@ export class CodeWriter {
     if (parts.length === 1 && parts[0]!.except?.length) return texts[0]!.slice("...".length);
     return this.variable(`{ ${texts} }`);
   }
-}
-
-/**
- * An index is written as a number. With `text["0"]`, V8's inline cache misses each time, and it
- * never optimizes the function.
- */
-function keyCode(name: string): string {
-  return /^(0|[1-9]\d{0,8})$/.test(name) ? name : JSON.stringify(name);
 }

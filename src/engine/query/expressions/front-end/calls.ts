@@ -23,10 +23,17 @@ import { literalOf, yielded } from "./collections.ts";
 import { sortedBy } from "./comparators.ts";
 import { copyBy } from "./copies.ts";
 import { append } from "./list-drafts.ts";
-import { isOwnList, methodLoop, reduced } from "./list-loops.ts";
+import { methodLoop, reduced } from "./list-loops.ts";
 import { ofLiteral, SPREADS } from "./literals.ts";
 import { setInPlace, withWallTime } from "./local-dates.ts";
-import { type Frame, Inexact, isExpression, type Machine, type Value } from "./machine.ts";
+import {
+  type Frame,
+  Inexact,
+  isExpression,
+  isOwnList,
+  type Machine,
+  type Value,
+} from "./machine.ts";
 import { isNative, isReplacedMethod, isTemporalNative } from "./natives.ts";
 import { assigned } from "./object-drafts.ts";
 import { type Listed, receiverOf } from "./parsed.ts";

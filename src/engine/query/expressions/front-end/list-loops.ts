@@ -37,6 +37,7 @@ import { append, joined } from "./list-drafts.ts";
 import {
   type Frame,
   isExpression,
+  isOwnList,
   isUnary,
   type ListDraft,
   LOOP,
@@ -52,11 +53,6 @@ const TYPED_NODES_MAX = 1000;
 export function isNumber(e: Expression): boolean {
   const type = sizeOf(e) < TYPED_NODES_MAX ? typeOf(e, ANY) : ANY;
   return type.kind === "number" && !type.isNullable;
-}
-
-/** A resource may have methods of these names. No function that uses one is compiled. */
-export function isOwnList({ isSpeculative }: Machine, list: Expression): boolean {
-  return !has(list, "opaque") && (isSpeculative || !has(list, "scope"));
 }
 
 function bodyOf({ build }: Machine, evaluate: () => Expression): Expression | undefined {

@@ -10,21 +10,22 @@ import {
   sequence,
   stepsOf,
 } from "../expression.ts";
-import { childrenOf, field, has, isCallOf, pathOf } from "../walk.ts";
+import { childrenOf, field, isCallOf, pathOf } from "../walk.ts";
 import { nameIn } from "./bindings.ts";
 import type { Builder } from "./builder.ts";
 import { joined } from "./list-drafts.ts";
-import type { FieldsAt } from "./machine.ts";
+import { type FieldsAt, isOwnList, type Machine } from "./machine.ts";
 
 export const SPREADS = "spreads a list";
 
 /** Each segment is a literal, a call of `spread`, or the list of a generator. */
 export function listOfSegments(
-  build: Builder,
+  machine: Machine,
   segments: readonly Expression[],
   maker: Node,
 ): Expression {
-  if (segments.every((it) => it.kind === "array" || !has(it, "opaque", "scope")))
+  const { build } = machine;
+  if (segments.every((it) => it.kind === "array" || isOwnList(machine, it)))
     return build.make(joined(segments), maker);
   const values = segments.flatMap((it) =>
     it.kind === "array" ? it.args : build.opaque(SPREADS, childrenOf(it)),

@@ -10,6 +10,7 @@
 import type { Function as FunctionNode, Node } from "@babel/types";
 import { type Expression, type ForeignKind, type Source, UNDEFINED } from "../expression.ts";
 import type { Path } from "../uses.ts";
+import { has } from "../walk.ts";
 import type { Builder } from "./builder.ts";
 import type { Captured } from "./captured.ts";
 import type { ParsedFunction } from "./parsed.ts";
@@ -176,4 +177,9 @@ export const LAZY = "is async or a generator";
 /** Whether it is a standard function that ignores all arguments but the first. */
 export function isUnary(f: Value): boolean {
   return f.kind === "standard" && /^(Boolean|Number|String)$/.test(f.name);
+}
+
+/** A resource may have methods of these names. No function that uses one is compiled. */
+export function isOwnList({ isSpeculative }: Machine, list: Expression): boolean {
+  return !has(list, "opaque") && (isSpeculative || !has(list, "scope"));
 }

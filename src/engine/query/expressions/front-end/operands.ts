@@ -83,7 +83,7 @@ export class Operands {
           if (items) return { kind: "array", args: items.map((item) => machine.settle(item)) };
           return this.#ordered(copyOf(machine.settle(value)));
         });
-        return listOfSegments(build, segments, node);
+        return listOfSegments(machine, segments, node);
       }
       case "ObjectExpression":
         return this.#object(node);

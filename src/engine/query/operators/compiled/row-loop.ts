@@ -26,6 +26,7 @@ import { withTimeStates } from "./rewrites/date-states.ts";
 import { fusedLoops } from "./rewrites/fused-loops.ts";
 import { withIgnoredNulls } from "./rewrites/ignored-nulls.ts";
 import { withIndexedSearches } from "./rewrites/indexed-searches.ts";
+import { withInvariants } from "./rewrites/invariants.ts";
 import { withoutKeyedRecords } from "./rewrites/keyed-records.ts";
 import { withoutObjectStates } from "./rewrites/object-states.ts";
 import { withChosenDefaults } from "./rewrites/optional-defaults.ts";
@@ -49,7 +50,10 @@ export const uncut: WeakSet<Expression> = new WeakSet();
  * `uncut`.
  */
 export function bind(given: Expression, input: Slot, key: Expression = given): Bound | undefined {
-  const plain = withoutTemporal(simplify(withoutCopies(given), input.type, DATA), input);
+  const plain = withoutTemporal(
+    simplify(withoutCopies(withInvariants(given)), input.type, DATA),
+    input,
+  );
   const direct = withoutMappedSplits(plain, input.type);
   const simple = withoutChosenRecords(direct, input.type);
   const fused = fusedLoops(withIndexedSearches(withoutChosenOwners(simple, input)), input);

@@ -7,23 +7,38 @@ import {
   call,
   constant,
   type Expression,
+  type ExpressionOf,
+  operator,
   resultOf,
   stepsOf,
 } from "../../../expressions/expression.ts";
 import { type Loop, loop, partsOf, turnOf } from "../../../expressions/loops.ts";
-import { has, nodesInBody, transform } from "../../../expressions/walk.ts";
+import { has, isCallOf, nodesInBody, transform } from "../../../expressions/walk.ts";
 
 export function withIndexedSearches(root: Expression): Expression {
   return transform(root, (e) => {
     if (e.kind === "loop") return indexed(e) ?? e;
+    if (e.kind === "operator") return indexedTest(e) ?? e;
     const [list, key, from] = e.kind === "call" && e.name === "includes" ? e.args : [];
     if (!list || !key || from || !isSide(list) || has(key, "count")) return e;
     return call("includes", call("matching", list, key), key);
   });
 }
 
+/** Also a list that `invariants.ts` has made of sides. */
 export function isSide(list: Expression): boolean {
+  if (isCallOf(list, "remembered")) return list.args[1]!.kind === "scope";
   return list.kind === "field" && list.of.kind === "scope";
+}
+
+/** For a test whether `findIndex` has found an item. */
+function indexedTest({ name, args: [search, bound] }: ExpressionOf<"operator">) {
+  if (search?.kind !== "loop" || search.name !== "findIndex" || bound?.kind !== "constant")
+    return undefined;
+  const test = typeof bound.value === "number" ? `${name} ${bound.value}` : "";
+  const [isFound, isAbsent] = [/^(>= 0|(>|!==?) -1)$/.test(test), /^(< 0|===? -1)$/.test(test)];
+  const some = isFound || isAbsent ? indexed({ ...search, name: "some" }) : undefined;
+  return some && (isFound ? some : operator("!", some));
 }
 
 function indexed(e: Loop): Expression | undefined {

@@ -23,6 +23,7 @@ import {
   nodesOf,
   transform,
 } from "../../../expressions/walk.ts";
+import { isSide } from "./indexed-searches.ts";
 
 /** They take longer than a lookup. */
 const PARSES =
@@ -75,7 +76,7 @@ function mayKeep(user: Expression, at: number): boolean {
   return user.kind !== "variable" && !keepsNothing(user, at);
 }
 
-function isScalar(e: Expression): boolean {
+export function isScalar(e: Expression): boolean {
   if (e.kind === "sequence") return isScalar(e.args.at(-1)!);
   if (e.kind === "operator") return !SELECTS.test(e.name) && e.name !== "[]";
   return e.kind === "call" && givesPrimitive(e.name);
@@ -105,7 +106,7 @@ function parsedCellOf(root: Expression): Expression | undefined {
   return cell && isCell(cell) && others.every((it) => isSame(it, cell)) ? cell : undefined;
 }
 
-function readsMore(e: Expression): boolean {
+export function readsMore(e: Expression): boolean {
   if (e.kind === "call") return /^(now|require[A-Z]\w+)$/.test(e.name);
   return /^(input|scope|count|orTrue)$/.test(e.kind);
 }
@@ -119,7 +120,8 @@ function isCell(e: Expression): boolean {
 /** Whether it is a constant, a side, or a part of one. */
 function isTable(e: Expression): boolean {
   if (e.kind === "constant") return isObject(e.value);
-  if (e.kind === "field") return e.of.kind === "scope" || isTable(e.of);
+  if (isSide(e)) return true;
+  if (e.kind === "field") return isTable(e.of);
   if (e.kind === "sequence") return isTable(e.args.at(-1)!);
   if (e.kind === "operator" && SELECTS.test(e.name))
     return e.args.slice(e.name === "?:" ? 1 : 0).some(isTable);

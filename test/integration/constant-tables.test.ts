@@ -21,6 +21,8 @@ const byId = new Map(records.map((it) => [it.id, it]));
 const byCode = new Map(records.map((it) => [`c${it.id}`, it]));
 const ofId = Object.fromEntries(byId);
 const ofCode = Object.fromEntries(byCode);
+const FIRST = records[0]!.since;
+const ofObject: typeof ofCode = { ...ofCode, [String({})]: records[1]! };
 const ofMissing: typeof ofCode = { ...ofCode, undefined: records[1]! };
 
 const rows = Array.from({ length: ROWS }, (_, at) => ({
@@ -41,7 +43,6 @@ test.each<[string, boolean, (row: Row) => unknown]>([
   ["-0", true, (r) => byId.get(-(r.at % 2))?.id],
   ["strings", true, (r) => byCode.get(r.code!)?.note ?? byCode.get(r.word)?.name.toUpperCase()],
   ["mixed fields", true, (r) => byId.get(r.id!)?.mixed],
-  ["dates", true, (r) => byId.get(r.id!)?.since.getUTCMonth()],
   ["has", true, (r) => (byCode.has(r.code!) ? byCode.get(r.code!)!.id : -1)],
   ["what another has found", true, (r) => byId.get(byCode.get(r.code!)?.id as number)?.name],
   ["an object by numbers", true, (r) => ofId[r.id!]?.name],
@@ -50,6 +51,8 @@ test.each<[string, boolean, (row: Row) => unknown]>([
   ["an object of numbers by strings", false, (r) => ofId[r.word]?.name],
   ["the name of a missing key", false, (r) => ofMissing[r.code!]?.name],
   ["a key of the other type", false, (r) => byCode.get(r.id as never)?.name],
+  ["a date that is compared", false, (r) => byId.get(r.id!)?.since === FIRST],
+  ["a key that is an object", false, (r) => ofObject[{ no: r.code?.[9] } as never]?.name],
   ["a list", false, (r) => byId.get(r.id!)?.tags.join()],
   ["two records", false, (r) => byId.get(r.id!) === byCode.get(r.code!)],
   ["the names of a record", false, (r) => "note" in (byId.get(r.id!) ?? {})],

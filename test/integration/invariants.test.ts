@@ -106,6 +106,37 @@ test("each row has its own list, if a later function changes it", async () => {
   }
 });
 
+test("the entries of a map are new, and the holes of a list are searched", async () => {
+  const byId = new Map(items.map((it) => [it.id, it]));
+  const holes = new Array<number | undefined>(100);
+  const f = (id: number, map: ReadonlyMap<number, Item>) => {
+    const entries = [...map];
+    const first = entries.find(([key]) => key === 0);
+    return entries.filter((it) => it !== first && it[0] <= id).length;
+  };
+  const queries = [
+    table.map(({ id }) => ({ id, value: f(id, byId) })),
+    table.using({ map: side.asMap("id") }).map(({ id }, { map }) => ({ id, value: f(id, map) })),
+  ];
+  for (const query of queries)
+    expect(await query.sortBy("id").toArray(IN_THIS_THREAD)).toEqual(
+      rows.map(({ id }) => ({ id, value: f(id, byId) })),
+    );
+  const keys = table.map(({ id }) => ({ id, key: id % 2 ? id : undefined }));
+  // biome-ignore lint/complexity/useIndexOf: `indexOf` passes over holes.
+  const found = keys.filter(({ key }) => holes.findIndex((it) => it === key) >= 0);
+  expect(await found.sortBy("id").toArray(IN_THIS_THREAD)).toHaveLength(rows.length / 2);
+});
+
+test("nested loops are not computed unless a row needs them", async () => {
+  const computed = counted("invariants");
+  const query = TABLES.constant(({ id }, all) =>
+    id < 0 ? all.filter((a) => all.some((b) => b.id > a.id)).length : 0,
+  );
+  expect(await query.sortBy("id").toArray(IN_THIS_THREAD)).toHaveLength(rows.length);
+  expect(computed.rows).toBe(0);
+});
+
 test("each round has the value for its own side", async () => {
   const halved = table.repeat(
     (before) =>

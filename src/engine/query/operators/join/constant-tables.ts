@@ -2,7 +2,8 @@
  * Makes a large constant `Map` or object of records the table of a lookup (`side-lookups.ts`). One
  * of primitives is no slower as it is.
  *
- * What always holds: a table has only primitives and valid dates, which its columns keep exactly.
+ * What always holds: a table has only primitives, since the function could compare an object of the
+ * constant with another that it has captured.
  */
 
 import { type Expression, isObject } from "../../expressions/expression.ts";
@@ -18,7 +19,7 @@ export function constantAskedBy(e: Expression): object | undefined {
   const isIndex = e.kind === "operator" && e.name === "[]";
   const [of, key] = isIndex || isCallOf(e, "get", "has") ? childrenOf(e) : [];
   // A key is computed for all rows, so it must cost little.
-  if (of?.kind !== "constant" || !key || has(key, "call", "loop", "array")) return undefined;
+  if (of?.kind !== "constant" || !key || has(key, "call", "loop")) return undefined;
   if (!hasPrototype(of.value, isIndex ? Object : Map)) return undefined;
   const values = valuesOf(of.value);
   const areRecords = values.length >= ENTRIES_MIN && values.every((it) => hasPrototype(it, Object));
@@ -55,6 +56,5 @@ export function constantRecords(
 }
 
 function isCell(value: unknown): boolean {
-  if (value instanceof Date) return !Number.isNaN(value.getTime());
   return value === null || /^(undefined|boolean|number|string)$/.test(typeof value);
 }

@@ -12,6 +12,7 @@ import {
   type Batch,
   type Column,
   NO_COLUMN,
+  valueAt,
   withoutNull,
   withRows,
 } from "../../../../api/batch.ts";
@@ -57,7 +58,6 @@ import {
   listOf,
   someOf,
 } from "../batches/columns.ts";
-import { presentRows } from "../batches/missing-rows.ts";
 import { compiledMap } from "../compiled/compiled-map.ts";
 import type { LoopHost } from "../compiled/row-loop.ts";
 import { mayCompareObjects } from "../compiled/writers/identities.ts";
@@ -235,7 +235,8 @@ function finderOf(
     const result = keysOf(withRows(batch, rows), base);
     if (result === undefined || result.left) return undefined;
     const [keys, none] = [withoutNull(asColumn(result)), { column: NO_COLUMN, rows }];
-    if (keys.kind !== keyKind) return presentRows(keys, rows).length === 0 ? none : undefined;
+    if (keys.kind !== keyKind)
+      return rows.every((row) => valueAt(keys, row) == null) ? none : undefined;
     const [pairs] = probe.results(table, NO_COLUMN, probe.find(table, keys, rows)!);
     if (rows.every((row) => probe.firsts[row]! < 0)) return none;
     if (ownRows < Infinity && rows.some((row) => probe.firsts[row]! >= ownRows)) return undefined;

@@ -5,6 +5,7 @@
  * What always holds: rows share only primitives, and lists of old items that nothing keeps.
  */
 
+import type { UserFunction } from "../../../../../api/dataset/nodes.ts";
 import { noteFastPath } from "../../../../../base/fast-paths.ts";
 import { UNFIT } from "../../../expressions/code-writer.ts";
 import { functionOf } from "../../../expressions/compile.ts";
@@ -22,6 +23,7 @@ import {
   has,
   isCallOf,
   keepsNothing,
+  nodesInBody,
   nodesOf,
   transform,
 } from "../../../expressions/walk.ts";
@@ -33,23 +35,31 @@ const REORDERS = ["spread", "sorted", "sortedBy", "reversed", "distinctItems", "
 
 /** The value for the sides of each task, computed when its first row needs it. */
 class Invariant {
-  readonly #compute: (record: undefined, scope: object) => unknown;
-  readonly #mayBeObject: boolean;
+  readonly #compute: UserFunction;
+  /** Gives the tables that it iterates. Undefined if its value must be a primitive. */
+  readonly #iterated: UserFunction | undefined;
   readonly #values = new WeakMap<object, unknown>();
 
   constructor(e: Expression, mayBeObject: boolean) {
-    this.#compute = functionOf(e) as (record: undefined, scope: object) => unknown;
-    this.#mayBeObject = mayBeObject;
+    const args = nodesOf(e).flatMap((it) => (isCallOf(it, "spread", "new Set") ? it.args : []));
+    this.#compute = functionOf(e);
+    if (mayBeObject) this.#iterated = functionOf({ kind: "array", args: args.filter(isTable) });
   }
 
   of(scope: object): unknown {
     const known = this.#values.get(scope);
     if (known !== undefined || this.#values.has(scope)) return known;
     const value = this.#compute(undefined, scope);
-    if (isObject(value) && !this.#mayBeObject) throw UNFIT;
+    if (isObject(value) && !this.#mayShare(scope)) throw UNFIT;
     noteFastPath("invariants", 1);
     this.#values.set(scope, value);
     return value;
+  }
+
+  /** The items of a `Map` are new pairs. */
+  #mayShare(scope: object): boolean {
+    const tables = this.#iterated?.(undefined, scope) as unknown[] | undefined;
+    return tables?.every((it) => !(it instanceof Map)) ?? false;
   }
 }
 
@@ -70,12 +80,21 @@ export function withInvariants(root: Expression): Expression {
 /** Undefined for a value of constants that fails, or is an object that may not be shared. */
 function hoisted(e: Expression, mayBeObject: boolean): Expression | undefined {
   const invariant = new Invariant(e, mayBeObject);
-  if (has(e, "scope")) return call("remembered", constant(invariant), SCOPE);
+  // No row may need it, so only a quick one is computed now.
+  if (has(e, "scope") || nodesOf(e).some(hasInnerScan))
+    return call("remembered", constant(invariant), SCOPE);
   try {
     return constant(invariant.of({}));
   } catch {
     return undefined;
   }
+}
+
+function hasInnerScan(e: Expression): boolean {
+  if (e.kind !== "loop") return false;
+  const { list, body } = partsOf(e);
+  const scans = (it: Expression) => it.kind === "loop" || isTable(it);
+  return isCallOf(list, "range") || [...nodesInBody(body)].some(scans);
 }
 
 function scansTable(e: Expression): boolean {

@@ -192,6 +192,7 @@ export class ForwardFlow {
     return parameter ? this.bound(parameter) : f ? NONE : ALL;
   }
 
+  /** What may change of the list that `Map.groupBy` gets, through its result or its callback. */
   #grouped(call: Call): Paths {
     const f = call.arguments[1] && this.#calls.functionOf(call.arguments[1]);
     if (!f) return ALL;

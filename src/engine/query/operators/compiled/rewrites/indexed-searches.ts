@@ -35,14 +35,17 @@ export function isSide(list: Expression): boolean {
 function indexedTest({ name, args: [search, bound] }: ExpressionOf<"operator">) {
   if (search?.kind !== "loop" || search.name !== "findIndex" || bound?.kind !== "constant")
     return undefined;
-  // `some` passes over holes.
-  const { list } = partsOf(search);
-  const items = list.kind === "constant" ? list.value : list.kind === "field" && [];
-  if (!Array.isArray(items) || items.includes(undefined)) return undefined;
+  if (mayHaveHoles(partsOf(search).list)) return undefined;
   const test = typeof bound.value === "number" ? `${name} ${bound.value}` : "";
   const [isFound, isAbsent] = [/^(>= 0|(>|!==?) -1)$/.test(test), /^(< 0|===? -1)$/.test(test)];
   const some = isFound || isAbsent ? indexed({ ...search, name: "some" }) : undefined;
   return some && (isFound ? some : operator("!", some));
+}
+
+/** `findIndex` visits these, and `some` does not. A side is decoded, and so has none. */
+function mayHaveHoles(list: Expression): boolean {
+  if (list.kind !== "constant") return list.kind !== "field";
+  return !Array.isArray(list.value) || list.value.includes(undefined);
 }
 
 function indexed(e: Loop): Expression | undefined {

@@ -43,7 +43,7 @@ class Invariant {
   constructor(e: Expression, mayBeObject: boolean) {
     const args = nodesOf(e).flatMap((it) => (isCallOf(it, "spread", "new Set") ? it.args : []));
     this.#compute = functionOf(e);
-    if (mayBeObject) this.#iterated = functionOf({ kind: "array", args: args.filter(isTable) });
+    if (mayBeObject) this.#iterated = functionOf({ kind: "array", args: args.filter(isGiven) });
   }
 
   of(scope: object): unknown {
@@ -93,20 +93,20 @@ function hoisted(e: Expression, mayBeObject: boolean): Expression | undefined {
 function hasInnerScan(e: Expression): boolean {
   if (e.kind !== "loop") return false;
   const { list, body } = partsOf(e);
-  const scans = (it: Expression) => it.kind === "loop" || isTable(it);
+  const scans = (it: Expression) => it.kind === "loop" || isGiven(it);
   return isCallOf(list, "range") || [...nodesInBody(body)].some(scans);
 }
 
 function scansTable(e: Expression): boolean {
   const scans = e.kind === "loop" || isCallOf(e, "new Set", "Object.keys", ...REORDERS);
-  return scans && e.args.length > 0 && isTable(e.args[0]!);
+  return scans && e.args.length > 0 && isGiven(e.args[0]!);
 }
 
-/** Whether it is a constant, a side, or a field of one. */
-function isTable(whole: Expression): boolean {
+/** Whether it is a constant, a side, or a field of one: no object that the function makes. */
+function isGiven(whole: Expression): boolean {
   const e = resultOf(whole);
   if (e.kind === "constant") return isObject(e.value);
-  return isSide(e) || (e.kind === "field" && isTable(e.of));
+  return isSide(e) || (e.kind === "field" && isGiven(e.of));
 }
 
 function isInvariant(e: Expression): boolean {
@@ -134,12 +134,12 @@ function mayBeScalar(e: Expression): boolean {
 function isOldPart(e: Expression): boolean {
   const picks = e.kind === "field" || isCallOf(e, "at") || (e.kind === "loop" && e.name === "find");
   const [of] = picks ? childrenOf(e) : [];
-  return of !== undefined && (isOldPart(of) || hasOldItems(of) || isTable(of));
+  return of !== undefined && (isOldPart(of) || hasOldItems(of) || isGiven(of));
 }
 
 /** Whether it is a list or a set whose items are primitives, or parts of a table. */
 function hasOldItems(e: Expression): boolean {
-  const isOld = (list: Expression) => isTable(list) || hasOldItems(list);
+  const isOld = (list: Expression) => isGiven(list) || hasOldItems(list);
   if (isCallOf(e, "Object.keys")) return true;
   if (isCallOf(e, "new Set", ...REORDERS)) return e.args.length > 0 && isOld(e.args[0]!);
   if (e.kind !== "loop" || !/^(map|filter)$/.test(e.name)) return false;

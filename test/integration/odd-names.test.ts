@@ -52,10 +52,10 @@ test("a computed key of a group may be named __proto__", async () => {
   );
 });
 
-test("a column of CSV may be named __proto__", async () => {
-  const query = 'read(csv(), "in").groupBy("__proto__").count()';
+test("a column __proto__ of CSV gets its number as a suffix", async () => {
+  const query = 'read(csv(), "in").groupBy("__proto___2").count()';
   expect(await outputOf(query, { in: "id,__proto__\n1,a\n2,b\n3,b\n" })).toMatchObject({
-    text: "__proto__,count\na,1\nb,2\n",
+    text: "__proto___2,count\na,1\nb,2\n",
     warnings: [],
   });
 });

@@ -305,8 +305,10 @@ function asFields(file: InputFile, names: readonly string[], fields: readonly st
 function distinctNames(named: readonly string[]): string[] {
   const names = new Set<string>();
   for (const [index, name] of named.entries()) {
-    let distinct = name === "" ? String(index + 1) : name;
-    while (names.has(distinct)) distinct += `_${index + 1}`;
+    const own = name === "" ? String(index + 1) : name;
+    // An object cannot have a field with the name `__proto__`.
+    let distinct = own;
+    while (names.has(distinct) || distinct === "__proto__") distinct += `_${index + 1}`;
     names.add(distinct);
   }
   return [...names];

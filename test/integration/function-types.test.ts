@@ -468,3 +468,43 @@ test("a long chain of changed copies is planned at once", async () => {
   const chain = `rows.flatMap((r0) => { ${copies.join(" ")} return [r30]; }).select("d")`;
   expect(await typesIn(chain, files)).toBe("d day");
 });
+
+describe("the parts of a nested column", async () => {
+  const fields = (["int32", "day", "decimal(9,2)"] as const).map((name, at) => ({
+    name: "ndp"[at]!,
+    type: typeNamed(name).type,
+  }));
+  const item = (n: number) => ({ n, d: new Date(0), p: "0.10" });
+  const nested = await tableOf(
+    { s: structOf(fields), l: { kind: "list", item: structOf(fields) } },
+    Array.from({ length: 5000 }, (_, n) => ({ s: item(n), l: [item(n)] })),
+  );
+  const [KEPT, OTHERS] = ["n int32; d day; p decimal(9,2)", "d day; p decimal(9,2)"];
+
+  test.each([
+    ["r.s.n /= 2", `n float64; ${OTHERS}; ${KEPT}`],
+    ["r.l[0].n += 2 ** 31", `${KEPT}; n int64; ${OTHERS}`],
+    ["r.s.x = true", `${KEPT}; x boolean; ${KEPT}`],
+    [
+      "if (r.s.n === 4321) r.s.d = new Date(1)",
+      `${KEPT.replace("day", "timestamp(us,UTC)")}; ${KEPT}`,
+    ],
+  ])("keep their types beside one that does not fit: %s", async (change, expected) => {
+    const expression = `rows.map((r) => { Reflect.apply((r) => { ${change}; }, 0, [r]); return r; })`;
+    expect(await typesIn(expression, { in: nested })).toBe(expected);
+  });
+
+  test("of all records are written if one record has changed a struct with JSON", async () => {
+    const s = structOf([...fields, { name: "j", type: { kind: "json" } }]);
+    const rows = [1, 2].map((n) => ({ s: { ...item(n), j: n === 1 ? { a: 1 } : [1] } }));
+    const expression = "rows.map((r) => { if (r.s.n === 2) r.s = { n: 0.5 }; return r; })";
+    expect(await typesIn(expression, { in: await tableOf({ s }, rows) })).toBe(
+      `n float64; ${OTHERS}; j json`,
+    );
+  });
+
+  test("keep their types beside one that is inferred", async () => {
+    const expression = `rows.mapAsync(async (r) => ({ s: { ...r.s, x: await ${ask} } }))`;
+    expect(await typesIn(expression, { in: nested })).toBe(`${KEPT}; x float64`);
+  });
+});

@@ -8,18 +8,24 @@ import {
   type DataType,
   isComplete,
   isProven,
-  memberOf,
+  nullable,
   STRING,
   structOf,
-  tentative,
   UNKNOWN,
 } from "../../types/data-type.ts";
 import { DECIMAL_DIGITS_MAX } from "../../types/decimal.ts";
 import { typeNamed } from "../../types/type-names.ts";
-import { givenTypes, plannedFields, type WrittenColumn } from "./column-types.ts";
+import {
+  fieldOf,
+  givenTypes,
+  isTentativeScalar,
+  partOf,
+  plannedFields,
+  type WrittenColumn,
+} from "./column-types.ts";
 import type { Destination } from "./destination.ts";
 import { isNested } from "./record-values.ts";
-import { partOf, Shape, type Summary, statement } from "./shapes.ts";
+import { Shape, type Summary, statement } from "./shapes.ts";
 import { storedName, withTableType } from "./table-types.ts";
 
 /** What all tasks have seen together. */
@@ -113,7 +119,7 @@ export function nothingLeft(): Error {
   );
 }
 
-/** The parts of `planned` that are proven keep their types. */
+/** The parts of `planned` that are proven, or that all values fit, keep their types. */
 function typeOf(
   shape: Shape | undefined,
   field: { name: string; format: string; empty: DataType },
@@ -121,6 +127,9 @@ function typeOf(
   planned: DataType = UNKNOWN,
 ): DataType {
   if (isProven(planned)) return planned;
+  if (planned.kind === "json") return nullable(planned);
+  if (path !== field.name && isTentativeScalar(planned) && shape?.isMisfit === false)
+    return nullable(planned);
   const examples = new Map(shape?.examples);
   if (examples.has("float") || examples.has("bigint") || examples.has("decimal"))
     examples.delete("int");
@@ -161,10 +170,8 @@ function typeOf(
       return { kind, key, item };
     }
     case "object": {
-      const owner =
-        planned.kind !== "struct" ? UNKNOWN : planned.isOpen ? tentative(planned) : planned;
       const fields = Array.from(shape!.fields, ([name, inner]) => {
-        return { name, type: typeOf(inner, field, `${path}.${name}`, memberOf(owner, name)) };
+        return { name, type: typeOf(inner, field, `${path}.${name}`, fieldOf(planned, name)) };
       });
       // Parquet has no group without fields.
       return fields.length === 0 ? { kind: "json" } : structOf(fields);

@@ -11,7 +11,12 @@ import {
   isProven,
   isScalar,
   isWideDecimal,
+  memberOf,
+  nullable,
+  someType,
   structOf,
+  tentative,
+  UNKNOWN,
 } from "../../types/data-type.ts";
 import { Decimal, decimalOf, EXACT_DIGITS } from "../../types/decimal.ts";
 import { scalarOf } from "../../types/scalars.ts";
@@ -50,6 +55,29 @@ function statedType(type: OutputColumnType): DataType {
   if (typeof type !== "object") return typeNamed(parseColumnType(type)!.kind).type;
   const entries = Object.entries(type) as [string, OutputColumnType][];
   return structOf(entries.map(([name, of]) => ({ name, type: statedType(of) })));
+}
+
+/** The type of a field of an object. An open struct proves none. */
+export function fieldOf(type: DataType, name: string): DataType {
+  return type.kind === "struct" ? memberOf(type.isOpen ? tentative(type) : type, name) : UNKNOWN;
+}
+
+/** The type of the keys or the items of a map or a list. */
+export function partOf(type: DataType, place: "key" | "item"): DataType {
+  const hasPart = type.kind === "map" || (type.kind === "list" && place === "item");
+  if (!hasPart) return UNKNOWN;
+  const part = nullable(type.kind === "map" ? type[place] : type.item);
+  return type.isTentative ? tentative(part) : part;
+}
+
+export function isTentativeScalar(type: DataType): boolean {
+  return isScalar(type) && type.isTentative === true;
+}
+
+/** Whether `fieldOf` and `partOf` may lead to such a type. */
+export function hasTentativeScalar(type: DataType): boolean {
+  const isInDoubt = (it: DataType) => Boolean(it.isTentative || ("isOpen" in it && it.isOpen));
+  return someType(type, (it) => isInDoubt(it) && someType(it, isScalar));
 }
 
 type Entry = readonly [key: unknown, value: unknown];

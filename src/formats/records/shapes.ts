@@ -10,24 +10,20 @@ import { jobInvalid } from "../../base/error.ts";
 import { nanosOf } from "../../base/fine-date.ts";
 import { withCommas } from "../../base/wording/numbers.ts";
 import { show } from "../../base/wording/show.ts";
-import {
-  type DataType,
-  isComplete,
-  memberOf,
-  nullable,
-  someType,
-  tentative,
-  UNKNOWN,
-} from "../../types/data-type.ts";
+import { type DataType, isComplete, nullable, someType, UNKNOWN } from "../../types/data-type.ts";
 import type { Decimal } from "../../types/decimal.ts";
 import type { Row } from "../rows/make-row.ts";
 import { codesIn, rowsWith, wholeShapes } from "../rows/record-shapes.ts";
 import { isTwin } from "../rows/twins.ts";
 import {
   entriesReader,
+  fieldOf,
   fitTest,
   givenTypes,
+  hasTentativeScalar,
+  isTentativeScalar,
   likelyEntriesReader,
+  partOf,
   plannedFields,
 } from "./column-types.ts";
 import { type Destination, isTyped } from "./destination.ts";
@@ -48,6 +44,8 @@ export interface Summary {
   readonly key?: Summary;
   readonly item?: Summary;
   readonly digits?: Digits;
+  /** Set if a scalar in an object, a list or a map did not fit its tentative type. */
+  readonly isMisfit?: boolean;
   /** At the top: the fields in which a value did not fit the planned type. */
   readonly misfits?: readonly string[];
 }
@@ -67,6 +65,7 @@ export class Shape {
   key: Shape | undefined;
   item: Shape | undefined;
   digits: Digits = [0, 0];
+  isMisfit = false;
   #lastKind: ValueKind = "null";
   readonly #all: Totals;
   /** The type that the plan gives this place. */
@@ -75,10 +74,16 @@ export class Shape {
   readonly entriesOf: ReturnType<typeof entriesReader> | undefined;
   /** Whether it accepts only keys of the planned type, which so need no look. */
   readonly testsKeys: boolean = false;
+  /** JSON holds any value. Its keys are data, and may be too many to note as fields. */
+  readonly isJson: boolean;
+  /** Set until a value does not fit, if the planned type is a tentative scalar. */
+  #fits: ((value: unknown) => boolean) | undefined;
 
   constructor(planned = UNKNOWN, all: Totals = { fields: 0, changes: 0 }) {
     this.#all = all;
     this.#planned = planned;
+    this.isJson = planned.kind === "json";
+    if (isTentativeScalar(planned)) this.#fits = fitTest(nullable(planned));
     if (planned.kind !== "map") return;
     this.entriesOf = planned.isTentative
       ? likelyEntriesReader(planned)
@@ -100,6 +105,16 @@ export class Shape {
     this.#all.changes++;
   }
 
+  /** For a nested value, so that a misfit does not cost its siblings their types. */
+  test(value: unknown): void {
+    if (this.#fits?.(value) === false) this.noteMisfit();
+  }
+
+  noteMisfit(): void {
+    if (!this.isMisfit) this.#all.changes++;
+    [this.isMisfit, this.#fits] = [true, undefined];
+  }
+
   #widen([whole, fraction]: Digits): void {
     if (whole <= this.digits[0] && fraction <= this.digits[1]) return;
     this.#all.changes++;
@@ -115,7 +130,7 @@ export class Shape {
           `${show(name)}, as columns. Store dynamic keys in a Map, or write NDJSON.`,
       );
     }
-    shape = new Shape(memberOf(this.#planned, name), this.#all);
+    shape = new Shape(fieldOf(this.#planned, name), this.#all);
     this.fields.set(name, shape);
     return shape;
   }
@@ -130,12 +145,14 @@ export class Shape {
       examples: [...this.examples],
       digits: this.digits,
       fields: Array.from(this.fields, ([name, shape]) => [name, shape.summary()]),
+      ...(this.isMisfit && { isMisfit: true }),
       ...(this.key && { key: this.key.summary() }),
       ...(this.item && { item: this.item.summary() }),
     };
   }
 
-  merge({ examples, fields, key, item, digits }: Summary): void {
+  merge({ examples, fields, key, item, digits, isMisfit }: Summary): void {
+    if (isMisfit) this.noteMisfit();
     if (digits !== undefined) this.#widen(digits);
     for (const [kind, text] of examples)
       if (!this.examples.has(kind)) this.examples.set(kind, text);
@@ -143,14 +160,6 @@ export class Shape {
     if (key !== undefined) this.inner("key").merge(key);
     if (item !== undefined) this.inner("item").merge(item);
   }
-}
-
-/** The type of the keys or the items of a map or a list. */
-export function partOf(type: DataType, place: "key" | "item"): DataType {
-  const hasPart = type.kind === "map" || (type.kind === "list" && place === "item");
-  if (!hasPart) return UNKNOWN;
-  const part = nullable(type.kind === "map" ? type[place] : type.item);
-  return type.isTentative ? tentative(part) : part;
 }
 
 interface Tentative {
@@ -168,6 +177,8 @@ export class Shapes {
   readonly #settled: Set<string>;
   /** The fields whose planned types hold only if all values fit them. */
   readonly #tentative: Tentative[] = [];
+  /** The types of those, and of the fields of which only some parts have such a type. */
+  readonly #tested = new Map<string, DataType>();
   readonly #misfits = new Set<string>();
   readonly #hasTwins: boolean;
   #isFlat = true;
@@ -178,8 +189,10 @@ export class Shapes {
     this.#hasTwins = (destination.verbatim?.length ?? 0) > 0;
     this.#settled = new Set([...givenTypes(destination).keys(), ...destination.partitionBy]);
     for (const { name, type } of isTyped(this.#format) ? plannedFields(destination) : []) {
-      if (this.#settled.has(name) || !isComplete(type)) continue;
-      // The keys of JSON are data, and may be too many to note as fields.
+      if (this.#settled.has(name)) continue;
+      if (isComplete(type) || hasTentativeScalar(fieldOf(destination.schema, name)))
+        this.#tested.set(name, type);
+      if (!isComplete(type)) continue;
       const isOpaque = someType(type, (it) => it.kind === "json");
       this.#tentative.push({ name, type, fits: fitTest(type), isOpaque });
       if (isOpaque) this.#settled.add(name);
@@ -231,7 +244,7 @@ export class Shapes {
         const isSettled = isTyped(this.#format) && this.#settled.has(name);
         if (shape === undefined || (isSettled && !planned)) continue;
         const own = shapes ? rowsWith(shapes, name, rows) : rows;
-        for (const row of tellingRows(withoutNull(column), own, planned?.type)) {
+        for (const row of tellingRows(withoutNull(column), own, this.#tested.get(name))) {
           const value = valueAt(column, row);
           this.#note(name, value, shape);
           if (planned) this.#test(planned, value, this.#root);
@@ -273,9 +286,11 @@ export class Shapes {
   }
 
   #test({ name, fits, isOpaque }: Tentative, value: unknown, root: Shape | undefined): void {
-    if (fits(value)) return;
-    if (root !== undefined) this.#misfits.add(name);
-    if (isOpaque && value !== undefined) visit(value, root?.field(name), name, 0);
+    const isFit = fits(value);
+    if (root !== undefined && !isFit) this.#misfits.add(name);
+    // Without a shape, a visit cannot tell where JSON begins.
+    if (isOpaque && value !== undefined && (root !== undefined || !isFit))
+      visit(value, root?.field(name), name, 0);
   }
 }
 
@@ -287,9 +302,11 @@ function isFlat(record: unknown): boolean {
 }
 
 function visit(value: unknown, shape: Shape | undefined, field: string, depth: number): void {
+  if (shape?.isJson) return;
   const entries = shape?.entriesOf?.(value);
   const kind = entries ? "map" : kindOf(value, field);
   shape?.note(kind, value);
+  if (depth > 0) shape?.test(value);
   if (!isNested(kind)) return;
   if (depth === DEPTH_MAX) {
     const advice = `Write it as JSON: ${statement(field, "json")}.`;
@@ -305,6 +322,7 @@ function visit(value: unknown, shape: Shape | undefined, field: string, depth: n
     }
   } else if (value instanceof Float32Array || value instanceof Float64Array) {
     shape?.inner("item").note("float", value[0] ?? 0);
+    shape?.inner("item").noteMisfit();
   } else {
     const items = shape?.inner("item");
     for (const item of value as Iterable<unknown>) visit(item, items, field, depth + 1);

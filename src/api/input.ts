@@ -34,6 +34,13 @@ export interface Segment {
   readonly run?: StepRun;
 }
 
+/** The columns that the log of a table states. @internal */
+export interface LoggedTable {
+  /** `kind` is the type as a program would declare it: "json" if it is nested. */
+  readonly columns: ReadonlyMap<string, { readonly kind: TypeName; readonly type: DataType }>;
+  readonly partitionColumns: readonly string[];
+}
+
 /** The metadata of a sorted run that the previous step wrote. */
 export interface StepRun {
   readonly records: number;
@@ -237,10 +244,12 @@ export interface InputFormat<K, V> {
   /** Reads the schema of the records from the metadata of the files and their tables. @internal */
   readonly schemaOf?: (
     files: readonly InputFile[],
-    logs?: ReadonlyMap<InputFile, ReadonlyMap<string, TypeName>>,
+    logs?: ReadonlyMap<InputFile, LoggedTable>,
     /** False if no output can hold the annotations of Arrow, which take time to read. */
     needsArrow?: boolean,
   ) => Promise<DataType>;
+  /** The schema of the records of a table without files. @internal */
+  readonly loggedSchemaOf?: (table: LoggedTable) => Promise<DataType>;
   /** Returns a format that reads each file with the `scales` of that schema. @internal */
   readonly withScales?: (scales: CommonScales) => InputFormat<K, V>;
   /**

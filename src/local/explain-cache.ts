@@ -42,7 +42,8 @@ export async function explainCache(
   const options = { ...resolveOptions(given), allowsLargeSplits: true };
   const stated = await programOf(loaded, options.params);
   const leftOut = new LeftOutNames();
-  const found = await planInputs(bindInputs(stated.inputs, given.inputs), options.cwd, leftOut);
+  const patterns = bindInputs(stated.inputs, given.inputs);
+  const found = await planInputs(patterns, options.cwd, leftOut);
   const reasons = new Map<string, string | undefined>();
   const uses: ExpectedUse[] = [];
   const runStep = async (plan: StepPlan): Promise<StepOutcome> => {
@@ -71,6 +72,7 @@ export async function explainCache(
     bundle: loaded.bundle,
     program: await stated.writingTo(given),
     files: await listInputs(stated, found),
+    patterns,
     leftOut,
     options,
     executor: { isLocal: true, runStep },

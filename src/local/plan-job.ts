@@ -69,8 +69,9 @@ export interface RunRequest extends RunHooks {
 export interface PlannedJob {
   readonly loaded: LoadedJob;
   readonly stated: Program;
-  /** The paths and patterns of all inputs, and the files of each input. */
+  /** The paths and patterns of all inputs, and those and the files of each input. */
   readonly inputs: string[];
+  readonly bound: readonly (readonly string[])[];
   readonly found: readonly (readonly InputFile[])[];
   readonly leftOut: LeftOutNames;
   /** An input of this size is worth all slots. */
@@ -148,7 +149,7 @@ export async function planJob(
   noteUsedPaths("input", () => inputs);
   const found = await unlessCancelled(planInputs(bound, cwd, leftOut, begun), signal);
   prepareSlots(found.flat());
-  const plan = { loaded, stated, inputs, found, leftOut, muchBytes, liveRun };
+  const plan = { loaded, stated, inputs, bound, found, leftOut, muchBytes, liveRun };
   if (liveRun === undefined) return plan;
   const bytes = sizeOf(found.flat());
   const startThreads = () => pool.prepare(inline ? 0 : bytes >= muchBytes ? slots : 1);

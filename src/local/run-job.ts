@@ -70,7 +70,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
   };
   try {
     const plan = await planJob(request, { uncaught, signal, jobFiles, warn });
-    const { loaded, stated, inputs, found, leftOut, muchBytes, liveRun } = plan;
+    const { loaded, stated, inputs, bound, found, leftOut, muchBytes, liveRun } = plan;
     const { bundle } = loaded;
     if (bundle.isLive && !inline) pool.useOnly(liveRun!.slot());
     const resolved = bundle.isLive
@@ -171,6 +171,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
       ...run,
       program,
       files,
+      patterns: bound,
       leftOut,
       committer,
       startMs,

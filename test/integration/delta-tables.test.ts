@@ -20,7 +20,7 @@ function parquetOf(row: Row) {
   return new Uint8Array(parquetWriteBuffer({ columnData }));
 }
 
-function tableAt(root: string, types: Record<string, string>, files: TableFile[]) {
+function tableAt(root: string, types: Record<string, string | object>, files: TableFile[]) {
   const fields = Object.entries(types).map(([name, type]) => ({ name, type }));
   const partitionColumns = Object.keys(files[0]![1]);
   const log = [
@@ -120,4 +120,46 @@ test.each([
   const before = folder.read(path);
   expect((await sheaf(folder.path, "run", "job.ts", "-o", output)).stderr).toContain(why);
   expect(folder.read(path)).toBe(before);
+});
+
+test.each([
+  ["whose rows were deleted", { "t/k=9/a.parquet": parquetOf({ id: 1 }) }],
+  ["that was also vacuumed", {}],
+])("a table %s has the columns of its log", async (_, files) => {
+  const types = {
+    k: "integer",
+    id: "integer",
+    days: { type: "array", elementType: "date" },
+    at: { type: "struct", fields: [{ name: "x", type: "decimal(9,2)" }] },
+    tags: { type: "map", keyType: "string", valueType: "short" },
+  };
+  const fields = Object.entries(types).map(([name, type]) => ({ name, type }));
+  const job = (options: string) => `import { from, parquet } from "sheaf";
+    export default from(parquet(${options})).filter((it) => it.id !== 0);`;
+  using folder = new RunFolder({
+    ...files,
+    [`t/${logFile(0)}`]: JSON.stringify({
+      metaData: { schemaString: JSON.stringify({ fields }), partitionColumns: ["k"] },
+    }),
+    "all.ts": job(""),
+    "some.ts": job('{ columns: { k: "int", id: "int", other: "day?" } }'),
+  });
+  const outputOf = async (...words: string[]) => (await sheaf(folder.path, ...words)).stdout;
+  expect(await outputOf("run", "all.ts", "t", "-o", "-")).toBe("id,days,at,tags,k\n");
+  await outputOf("run", "all.ts", "t", "-o", "out.parquet");
+  expect(await outputOf("explain", "all.ts", "out.parquet")).toContain(
+    "{ id: int32, days: list<day>, at: { x: decimal(9,2) }, tags: map<string, int16>, k: int32 }",
+  );
+  expect(await outputOf("explain", "some.ts", "t")).toContain(
+    "{ k: int32, id: int32, other: day }",
+  );
+});
+
+test("a nested column that no file has yet has the type in the log", async () => {
+  const types = { id: "integer", days: { type: "array", elementType: "date" } };
+  using folder = tableAt("t", types, [["a.parquet", {}, { id: 1 }]]);
+  folder.write("job.ts", `import { from, parquet } from "sheaf"; export default from(parquet());`);
+  await sheaf(folder.path, "run", "job.ts", "t", "-o", "out.parquet");
+  const { stdout } = await sheaf(folder.path, "explain", "job.ts", "out.parquet");
+  expect(stdout).toContain("{ id: int32, days: list<day> }");
 });

@@ -40,7 +40,8 @@ export async function parquetColumns(
   const stored = new Map<string, Stored>();
   const logs = await deltaTypesByFile(files);
   const schema = await tableSchema(files, ALL_COLUMNS, logs, (file) => note(file, stored));
-  const logged = logs.get(first.file);
+  const log = logs.get(first.file);
+  const logged = log && new Map(Array.from(log.columns, ([name, { kind }]) => [name, kind]));
   const partitions = partitionColumns(files, logged);
   const columns = new Map<string, PeekedColumn>();
   for (const { name, type, mayBeAbsent } of schema.kind === "struct" ? schema.fields : []) {

@@ -36,6 +36,8 @@ export interface ReadyRun {
   readonly program: Steps;
   /** The files of each of the program's inputs, as `listInputs` gives them. */
   readonly files: readonly (readonly InputFile[])[];
+  /** What named those files, relative to `options.cwd`. */
+  readonly patterns: readonly (readonly string[])[];
   /** The files that were left out when the inputs were listed. */
   readonly leftOut: LeftOutNames;
   readonly options: ResolvedOptions;

@@ -132,6 +132,8 @@ function parquetFormat(selection: Selection): InputFormat<Position, unknown> {
       (await import("./table-schema.ts")).fileStatistics(file, selection),
     schemaOf: async (files, logs, needsArrow = true) =>
       (await import("./table-schema.ts")).tableSchema(files, { ...selection, needsArrow }, logs),
+    loggedSchemaOf: async (table) =>
+      (await import("./table-schema.ts")).loggedSchema(table, selection),
     only: (only, inner) => parquetFormat({ ...selection, only, inner }),
     prunesItems: true,
     withScales: (scales) => parquetFormat({ ...selection, scales }),

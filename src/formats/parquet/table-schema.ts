@@ -1,6 +1,6 @@
 /** The schema of a table of Parquet files: the union of their footers, folders and Delta logs. */
 
-import { contentKey, type InputFile } from "../../api/input.ts";
+import { contentKey, type InputFile, type LoggedTable } from "../../api/input.ts";
 import type { FileStatistics } from "../../api/scan.ts";
 import { inParallel } from "../../base/in-parallel.ts";
 import { isBroken } from "../../files/read/checked-file.ts";
@@ -9,8 +9,10 @@ import {
   type DataType,
   type Field,
   hasDuration,
+  isComplete,
   isScalar,
   isWideDecimal,
+  nullable,
   required,
   STRING,
   structOf,
@@ -60,7 +62,7 @@ function folderKey(file: InputFile): string {
 export function tableSchema(
   files: readonly InputFile[],
   selection: Selection,
-  logs: ReadonlyMap<InputFile, ReadonlyMap<string, TypeName>> | undefined,
+  logs: ReadonlyMap<InputFile, LoggedTable> | undefined,
   onFooter?: (file: ParquetFile) => void,
 ): Promise<DataType> {
   const seen = new Set<InputFile>();
@@ -75,7 +77,7 @@ export function tableSchema(
 export async function unitedSchema(
   files: readonly InputFile[],
   selection: Selection,
-  logs: ReadonlyMap<InputFile, ReadonlyMap<string, TypeName>> | undefined,
+  logs: ReadonlyMap<InputFile, LoggedTable> | undefined,
   open: (file: InputFile) => Promise<FileColumns>,
 ): Promise<DataType> {
   // Most files have the same schema, of which one copy is kept.
@@ -101,7 +103,7 @@ export async function unitedSchema(
       );
       const key = JSON.stringify(places);
       if (last?.stored !== parquet.schema || last.log !== log || last.key !== key) {
-        const schema = fileSchema(parquet.schema, fields, selection, log).then(shared);
+        const schema = fileSchema(parquet.schema, fields, selection, log?.columns).then(shared);
         last = { stored: parquet.schema, log, key, schema };
       }
       const { schema } = last;
@@ -132,10 +134,35 @@ export async function unitedSchema(
   if (!selection.hasOthers) return required(structOf(fields));
   // A column that was added to a table is only in its log, until a file is written.
   const names = [...fields.map(({ name }) => name), ...selection.wanted.map((it) => it.column)];
-  const added = [...new Map([...new Set(logs?.values())].flatMap((log) => [...log]))]
+  const added = [...new Map([...new Set(logs?.values())].flatMap((log) => [...log.columns]))]
     .filter(([name]) => columnIndexes(name, names).length === 0)
-    .map(([name, type]) => ({ name, type: loggedType(type) ?? NULL, mayBeAbsent: true }));
+    .map(([name, { type }]) => ({
+      name,
+      type: isComplete(type) ? nullable(type) : NULL,
+      mayBeAbsent: true,
+    }));
   return required(structOf([...fields, ...added]));
+}
+
+/** The schema that a selection would give if the table had a file with all its columns. */
+export function loggedSchema(table: LoggedTable, { wanted, hasOthers }: Selection): DataType {
+  const isInFolder = ({ name }: Field) => table.partitionColumns.includes(name);
+  const columns = Array.from(table.columns, ([name, { type }]) => ({ name, type }));
+  if (columns.length === 0) return UNKNOWN;
+  columns.sort((a, b) => Number(isInFolder(a)) - Number(isInFolder(b)));
+  const names = columns.map(({ name }) => name);
+  const typeOf = (column: Field, kind?: TypeName) =>
+    isInFolder(column) ? folderType(undefined, kind, column.type) : readType(column.type, kind);
+  const named = wanted.map(({ name, column, kind }) => {
+    const source = columns[columnIndexes(column, names)[0] ?? -1];
+    return { source, field: { name, type: source ? typeOf(source, kind) : declaredType(kind) } };
+  });
+  const inOrder = (hasOthers ? columns : []).flatMap((column) => {
+    const own = named.filter(({ source }) => source === column).map(({ field }) => field);
+    return own.length > 0 ? own : [{ name: column.name, type: typeOf(column) }];
+  });
+  const fields = [...inOrder, ...named.map(({ field }) => field)];
+  return required(structOf([...new Map(fields.map((it) => [it.name, it])).values()]));
 }
 
 export async function fileStatistics(
@@ -160,7 +187,7 @@ async function fileSchema(
   { columns, notes }: FileSchema,
   found: readonly ParquetField[],
   selection: Selection,
-  log: ReadonlyMap<string, TypeName> = new Map(),
+  log: LoggedTable["columns"] = new Map(),
 ) {
   const [arrowSchema, geo] = [notes.get(ARROW_SCHEMA), notes.get(GEO)];
   let stored: readonly Field[] = columns.map(({ name, node }) => ({
@@ -177,9 +204,10 @@ async function fileSchema(
     const { name, kind } = field;
     const source =
       field.column?.name ?? selection.wanted.find((it) => it.name === name)?.column ?? name;
-    const logged = loggedType(
-      log.get(source) ?? log.get(loggedNames[columnIndexes(source, loggedNames)[0] ?? -1] ?? ""),
-    );
+    const stated =
+      log.get(source) ?? log.get(loggedNames[columnIndexes(source, loggedNames)[0] ?? -1] ?? "");
+    // The footers describe a nested type.
+    const logged = stated && isScalar(stated.type) ? nullable(stated.type) : undefined;
     if (field.column === undefined) {
       const type = field.isInFolder
         ? folderType(field.value, kind, logged)
@@ -229,13 +257,6 @@ function withArrowLeaves(type: DataType, field: ArrowField | undefined): DataTyp
   return isZoned || (type.kind === "int" && type.bits === 64 && hasDuration(stated))
     ? stated
     : type;
-}
-
-/** Undefined for a nested type, which the footers describe. */
-function loggedType(name: TypeName | undefined): DataType | undefined {
-  if (name === undefined || name === "json") return undefined;
-  // Only a day that the program declares prints without its time.
-  return name === "day" ? { kind: "day" } : typeNamed(name).type;
 }
 
 /** A table may have widened a column of numbers since it wrote a file. */

@@ -7,7 +7,8 @@
  */
 
 import { resolve } from "node:path";
-import type { InputFile } from "../../api/input.ts";
+import type { InputFile, LoggedTable } from "../../api/input.ts";
+import { SheafError } from "../../base/error.ts";
 import { inParallel } from "../../base/in-parallel.ts";
 import { withSlashes } from "../../base/paths/slashes.ts";
 import { findInputFiles } from "../../files/find/find-input-files.ts";
@@ -24,7 +25,6 @@ import {
 import { readUpTo } from "../../files/read/memory-source.ts";
 import { openStored } from "../../files/read/open-source.ts";
 import { isRemoteUrl } from "../../files/stores/remote-stores.ts";
-import type { TypeName } from "../../types/type-names.ts";
 import { loggedPartition } from "../rows/partition-values.ts";
 import type { DeltaVersion } from "./delta-log.ts";
 import { type TableKind, tableRefused } from "./table-error.ts";
@@ -40,8 +40,6 @@ const FILE_WITH_ID = new RegExp(`^(?!part-).*${UUID}`);
 /** The path of a file that a Delta table keeps beside its rows. */
 const OWN_FILE = /^_[^=/]*\//;
 const FOLDERS_AT_ONCE = 32;
-
-type ColumnTypes = ReadonlyMap<string, TypeName>;
 
 interface Table {
   readonly kind: TableKind;
@@ -64,7 +62,11 @@ export async function findCurrentFiles(
   leftOut?: LeftOutNames,
 ): Promise<InputFile[]> {
   const tables = new Tables();
-  const found = await findInputFiles(patterns, cwd, leftOut);
+  const found = await findInputFiles(patterns, cwd, leftOut).catch(async (error: unknown) => {
+    const isMissing = error instanceof SheafError && error.code === "INPUT_MISSING";
+    if (isMissing && (await areEmptyTables(patterns, cwd).catch(() => false))) return [];
+    throw error;
+  });
   const current = new Map<string, DeltaVersion>();
   for (const { kind, root, path } of (await tables.of(found)).values()) {
     // One file adds up no versions, and a job may want the table's own files, such as its log.
@@ -115,18 +117,43 @@ export async function findCurrentFiles(
   });
 }
 
+/** A Delta table that is new, or was emptied and vacuumed, has only its log. */
+async function areEmptyTables(patterns: readonly string[], cwd: string): Promise<boolean> {
+  for (const pattern of patterns) {
+    const root = await folderOf(pattern, cwd);
+    if (!(await isDeltaTable(root))) return false;
+    const { currentDeltaVersion } = await import("./delta-log.ts");
+    if ((await currentDeltaVersion(root)).files.size > 0) return false;
+  }
+  return true;
+}
+
+/** For an input without current files: the columns of the Delta table that it names, if any. */
+export async function loggedTableAt(
+  pattern: string,
+  cwd: string,
+): Promise<LoggedTable | undefined> {
+  const table = await new Tables().above(await folderOf(pattern, cwd), "Delta");
+  if (table?.kind !== "Delta") return undefined;
+  return await (await import("./delta-log.ts")).currentDeltaTable(table.root);
+}
+
+function isDeltaTable(folder: string): Promise<boolean> {
+  return hasEntry(`${folder}/_delta_log`, /^\d{20}\./);
+}
+
 /** The types that the log states, for each file that holds rows of a Delta table. */
 export async function deltaTypesByFile(
   files: readonly InputFile[],
-): Promise<Map<InputFile, ColumnTypes>> {
-  const logs = new Map<string, Promise<ColumnTypes>>();
-  const types = new Map<InputFile, ColumnTypes>();
+): Promise<Map<InputFile, LoggedTable>> {
+  const logs = new Map<string, Promise<LoggedTable>>();
+  const types = new Map<InputFile, LoggedTable>();
   // Other inputs should not pay for a look into each of their folders.
   if (files[0]?.partition === undefined && (await deltaLogOf(files)) === undefined) return types;
   for (const [file, { kind, root, path }] of await new Tables().ofAll(files)) {
     if (kind !== "Delta" || path.startsWith("_delta_log/")) continue;
-    const { currentDeltaTypes } = await import("./delta-log.ts");
-    types.set(file, await once(logs, root, () => currentDeltaTypes(root)));
+    const { currentDeltaTable } = await import("./delta-log.ts");
+    types.set(file, await once(logs, root, () => currentDeltaTable(root)));
   }
   return types;
 }
@@ -183,7 +210,7 @@ class Tables {
       const folder = await once(this.#realFolders, given, () => realFolder(given));
       const likely = HUDI_FILE.test(name) ? "Hudi" : FILE_WITH_ID.test(name) ? "Iceberg" : "Delta";
       const table: Table | undefined =
-        (await this.#above(folder, likely)) ??
+        (await this.above(folder, likely)) ??
         (ICEBERG_FILE.test(name) ? { kind: "Iceberg", root: folder } : undefined);
       if (table === undefined) return [];
       return [
@@ -194,10 +221,9 @@ class Tables {
   }
 
   /** The nearest table at or above a folder. `likely` is what the name of the file suggests. */
-  #above(folder: string, likely: TableKind): Promise<Table | undefined> {
+  above(folder: string, likely: TableKind): Promise<Table | undefined> {
     return once(this.#tables, `${likely} ${folder}`, async (): Promise<Table | undefined> => {
-      if (await hasEntry(`${folder}/_delta_log`, /^\d{20}\./))
-        return { kind: "Delta", root: folder };
+      if (await isDeltaTable(folder)) return { kind: "Delta", root: folder };
       if (likely === "Hudi" && (await hasEntry(`${folder}/.hoodie`, /^hoodie\.properties$/))) {
         return { kind: "Hudi", root: folder };
       }
@@ -205,7 +231,7 @@ class Tables {
       if (root === undefined) return undefined;
       const isIceberg =
         (likely === "Iceberg" || folder.endsWith("/data")) && (await isIcebergTable(root));
-      return isIceberg ? { kind: "Iceberg", root } : await this.#above(root, likely);
+      return isIceberg ? { kind: "Iceberg", root } : await this.above(root, likely);
     });
   }
 }

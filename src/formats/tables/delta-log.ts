@@ -6,8 +6,10 @@
  * What always holds: a table is refused unless its rows are exactly those of these files.
  */
 
+import type { LoggedTable } from "../../api/input.ts";
 import { entriesOf, type FolderEntry } from "../../files/find/table-folders.ts";
-import { parseColumnType, type TypeName } from "../../types/type-names.ts";
+import { type DataType, required, structOf, UNKNOWN } from "../../types/data-type.ts";
+import { parseColumnType, type TypeName, typeNamed } from "../../types/type-names.ts";
 import { ndjson } from "../json/ndjson.ts";
 import { parquet } from "../parquet/parquet.ts";
 import { type PartitionTexts, partitionTextsOf } from "../rows/partition-values.ts";
@@ -34,6 +36,18 @@ interface Action {
   } | null;
 }
 
+interface DeltaField {
+  readonly name: string;
+  readonly type: DeltaType;
+  readonly nullable?: boolean;
+}
+
+type DeltaType =
+  | string
+  | { type: "struct"; fields: readonly DeltaField[] }
+  | { type: "array"; elementType: DeltaType; containsNull?: boolean }
+  | { type: "map"; keyType: DeltaType; valueType: DeltaType; valueContainsNull?: boolean };
+
 /** The features that leave the rows of files as they are, or whose use is checked below. */
 const KNOWN_FEATURES = new Set([
   ...["columnMapping", "deletionVectors", "timestampNtz", "vacuumProtocolCheck"],
@@ -51,22 +65,45 @@ const DELTA_TYPES: Readonly<Record<string, TypeName>> = {
   ...{ date: "day", timestamp: "date", timestamp_ntz: "timestamp(us)" },
 };
 
-/** The columns of the current version, with the names of their types in Sheaf. */
-export async function currentDeltaTypes(root: string): Promise<Map<string, TypeName>> {
+/** The columns of the current version. */
+export async function currentDeltaTable(root: string): Promise<LoggedTable> {
   for (const entry of (await logOf(root)).reverse()) {
     for await (const { metaData } of actionsOf(entry)) {
-      if (metaData) return typesOf(metaData);
+      if (metaData) return tableOf(metaData);
     }
   }
-  return new Map();
+  return tableOf(undefined);
 }
 
-function typesOf(metaData: Action["metaData"]): Map<string, TypeName> {
-  const { fields = [] }: { fields?: { name: string; type: unknown }[] } = JSON.parse(
-    metaData?.schemaString ?? "{}",
-  );
-  const kindOf = (type: unknown) => DELTA_TYPES[String(type)] ?? parseColumnType(type)?.kind;
-  return new Map(fields.map(({ name, type }) => [name, kindOf(type) ?? "json"]));
+function tableOf(metaData: Action["metaData"]): LoggedTable {
+  const { fields = [] }: { fields?: DeltaField[] } = JSON.parse(metaData?.schemaString ?? "{}");
+  const columns = fields.map(({ name, type, nullable }) => {
+    return [name, { kind: scalarName(type) ?? "json", type: loggedType(type, nullable) }] as const;
+  });
+  return { columns: new Map(columns), partitionColumns: metaData?.partitionColumns ?? [] };
+}
+
+function scalarName(type: DeltaType): TypeName | undefined {
+  return DELTA_TYPES[String(type)] ?? parseColumnType(type)?.kind;
+}
+
+function loggedField({ name, type, nullable }: DeltaField) {
+  return { name, type: loggedType(type, nullable) };
+}
+
+function loggedType(type: DeltaType, isNullable = true): DataType {
+  if (!isNullable) return required(loggedType(type));
+  if (typeof type === "string") {
+    const name = scalarName(type);
+    // Only a day that the program declares prints without its time.
+    return name === "day" ? { kind: "day" } : name ? typeNamed(name).type : UNKNOWN;
+  }
+  if (type.type === "struct") return structOf(type.fields.map(loggedField));
+  if (type.type === "array")
+    return { kind: "list", item: loggedType(type.elementType, type.containsNull) };
+  if (type.type !== "map") return UNKNOWN;
+  const item = loggedType(type.valueType, type.valueContainsNull);
+  return { kind: "map", key: loggedType(type.keyType, false), item };
 }
 
 export interface DeltaVersion {
@@ -116,7 +153,7 @@ export async function currentDeltaVersion(root: string): Promise<DeltaVersion> {
     const values = file.partitionValues ?? Object.fromEntries(inFolders);
     partitions.set(path, new Map(columns.map((it) => [it, values[it] || undefined])));
   }
-  return { columns: [...typesOf(metaData).keys()], files: partitions };
+  return { columns: [...tableOf(metaData).columns.keys()], files: partitions };
 }
 
 /** The parts of the last complete checkpoint, and the commits after it in their order. */

@@ -104,6 +104,7 @@ async function drive(driving: DriveOptions): Promise<JobResult> {
       bundle,
       program,
       files: input.files,
+      patterns: patternsOf(data),
       leftOut,
       options,
       executor,

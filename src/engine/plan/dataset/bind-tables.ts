@@ -11,7 +11,7 @@ import { remembered } from "../../../base/cache/code-cache.ts";
 import { type Settings, settingOf } from "../../../base/settings.ts";
 import { type Destination, isTyped } from "../../../formats/records/destination.ts";
 import { declaredSchema } from "../../../formats/rows/columns.ts";
-import { deltaTypesByFile } from "../../../formats/tables/current-files.ts";
+import { deltaTypesByFile, loggedTableAt } from "../../../formats/tables/current-files.ts";
 import {
   type DataType,
   type Field,
@@ -89,13 +89,20 @@ export interface WrittenProgram {
   readonly bundle: JobBundle;
 }
 
+/** The files of each source, and what named them. */
+export interface BoundInputs {
+  readonly files: readonly (readonly InputFile[])[];
+  readonly patterns: readonly (readonly string[])[];
+  readonly cwd: string;
+}
+
 /** The rules recurse, and some compare all pairs of nodes. */
 export const OPTIMIZED_NODES_MAX = 500;
 
-/** `files` has those of each source. @throws SheafError `JOB_INVALID`. */
+/** @throws SheafError `JOB_INVALID`. */
 export async function bindTables(
   written: WrittenProgram,
-  files: readonly (readonly InputFile[])[],
+  inputs: BoundInputs,
   settings: Settings,
 ): Promise<BoundGraph> {
   const tables = new Map<Site, Table>();
@@ -106,8 +113,8 @@ export async function bindTables(
   for (const [index, source] of written.graph.sources.entries())
     tables.set(source.site, {
       source,
-      files: files[index]!,
-      schema: await tableOf(source, files[index]!, needsArrow),
+      files: inputs.files[index]!,
+      schema: await tableOf(source, inputs, index, needsArrow),
     });
   const bound = await bindOptimized(written, tables, settings);
   return { ...bound, warnings: await warningsOf(written, bound) };
@@ -256,11 +263,16 @@ function undeclaredTypes({ source, schema }: Table): DataType[] {
 
 async function tableOf(
   { format, withKeys }: Source,
-  files: readonly InputFile[],
+  inputs: BoundInputs,
+  index: number,
   needsArrow: boolean,
 ): Promise<DataType> {
+  const [files, pattern] = [inputs.files[index]!, inputs.patterns[index]?.[0]];
+  const isEmptied = format.loggedSchemaOf && files.length === 0 && pattern !== undefined;
+  const table = isEmptied ? await loggedTableAt(pattern, inputs.cwd) : undefined;
   const logs = format.schemaOf && (await deltaTypesByFile(files));
-  const found = (await format.schemaOf?.(files, logs, needsArrow)) ?? UNKNOWN;
+  const stated = table ? format.loggedSchemaOf!(table) : format.schemaOf?.(files, logs, needsArrow);
+  const found = (await stated) ?? UNKNOWN;
   const schema = found.kind === "unknown" ? declaredSchema(format.columns) : found;
   return withKeys ? { kind: "tuple", items: [UNKNOWN, schema] } : schema;
 }

@@ -1,6 +1,5 @@
 /** Makes a dataset ready to run: its graph, its inputs, and how its outputs are written. */
 
-import type { InputFile } from "../../../api/input.ts";
 import type { RawParams } from "../../../api/params.ts";
 import { remembered } from "../../../base/cache/code-cache.ts";
 import { SheafError } from "../../../base/error.ts";
@@ -14,7 +13,7 @@ import { lower } from "../../query/physical/lower.ts";
 import { unlessCancelled } from "../cancellation.ts";
 import { jobFailure } from "../job-function.ts";
 import type { BoundProgram, NamedOutput, Program } from "../program.ts";
-import { type BoundGraph, bindTables } from "./bind-tables.ts";
+import { type BoundGraph, type BoundInputs, bindTables } from "./bind-tables.ts";
 import { type OutputsPlan, partPathsOf, planOutputs, withTableFields } from "./dataset-outputs.ts";
 import { GraphRun } from "./graph-run.ts";
 
@@ -22,11 +21,7 @@ export interface DatasetProgram extends Program {
   writingTo(output: NamedOutput): Promise<BoundProgram & { readonly bind: Bind }>;
 }
 
-type Bind = (
-  files: readonly (readonly InputFile[])[],
-  settings: Settings,
-  outputs?: OutputsPlan,
-) => Promise<BoundGraph>;
+type Bind = (inputs: BoundInputs, settings: Settings, outputs?: OutputsPlan) => Promise<BoundGraph>;
 
 /** Throws `USAGE` for wrong params, `JOB_INVALID` and `USER_CODE`. */
 export async function datasetProgram(
@@ -49,8 +44,8 @@ export async function datasetProgram(
     async writingTo(output) {
       const outputs = planOutputs(stated.outputs, output);
       const { join, compression } = outputs;
-      const bind: Bind = (files, settings, typed = outputs) =>
-        bindTables({ plan, graph: stated, outputs: typed, bundle }, files, settings).catch(
+      const bind: Bind = (inputs, settings, typed = outputs) =>
+        bindTables({ plan, graph: stated, outputs: typed, bundle }, inputs, settings).catch(
           (error: unknown) => {
             throw error instanceof SheafError && error.code === "JOB_INVALID"
               ? withLine(error)
@@ -69,7 +64,8 @@ export async function datasetProgram(
         functions: stated.operators.flatMap((operator) => Object.values(operator).flat()),
         async run(run, runner) {
           const typed = await unlessCancelled(withTableFields(outputs, run.committer), run.signal);
-          const bound = await unlessCancelled(bind(run.files, run.options, typed), run.signal);
+          const inputs = { files: run.files, patterns: run.patterns, cwd: run.options.cwd };
+          const bound = await unlessCancelled(bind(inputs, run.options, typed), run.signal);
           const onPlan = (graph: WholeGraph, revision: number) => {
             if (bundle.isLive) shareGraph(exported, graph, revision);
           };

@@ -58,7 +58,10 @@ export async function explain(loaded: LoadedJob, options: ExplainOptions): Promi
     bound.map((paths) => findCurrentFiles(paths, options.cwd, new LeftOutNames())),
   );
   const listed = await listInputs(stated, found);
-  const planned = await bind(listed, options.settings);
+  const planned = await bind(
+    { files: listed, patterns: bound, cwd: options.cwd },
+    options.settings,
+  );
   const { graph, schemas, files } = planned;
   const inputs = await graphInputs(graph, files);
   const described = { bundle: loaded.bundle, graph, inputs };

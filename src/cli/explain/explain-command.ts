@@ -23,6 +23,10 @@ import { paint, type Theme, themeFor } from "../display/theme.ts";
 import { EXIT_DONE } from "../exit-code.ts";
 import { type RunFlags, readEnvironment, readRunCall } from "../flags/run-flags.ts";
 
+/** With its label, a line has 100 columns. */
+const SCHEMA_WIDTH = 91;
+const SCHEMA_LINES_MAX = 10;
+
 /** Runs the command and returns the exit code. Throws `USAGE` for a wrong call. */
 export async function explainCommand(
   job: string | undefined,
@@ -102,7 +106,10 @@ function linesOf(
     ),
     ...readersOf(step, steps).map((readers) => row("stores", `its result, for ${readers}`)),
     ...(step.mayWrite ? [row("", "or writes the output, if a sample tells its columns")] : []),
-    ...(step.schemas ?? []).filter((it) => it !== "unknown").map((it) => row("schema", it)),
+    ...(step.schemas ?? [])
+      .filter((it) => it !== "unknown")
+      .flatMap(linesOfSchema)
+      .map(([word, it]) => row(word, it)),
     ...(cache === undefined ? [] : [row("cache", useInWords(step, cache))]),
     "",
   ]);
@@ -118,6 +125,19 @@ function linesOf(
     );
   }
   return lines.at(-1) === "" ? lines.slice(0, -1) : lines;
+}
+
+/** Breaks a schema between its fields. */
+function linesOfSchema(schema: string): [word: string, text: string][] {
+  const lines: string[] = [];
+  for (const field of schema.split(/(?<=,) /)) {
+    const joined = `${lines.at(-1)} ${field}`;
+    if (lines.length > 0 && joined.length <= SCHEMA_WIDTH) lines[lines.length - 1] = joined;
+    else lines.push(lines.length > 0 ? `  ${field}` : field);
+  }
+  if (lines.length > SCHEMA_LINES_MAX)
+    lines.splice(SCHEMA_LINES_MAX - 1, lines.length, "  ... } (--json has all fields)");
+  return lines.map((line, index) => [index === 0 ? "schema" : "", line]);
 }
 
 function planLines({ plan, rules = [], opaque = [] }: Explanation, theme: Theme): string[] {

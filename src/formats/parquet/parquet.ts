@@ -179,7 +179,7 @@ async function describeParquet(file: InputFile, selection: Selection): Promise<s
   const opened = await ParquetFile.open(file, READING);
   const rows = `${file.name}: ${counted(opened.rows, "row")}`;
   if (opened.rows === 0) return rows;
-  const fields = await fieldsOf(file, opened, selection);
+  const fields = await fieldsOf(file, opened, { ...selection, twins: [] });
   const placeOf = ({ column }: ParquetField) => column?.node.firstLeaf ?? Number.MAX_SAFE_INTEGER;
   const facts = fields
     .sort((a, b) => placeOf(a) - placeOf(b))

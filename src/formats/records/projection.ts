@@ -1,6 +1,7 @@
 /**
  * Gives an encoder the values that it should write in place of a record's own: the twin of a
- * verbatim column, or the text of a type that prints differently from its JavaScript value.
+ * verbatim column, the text of a type that prints differently from its JavaScript value, or that of
+ * a time of day whose unit changes.
  */
 
 import { type Batch, type Column, valueAt, withoutNull } from "../../api/batch.ts";
@@ -11,6 +12,7 @@ import { twinOf } from "../rows/twins.ts";
 import { plannedFields } from "./column-types.ts";
 import { type Destination, isTyped } from "./destination.ts";
 import type { RecordEncoder } from "./record-encoder.ts";
+import { clockPrinters } from "./time-units.ts";
 
 /** Without `usesTwins`, the twins are only left out. */
 export function projected<Encoded>(
@@ -26,6 +28,8 @@ export function projected<Encoded>(
     const print = isScalar(type) && scalarOf(type).print;
     if (print) printers.set(name, (value) => print(value) ?? value);
   }
+  if (isTyped(format))
+    for (const [name, print] of clockPrinters(destination)) printers.set(name, print);
   const names = fieldNames(schema) ?? [];
   const sources = names.map((name) => (usesTwins && verbatim.includes(name) ? twinOf(name) : name));
   const printing = printers.size === 0 ? encoder : before(encoder, printed(printers));

@@ -6,6 +6,7 @@
 
 import {
   type DataType,
+  DURATION_UNIT,
   isScalar,
   isWideDecimal,
   type ScalarType,
@@ -26,8 +27,20 @@ export function withTableType(own: DataType, table: DataType | undefined): DataT
   // Arrow's type has the name of the zone.
   const hasOtherZone = table.kind === "timestamp" && own.arrow !== table.arrow;
   if (storedName(own) === storedName(table) && !hasOtherZone) return own;
-  const adopted = { ...adoptedType(own, table), isRequired: own.isRequired, arrow: table.arrow };
+  // Durations are not converted, so each keeps the unit that its own type states.
+  const arrow = isScalar(own) || hasSameDurations(own, table) ? table.arrow : undefined;
+  const adopted = { ...adoptedType(own, table), isRequired: own.isRequired, arrow };
   return storedName(adopted) === storedName(table) ? adopted : own;
+}
+
+function hasSameDurations(own: DataType, table: DataType): boolean {
+  const units = new Set<string>();
+  for (const type of [own, table])
+    someType(type, ({ arrow }) => {
+      for (const unit of arrow?.match(DURATION_UNIT) ?? []) units.add(unit);
+      return false;
+    });
+  return units.size <= 1;
 }
 
 function adoptedType(own: DataType, table: DataType): DataType {

@@ -5,9 +5,9 @@ import { DAY_MS } from "../../../../types/times.ts";
 const { getTime, toISOString } = Date.prototype;
 const PlainDate = Date;
 const [COLON, POINT, Z] = [58, 46, 90];
-/** So many days are remembered, each in the place that its number gives. */
-const DAYS = 4096;
-const days: ({ readonly day: number; readonly text: string } | undefined)[] = [];
+/** So many days are remembered, each in the place that its number gives. It suits birthdays. */
+export const DAYS = 32_768;
+let days: ({ readonly day: number; readonly text: string } | undefined)[] | undefined;
 
 export function isoString(date: Date): string {
   const isUsual = date.toISOString === toISOString || date.toISOString === quickIso.toISOString;
@@ -23,7 +23,7 @@ export const quickIso: Pick<Date, "toISOString"> = {
 
 /** The text of a day since 1970, up to its "T". */
 export function dayText(day: number): string {
-  if (days.length === 0) for (let place = 0; place < DAYS; place++) days.push(undefined);
+  days ??= new Array(DAYS).fill(undefined);
   let known = days[day & (DAYS - 1)];
   if (known?.day !== day) {
     known = {

@@ -5,15 +5,15 @@
  */
 
 import { DAY_MS } from "../../../../types/times.ts";
-import { isoText } from "../../expressions/quick/iso-string.ts";
+import { DAYS, isoText } from "../../expressions/quick/iso-string.ts";
 import type { Path } from "../../expressions/uses.ts";
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
-/** So many days are remembered, each in the place that its number gives. */
-const DAYS = 4096;
+/** Added to the number of a day, so that none is 0. */
+const DAY_BIAS = 2 ** 27;
 /** For each place: the number of its day, and its year, month and date as the bits 23 + 4 + 5. */
-const days = new Int32Array(2 * DAYS).fill(-(2 ** 31));
+const days = new Int32Array(2 * DAYS);
 
 /** It is never changed, so it keeps its text. */
 class Midnight extends Date {
@@ -26,22 +26,22 @@ class Midnight extends Date {
 }
 Midnight.prototype.constructor = Date;
 
-const midnights: (Date | undefined)[] = new Array(DAYS).fill(undefined);
+let midnights: (Date | undefined)[] | undefined;
 
 /** An object for each day would cost several cache misses. */
 function placeOf(time: number): number {
   const day = Math.floor(time / DAY_MS) | 0;
   const place = day & (DAYS - 1);
-  if (days[2 * place] !== day) remember(day, place);
+  if (days[2 * place] !== day + DAY_BIAS) remember(day, place);
   return place;
 }
 
 function remember(day: number, place: number): void {
-  const date = new Midnight(day * DAY_MS);
-  days[2 * place] = day;
+  const date = new Date(day * DAY_MS);
+  days[2 * place] = day + DAY_BIAS;
   days[2 * place + 1] =
     (date.getUTCFullYear() << 9) | (date.getUTCMonth() << 5) | date.getUTCDate();
-  midnights[place] = date;
+  if (midnights) midnights[place] = undefined;
 }
 
 function sinceMidnight(time: number): number {
@@ -50,7 +50,11 @@ function sinceMidnight(time: number): number {
 
 /** A date for a function that only looks at it. Those of one midnight are one object. */
 export function sharedDate(time: number): Date {
-  return sinceMidnight(time) === 0 ? midnights[placeOf(time)]! : new Date(time);
+  if (sinceMidnight(time) !== 0) return new Date(time);
+  const place = placeOf(time);
+  midnights ??= new Array(DAYS).fill(undefined);
+  midnights[place] ??= new Midnight(time);
+  return midnights[place];
 }
 
 export class AskedDate {

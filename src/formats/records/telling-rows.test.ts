@@ -3,10 +3,12 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Column, columnOfDecimals, FLAGS, rowRange, valueAt } from "../../api/batch.ts";
-import { structOf, tentative, UNKNOWN } from "../../types/data-type.ts";
+import { type DataType, structOf, tentative, UNKNOWN } from "../../types/data-type.ts";
 import { parseColumnType, typeNamed } from "../../types/type-names.ts";
+import { columnOfLists } from "../rows/list-items.ts";
 import type { Destination } from "./destination.ts";
 import { Shapes } from "./shapes.ts";
+import { tellingRows } from "./telling-rows.ts";
 
 const ROWS = 12;
 const some = <T>(...all: T[]) =>
@@ -88,4 +90,40 @@ test("so do a few of its records", async () => {
     expect(byColumn.summary()).toEqual(byRow.summary());
   };
   await fc.assert(fc.property(records, check), { numRuns: 1000 });
+});
+
+test("so do a few nested values of a planned type", async () => {
+  const types = fc
+    .tuple(fc.constantFrom(...TYPES, undefined), fc.boolean())
+    .map(([name, isRequired]) =>
+      name ? { ...typeNamed(parseColumnType(name)!.kind).type, isRequired } : UNKNOWN,
+    );
+  const structs = fc
+    .tuple(records, types, types, fc.boolean())
+    .map(([column, a, b, isRequired]) => {
+      const fields = Object.entries({ a, b }).map(([name, type]) => ({ name, type }));
+      return { column, type: { ...structOf(fields), isRequired } };
+    });
+  const scalars = fc.record({ column: columns, type: types });
+  const lists = fc.tuple(fc.oneof(scalars, structs), some(-1, 0, 1)).map(([item, lengths]) => ({
+    column: columnOfLists({
+      column: item.column,
+      mayLack: true,
+      places: Int32Array.from([...lengths.entries()].flat()),
+    }),
+    type: { kind: "list", item: item.type } as const,
+  }));
+  let spared = 0;
+  const check = ({ column, type }: { column: Column; type: DataType }) => {
+    const schema = tentative(structOf([{ name: "v", type }]));
+    const destination = { format: "parquet", partitionBy: [], schema } as unknown as Destination;
+    const [byColumn, byRow] = [new Shapes(destination), new Shapes(destination)];
+    const rows = rowRange(1, ROWS);
+    expect(byColumn.addBatch({ names: ["v"], columns: [column], rows })).toBe(true);
+    for (const row of rows) byRow.add({ v: valueAt(column, row) });
+    expect(byColumn.summary()).toEqual(byRow.summary());
+    if ([...tellingRows(column, rows, type)].length < rows.length) spared++;
+  };
+  await fc.assert(fc.property(fc.oneof(structs, lists), check), { numRuns: 2000 });
+  expect(spared).toBeGreaterThan(100);
 });

@@ -12,24 +12,29 @@ import {
   type RecordShapes,
   withoutNull,
 } from "../../api/batch.ts";
-import type { DataType } from "../../types/data-type.ts";
+import { type DataType, memberOf } from "../../types/data-type.ts";
 import { DAY_MS } from "../../types/times.ts";
 import { isAscending, placeItems, withItems } from "../rows/list-items.ts";
 import { allFieldsOf } from "../rows/record-shapes.ts";
 
 /** In ascending order, with the first value of each kind. With `type`, they also decide its test. */
 export function tellingRows(column: Column, rows: Int32Array, type?: DataType): Iterable<number> {
+  const fields = column.kind === "values" ? allFieldsOf(column) : undefined;
+  if (fields && column.kind === "values" && (!type || type.kind === "struct"))
+    return ofRecords(fields, column.at.some?.shapes(), rows, type);
+  const items = !type || type.kind === "list" ? itemsOf(withItems(column, rows)) : undefined;
+  if (items) return ofLists(items, rows, type?.kind === "list" ? known(type.item) : undefined);
   if (type && !isDecidedByBounds(column, type)) return rows;
   if (column.kind === "bigint") return rows.subarray(0, 1);
   if (column.kind === "text") return ofPlaces(column.places, column.codes, rows);
   if (column.kind !== "values")
     return ofNumbers(column.values, rows, type?.kind === "day" ? DAY_MS : 1);
-  const fields = allFieldsOf(column);
-  if (fields) return ofRecords(fields, column.at.some?.shapes(), rows);
-  const items = type ? undefined : itemsOf(withItems(column, rows));
-  if (items) return ofLists(items, rows);
   if (column.flags) return ofFlags(column.flags, rows);
   return column.decimals ? ofNumbers(column.decimals.unscaled.values, rows, 1) : rows;
+}
+
+function known(type: DataType): DataType | undefined {
+  return type.kind === "unknown" ? undefined : type;
 }
 
 /** Whether the type holds all values if it holds the least, the greatest and one of each kind. */
@@ -53,38 +58,53 @@ function isDecidedByBounds(column: Column, type: DataType): boolean {
 
 /** With the first record of each shape, since a struct has its fields as they first came. */
 function ofRecords(
-  { columns, present }: InnerColumns,
+  { names, columns, present }: InnerColumns,
   shapes: RecordShapes | undefined,
   given: Int32Array,
+  type: DataType | undefined,
 ): Iterable<number> {
   const [rows, firsts] = [new Int32Array(given.length), new Int32Array(shapes?.all.length ?? 1)];
-  let count = 0;
+  let [count, missing] = [0, -1];
   for (let i = 0; i < given.length; i++) {
     const row = given[i]!;
-    if (present && present[row]! < 0) continue;
+    if (present && present[row]! < 0) {
+      if (missing < 0) missing = row;
+      continue;
+    }
     rows[count++] = row;
     firsts[shapes ? shapes.codes[row]! : 0] ||= row + 1;
   }
-  const found = new Set(firsts.map((it) => it - 1));
-  for (const column of columns) {
-    const own = tellingRows(withoutNull(column), rows.subarray(0, count));
-    if (!Array.isArray(own) && column.kind === "values") return given;
+  const found = new Set([missing, ...firsts.map((it) => it - 1)]);
+  const all = rows.subarray(0, count);
+  for (const [at, column] of columns.entries()) {
+    const own = tellingRows(withoutNull(column), all, type && known(memberOf(type, names[at]!)));
+    if (own === all) return given;
     for (const row of own) found.add(row);
   }
   return inOrder([...found]);
 }
 
 /** The first list, and those that hold a telling item. */
-function ofLists({ places, column }: Items, rows: Int32Array): Iterable<number> {
-  const [count, itemRows] = placeItems(places, rows, new Int32Array(BATCH_ROWS_MAX));
-  if (count < rows.length || !isAscending(itemRows)) return rows;
-  const items = tellingRows(withoutNull(column), itemRows);
-  if (!Array.isArray(items) && column.kind === "values") return rows;
-  const found = new Set(ofPlaces(places, undefined, rows));
-  let at = 0;
-  for (const item of items) {
-    while (!holds(places, rows[at]!, item)) at++;
-    found.add(rows[at]!);
+function ofLists(
+  { places, column }: Items,
+  rows: Int32Array,
+  itemType: DataType | undefined,
+): Iterable<number> {
+  const [found, room] = [
+    new Set(ofPlaces(places, undefined, rows)),
+    new Int32Array(BATCH_ROWS_MAX),
+  ];
+  for (let start = 0; start < rows.length;) {
+    const [count, itemRows] = placeItems(places, rows.subarray(start), room);
+    if (count === 0 || !isAscending(itemRows)) return rows;
+    const items = tellingRows(withoutNull(column), itemRows, itemType);
+    if (items === itemRows) return rows;
+    let at = start;
+    for (const item of items) {
+      while (!holds(places, rows[at]!, item)) at++;
+      found.add(rows[at]!);
+    }
+    start += count;
   }
   return inOrder([...found]);
 }

@@ -72,6 +72,25 @@ async function listedBy(f: Flatten): Promise<number> {
 test.each<[string, Flatten]>([
   ["a spread", (it) => [{ a: 1, b: it.id }, ...pairs(it.items)]],
   ["Array.from", (it) => Array.from(pairs(it.items)).filter(({ a, b }) => a < b)],
+  ["Array.from with a callback", (it) => Array.from(framed(it), ({ a }, b) => ({ a, b }))],
+  [
+    "for...of",
+    (it) => {
+      const all = [];
+      for (const { a, b } of framed(it)) if (a !== b) all.push({ a: b, b: a });
+      return all;
+    },
+  ],
+  [
+    "a set that is filled in loops",
+    ({ items }) => {
+      const sums = new Set<number>();
+      sums.add(-0);
+      for (const { a, b } of pairs(items)) sums.add(a + b);
+      for (const item of items) sums.add(item / item);
+      return [...sums].map((a) => ({ a, b: sums.size }));
+    },
+  ],
   ["a returned call", (it) => pairs(it.items)],
   ["yield*", framed],
   [
@@ -114,6 +133,32 @@ test.each<[string, Flatten]>([
       const all = Array.from(framed(it));
       all.splice(0, 1);
       return all;
+    },
+  ],
+  [
+    "a loop leaves early",
+    () => {
+      const all = [];
+      for (const pair of endless()) {
+        if (pair.a > 2) break;
+        all.push(pair);
+      }
+      return all;
+    },
+  ],
+  [
+    "reads what the body of its loop changes",
+    (it) => {
+      const [items, all] = [[...it.items], [] as { a: number; b: number }[]];
+      for (const a of each(items)) all.push({ a, b: items.pop()! });
+      return all;
+    },
+  ],
+  [
+    "reads what the callback changes",
+    (it) => {
+      const items = [...it.items];
+      return Array.from(each(items), (a) => ({ a, b: items.pop()! }));
     },
   ],
   ["returns a value", (it) => [...withResult(it)]],

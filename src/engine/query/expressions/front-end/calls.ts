@@ -16,12 +16,12 @@ import {
   SIGNATURES,
 } from "../standard.ts";
 import { ANY_EFFECTS, NO_EFFECTS, READS_ACTIVE, UNSEEN } from "../uses.ts";
-import { allSourcesOf, field, has, makesList } from "../walk.ts";
+import { allSourcesOf, field, has } from "../walk.ts";
 import { propertyOf } from "./captured.ts";
 import { entryOf, forEachSide } from "./choices.ts";
 import { literalOf, yielded } from "./collections.ts";
-import { sortedBy } from "./comparators.ts";
 import { copyBy } from "./copies.ts";
+import { takeDrained } from "./generators.ts";
 import { append } from "./list-drafts.ts";
 import { methodLoop, reduced } from "./list-loops.ts";
 import { ofLiteral, SPREADS } from "./literals.ts";
@@ -35,6 +35,7 @@ import {
   type Value,
 } from "./machine.ts";
 import { isNative, isReplacedMethod, isTemporalNative } from "./natives.ts";
+import { isNewList, reordered, reorderedInPlace } from "./new-lists.ts";
 import { assigned } from "./object-drafts.ts";
 import { type Listed, receiverOf } from "./parsed.ts";
 import { ofTable, selectionMethod } from "./selections.ts";
@@ -90,7 +91,8 @@ export function callStandard(
     isOwnList(machine, items)
   ) {
     // It is not folded, since a constant length may be huge.
-    const mapped = methodLoop(machine, "map", call(name, items), [f], maker);
+    const list = takeDrained(items) ? items : call(name, items);
+    const mapped = methodLoop(machine, "map", list, [f], maker);
     if (mapped && !isReplacedMethod("map")) return mapped;
   }
   const listsFields = /^Object\.(keys|values|entries)$/.test(name);
@@ -192,16 +194,16 @@ export function callMethod(
     });
     return UNDEFINED;
   }
-  if (values.length === 0 && isOnNewList(machine, maker, of)) {
-    if (name === "pop" || name === "shift")
-      return callMethod(machine, of, "at", [constant(name === "pop" ? -1 : 0)], maker, frame);
-    if (name === "sort" || name === "reverse")
-      return build.make(call(name === "sort" ? "sorted" : "reversed", of), maker);
-  }
+  const isOnNew =
+    "callee" in maker && isMember(maker.callee) && isNewList(machine, of, maker.callee.object);
+  if (isOnNew && values.length === 0 && (name === "pop" || name === "shift"))
+    return callMethod(machine, of, "at", [constant(name === "pop" ? -1 : 0)], maker, frame);
+  const reorders = name === "sort" || name === "reverse";
   const isCopied = name === "toSorted" && isExpression(of) && isOwnList(machine, of);
-  if (isCopied && values.length === 0) return build.make(call("sorted", of), maker);
-  const isSorted = isCopied || (name === "sort" && isOnNewList(machine, maker, of));
-  const sorted = isSorted && values.length === 1 && sortedBy(machine, of, values[0]!, maker);
+  const sorted =
+    isCopied || (reorders && isOnNew)
+      ? reordered(machine, of, name, values, maker)
+      : reorders && reorderedInPlace(machine, name, values, maker, frame);
   if (sorted) return sorted;
   const time = DATE_SETTERS.test(name) && setInPlace(machine, name, values, maker, frame);
   if (time) return time;
@@ -278,17 +280,6 @@ function isListedWhole(machine: Machine, { listedBy }: Listed, frame: Frame): bo
   const lister = listedBy === true ? undefined : machine.value(listedBy, frame);
   const isStandard = !lister || (lister.kind === "standard" && lister.name === "Array");
   return isStandard && isNative("Array.from");
-}
-
-const MAKES_LIST =
-  /^(split|spread|concat|sorted(By)?|reversed|Array\.from|Object\.(keys|values|entries))$/;
-
-/** Whether the call is such as `text.split(...).method()`, so that no other code has its receiver. */
-function isOnNewList(machine: Machine, call: Node, of: Value): of is Expression {
-  if (!isExpression(of) || !("callee" in call && isMember(call.callee))) return false;
-  const isList =
-    of.kind === "array" || makesList(of) || (of.kind === "call" && MAKES_LIST.test(of.name));
-  return isList && isOwnList(machine, of) && machine.build.isMadeBy(of, call.callee.object);
 }
 
 function comesFrom(e: Expression, kind: Expression["kind"]): boolean {

@@ -19,7 +19,7 @@ import { chosenField } from "./computed-keys.ts";
 import { ForeignCalls, referenceTo } from "./foreign-calls.ts";
 import { endsWith, generatorOf, isDrained, withStepsInside } from "./generators.ts";
 import { escaped, memberOfInstance } from "./instances.ts";
-import { joined } from "./list-drafts.ts";
+import { finished } from "./list-drafts.ts";
 import { speltParts } from "./literals.ts";
 import {
   CALLBACK,
@@ -128,7 +128,7 @@ export class Evaluator implements Machine {
   settle(value: Value): Expression {
     const { build } = this;
     if (isExpression(value)) return value;
-    if (value.kind === "draft") return build.make(joined(value.segments), value.maker);
+    if (value.kind === "draft") return build.make(finished(value), value.maker);
     if (value.kind === "choice")
       return this.settle(forEachSide(this, value, (it) => this.settle(it)));
     if (value.kind === "instance" || value.kind === "selection") return escaped(this, value);

@@ -39,9 +39,12 @@ export function endsWith({ body }: FunctionNode, maker: Node): boolean {
   return (last?.type === "ReturnStatement" ? last.argument : last) === maker && isPlainCall(maker);
 }
 
-/** Whether the call of a standard function drains its argument, as a spread does. */
-export function isListing(name: string, args: readonly Node[]): boolean {
-  return name === "Array.from" && args.length === 1 && isNative(name);
+/**
+ * Whether the call of a standard function drains its first argument, as a spread does. A callback
+ * that is written in place is exact or makes the function opaque, so its turns may come afterwards.
+ */
+export function isListing(name: string, [, f, more]: readonly Node[]): boolean {
+  return name === "Array.from" && !more && (!f || "params" in f) && isNative(name);
 }
 
 /** The value of `node` for a spread. */

@@ -1,6 +1,7 @@
 /**
- * A list that a function only appends to, and then returns or reads: `out.push(record)`, or the
- * yields of a generator. It is the concatenation of its segments, and is made once, at the end.
+ * A list that a function only appends to, and then returns or reads: `out.push(record)`,
+ * `seen.add(name)`, or the yields of a generator. It is the concatenation of its segments, and is
+ * made once, at the end.
  */
 
 import { call, type Expression, operator } from "../expression.ts";
@@ -19,6 +20,10 @@ export function eitherDraft(test: Expression, yes: ListDraft, no: ListDraft): Li
   const common = yes.segments.filter((it, at) => it === no.segments[at]);
   const rests = [yes, no].map((it) => joined(it.segments.slice(common.length)));
   return { ...yes, segments: [...common, operator("?:", test, ...rests)] };
+}
+
+export function finished({ segments, isSet }: ListDraft): Expression {
+  return isSet ? call("new Set", joined(segments)) : joined(segments);
 }
 
 export function joined(segments: readonly Expression[]): Expression {

@@ -76,11 +76,11 @@ export function datesSetIn({ build }: Machine, frame: Frame, loop: Node): LoopDa
     finish() {
       open();
       // A step makes one object for all branches, but may cost a second run of the loop.
+      const outside = setters.size > 0 ? nodesIn(frame.parsed.root, loop) : [];
       for (const id of setters.keys()) {
-        const outside = nodesIn(frame.parsed.root, loop).filter(
-          (it) => (it as Name).local?.id === id,
-        );
-        if (outside.length > 1) build.step(held(id));
+        const mentions = outside.filter((it) => (it as Name).local?.id === id);
+        const calls = outside.filter((it) => receiverOf(it)?.id === id && isSetter(it));
+        if (mentions.length > 1 + calls.length) build.step(held(id));
       }
     },
   };

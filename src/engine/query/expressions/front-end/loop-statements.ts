@@ -17,6 +17,7 @@ import { pathOf } from "../walk.ts";
 import { bind } from "./bindings.ts";
 import { itemsBy, turnBy } from "./calls.ts";
 import { counterOf, isShort } from "./counters.ts";
+import { drained, takeDrained } from "./generators.ts";
 import { YIELDED } from "./list-drafts.ts";
 import { statementLoop } from "./list-loops.ts";
 import { datesSetIn } from "./local-dates.ts";
@@ -106,8 +107,11 @@ export abstract class LoopStatements {
   protected forOf(node: ForOfStatement, jumps: Jumps): Value {
     const { left, right, body } = node;
     const [machine, owner] = [this.machine, ownerOfEntries(right)];
-    const list = this.value(owner ?? right);
-    const items = owner ? itemsBy(machine, list, "entries", right) : machine.iterated(list, right);
+    const readsAll = !owner && !contains(body, /^(Return|Break)/);
+    const list = readsAll ? drained(machine, right, this.frame) : this.value(owner ?? right);
+    const known = owner ? itemsBy(machine, list, "entries", right) : machine.iterated(list, right);
+    // A generator takes turns with the body. Only in a loop is the body sure to change nothing.
+    const items = takeDrained(list) ? undefined : known;
     if (items === undefined) {
       const turn = owner ? turnBy(machine, "entries", list) : turnOf(machine.settle(list));
       return this.#loop(node, turn, jumps, (inner) => {

@@ -36,6 +36,8 @@ export interface ListDraft {
   readonly kind: "draft";
   readonly segments: readonly Expression[];
   readonly maker?: Node;
+  /** Set if it stands for the `Set` of these items. */
+  readonly isSet?: boolean;
 }
 
 /** See `instances.ts`. */

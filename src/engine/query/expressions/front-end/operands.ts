@@ -178,9 +178,9 @@ export class Operands {
   #list(nodes: readonly Node[], drains = false): { values: Value[]; isKnown: boolean } {
     const machine = this.#machine;
     let isKnown = true;
-    const values = nodes.flatMap((it) => {
+    const values = nodes.flatMap((it, at) => {
       if (it.type !== "SpreadElement")
-        return [drains ? drained(machine, it, this.#frame) : this.#value(it)];
+        return [drains && at === 0 ? drained(machine, it, this.#frame) : this.#value(it)];
       const list = drained(machine, it.argument, this.#frame);
       const items = machine.iterated(list, it);
       isKnown &&= items !== undefined;
@@ -318,7 +318,7 @@ export class Operands {
           const drains = of.kind === "standard" && isListing(`${of.name}.${name}`, given);
           const lookUp = machine.build.mark();
           const { values, isKnown } = this.#list(given, drains);
-          if (drains && takeDrained(values[0]))
+          if (drains && values.length === 1 && takeDrained(values[0]))
             return next(machine.build.make(machine.settle(values[0]!), node));
           if (name === undefined && isKnown && machine.isSpeculative && of.kind === "captured")
             return next(machine.invoke(machine.member(of, key), values, node));

@@ -60,6 +60,8 @@ export interface Name extends Identifier {
     readonly isDraft: boolean;
     /** Set if it holds a list that is only appended to before any other code sees it. */
     readonly isListDraft: boolean;
+    /** Set if nothing else refers to its list until that has been sorted or reversed. */
+    readonly isSortedInPlace: boolean;
     /** Set if it holds a new instance that nothing else refers to until its last setter has run. */
     readonly isSetInPlace: boolean;
     /** Set where such an instance is an argument, before that. The callee must not keep it. */

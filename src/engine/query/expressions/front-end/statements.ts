@@ -7,6 +7,8 @@ import { caughtIn } from "./caught.ts";
 import { caughtJsonIn } from "./caught-json.ts";
 import { END, type Jumps, LoopStatements } from "./loop-statements.ts";
 import { DISPOSES, Inexact, Unreadable, type Value } from "./machine.ts";
+import { isNative } from "./natives.ts";
+import { noteFirstValue } from "./new-lists.ts";
 import { type Finishing, isInlineCall, type Name } from "./parsed.ts";
 
 /** The time to evaluate a `switch` grows with the square of its cases. */
@@ -35,9 +37,15 @@ export class Body extends LoopStatements {
       if (keepsValue && (id as Name).local && this.frame.isExact)
         throw new Inexact("has a var without a value");
       if ((id as Name).local?.isListDraft && this.frame.isExact) {
-        const isEmpty = init?.type === "ArrayExpression" && init.elements.length === 0;
-        this.bind(id, { kind: "draft", segments: isEmpty ? [] : [this.step(init)], maker: id });
-      } else if (!keepsValue) this.bind(id, init ? this.value(init) : UNDEFINED);
+        const isSet = init?.type !== "ArrayExpression";
+        if (isSet && !isNative("new Set")) throw new Inexact("calls new Set()");
+        const segments = isSet || init.elements.length === 0 ? [] : [this.step(init)];
+        this.bind(id, { kind: "draft", segments, maker: id, isSet });
+      } else if (!keepsValue) {
+        const value = init ? this.value(init) : UNDEFINED;
+        if (init) noteFirstValue(this.machine, id as Name, value, init, this.frame);
+        this.bind(id, value);
+      }
     }
   }
 

@@ -20,6 +20,7 @@ import { isAssert, isFixedImport } from "./imports.ts";
 import { markListed } from "./listed-iterators.ts";
 import { endOfDraft, frameOf } from "./pushed-lists.ts";
 import { lentMentionsOf } from "./set-dates.ts";
+import { isSortedInPlace } from "./sorted-lists.ts";
 import type { HelperAt } from "./traced/found.ts";
 import { tracedUsesOf } from "./traced/traced-uses.ts";
 import { type Variable, Variables } from "./variables.ts";
@@ -123,6 +124,7 @@ function noteLocal(variable: Variable, variables: Variables): void {
     isShared: isAssigned && mentions.some((it) => frameOf(it, variables) !== owner),
     isDraft: isDraft(variable, variables),
     isListDraft: end !== undefined,
+    isSortedInPlace: isSortedInPlace(variable, variables),
     isSetInPlace: lent !== undefined,
   };
   for (const each of [id, ...mentions] as Name[])

@@ -1,4 +1,4 @@
-/** Finds the local lists that are only appended to before any other code sees them. */
+/** Finds the local lists and sets that are only appended to before any other code sees them. */
 
 import type { Function as FunctionNode, Node } from "@babel/types";
 import type { Inline } from "../front-end/parsed.ts";
@@ -18,7 +18,8 @@ export function frameOf(node: Node, variables: Variables): Node {
 export function endOfDraft(variable: Variable, variables: Variables): Node | undefined {
   const [{ id, scope, mentions, keyword }, { parents }] = [variable, variables];
   const [list, owner] = [variables.fixedValueOf(id), variables.ownerOf(scope)];
-  if (list?.type !== "ArrayExpression" || keyword === "var") return undefined;
+  const isSet = list !== undefined && isEmptySet(list, variables);
+  if ((list?.type !== "ArrayExpression" && !isSet) || keyword === "var") return undefined;
   const { body } = owner as FunctionNode;
   const statements: Node[] = body.type === "BlockStatement" ? body.body : [];
   if (!statements.includes(parents.get(parents.get(id)!)!)) return undefined;
@@ -28,14 +29,16 @@ export function endOfDraft(variable: Variable, variables: Variables): Node | und
     return (
       call.type === "CallExpression" &&
       call.callee === member &&
-      memberName(member, mention) === "push" &&
+      memberName(member, mention) === (isSet ? "add" : "push") &&
+      (!isSet || call.arguments.length === 1) &&
       call.arguments.every(({ type }) => type !== "SpreadElement") &&
       (parents.get(call)!.type === "ExpressionStatement" ||
         (parents.get(call) as Inline).isInline === true)
     );
   };
   const [pushes, others] = [mentions.filter(isPush), mentions.filter((it) => !isPush(it))];
-  if (list.elements.length > 0 && pushes.length === 0) return undefined;
+  const isEmptyList = list.type === "ArrayExpression" && list.elements.length === 0;
+  if (!isEmptyList && pushes.length === 0) return undefined;
   const isHere = (it: Node) => frameOf(it, variables) === frameOf(owner, variables);
   // After any other, what the list has got might never be evaluated.
   const returns = [...parents.keys()].filter(
@@ -54,4 +57,9 @@ export function endOfDraft(variable: Variable, variables: Variables): Node | und
     statements.some((each) => each.type === "FunctionDeclaration" && isWithin(it, each));
   const isOrderly = last && pushes.every(isHere) && [...others, ...returns].every(isAfter);
   return isOrderly && !others.some(isHoisted) ? last : undefined;
+}
+
+function isEmptySet(node: Node, { named }: Variables): boolean {
+  const callee = node.type === "NewExpression" && node.arguments.length === 0 && node.callee;
+  return callee && callee.type === "Identifier" && callee.name === "Set" && !named.get(callee);
 }

@@ -22,6 +22,8 @@ test.each([
   "(r.a || r.b || END) - r.at",
   "(r.a ?? r.b ?? r.at).getTime()",
   "(r.a ?? r.b) - r.at",
+  "(({ at, a = at }) => +a)(r)",
+  "[r.a, r.b].reduce((last, it) => (it > last ? it : last), r.at) - r.at",
   "(r.a ?? new Date(r.n)).getTime()",
 ])("%s", async (value) => {
   const { functions, e } = await lifted("var END = new Date(1e11);", `(r) => ({ v: ${value} })`);

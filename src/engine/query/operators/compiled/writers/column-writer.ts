@@ -18,7 +18,7 @@ import { fixedNumber } from "../../../expressions/quick/fixed-string.ts";
 import { quickInteger } from "../../../expressions/quick/parsers.ts";
 import { keptValues } from "../../../expressions/tree.ts";
 import { isPrimitive, mayBeNull } from "../../../expressions/value-type.ts";
-import { childrenOf, has, isMissing, nodesOf, sharedObjects } from "../../../expressions/walk.ts";
+import { childrenOf, isMissing, nodesOf, sharedObjects } from "../../../expressions/walk.ts";
 import { isAbsent } from "../layout.ts";
 import { isChosenRecord } from "../rewrites/chosen-records.ts";
 import { splitOf, splitPart } from "../runtime/split-part.ts";
@@ -32,16 +32,15 @@ import {
 import { clockOf, zoneOfGetter } from "../runtime/time-functions.ts";
 import { byteMatcher } from "../substrings/byte-matcher.ts";
 import type { Bound } from "./cell-writer.ts";
-import { MemoWriter } from "./memo-writer.ts";
+import { ChoiceWriter } from "./choice-writer.ts";
 import { isLookup } from "./memos.ts";
 
-export class ColumnWriter extends MemoWriter {
+export class ColumnWriter extends ChoiceWriter {
   /** For each, `counts` has the number of calls, and the sum. */
   readonly counters: string[] = [];
   readonly #sharedObjects: ReadonlySet<Expression>;
   /** What a step must evaluate even if it cannot fail. */
   readonly #kept: ReadonlySet<Expression>;
-  readonly #tests = new Map<Expression, { readonly hasColumns: boolean }>();
 
   constructor(bound: Bound) {
     super(bound);
@@ -61,7 +60,7 @@ export class ColumnWriter extends MemoWriter {
 
   override truth(e: Expression): string {
     if (this.isOnlyTested(e)) return this.truthByMemo(e);
-    if (this.#testsColumns(e) && !has(e, "count")) return this.#truthOfLogical(e);
+    if (this.testsColumns(e)) return this.truthOfLogical(e);
     const kind = this.slot(e)?.kind;
     if (kind === "text") return this.shared(`${this.length(e)} > 0`);
     if (kind === "number") return this.number(e);
@@ -75,50 +74,13 @@ export class ColumnWriter extends MemoWriter {
       : this.value(e);
   }
 
-  /** Whether it is such as `start && end`, whose value would be made only to be tested. */
-  #testsColumns(e: Expression): e is ExpressionOf<"operator"> {
-    if (e.kind !== "operator" || !/^(&&|\|\|)$/.test(e.name) || this.hasMemo(e)) return false;
-    return this.#tests.getOrInsertComputed(e, () => ({
-      hasColumns: e.args.some((it) => this.slot(it) !== undefined || this.#testsColumns(it)),
-    })).hasColumns;
-  }
-
-  #truthOfLogical(e: ExpressionOf<"operator">): string {
-    return this.once(this.#tests.get(e)!, () => {
-      const first = this.truth(e.args[0]!);
-      const [result, test] = [this.variable(`!!${first}`), e.name === "&&" ? first : `!${first}`];
-      this.block(`if (${test})`, test, () => this.line(`${result} = !!${this.truth(e.args[1]!)};`));
-      return result;
-    });
-  }
-
   /** NaN stands for undefined, which arithmetic turns into NaN anyway. */
   protected override numeric(e: Expression): string {
     if (this.hasTime(e)) return this.time(e);
-    const dates = this.#datesIn(e);
-    if (dates) return this.#firstTime(dates);
+    if (this.choosesTime(e)) return this.chosenTime(e);
     if (this.slot(e)?.kind === "number") return this.number(e);
     if (isPrimitive(this.type(e))) return this.value(e);
     return this.decimal(e, () => super.numeric(e)) ?? super.numeric(e);
-  }
-
-  /** The dates of such as `record.end ?? record.due ?? TODAY`, in their order. */
-  #datesIn(e: Expression): Expression[] | undefined {
-    if (e.kind !== "operator" || !/^(\?\?|\|\|)$/.test(e.name)) return undefined;
-    const all = e.args.flatMap((it) => this.#datesIn(it) ?? it);
-    const last = all.at(-1)!;
-    const isDate = last.kind === "constant" ? last.value?.constructor === Date : this.hasTime(last);
-    const areColumns = all.slice(0, -1).every((it) => this.slot(it)?.kind === "date");
-    return isDate && areColumns && !has(last, "count") ? all : undefined;
-  }
-
-  #firstTime([date, ...others]: readonly Expression[]): string {
-    if (others.length === 0) return this.numeric(date!);
-    const [isMissing, time] = [this.isMissing(date!), this.variable(this.time(date!))];
-    this.block(`if (${isMissing})`, isMissing, () =>
-      this.line(`${time} = ${this.#firstTime(others)};`),
-    );
-    return time;
   }
 
   protected override write(e: Expression): string {
@@ -261,7 +223,8 @@ export class ColumnWriter extends MemoWriter {
         `Math.trunc((${this.time(e)} - ${this.wallTime(e, zoneOfGetter(name))}) / 60000)`,
       );
     }
-    if (name === "getTime" && this.#datesIn(e) && !this.type(e).isNullable) return this.numeric(e);
+    if (name === "getTime" && this.choosesTime(e) && !this.type(e).isNullable)
+      return this.numeric(e);
     const clock = clockOf(name);
     if (!this.hasTime(e) || !(clock || name === "getTime" || name === "valueOf")) return undefined;
     if (kind) this.require(e);

@@ -28,6 +28,7 @@ test.each([
   "const all = r.s.split(' '); const held = { all }; all.sort(); return held;",
   "const all = r.s.split(' '); const same = kept(); all.sort(); return same; function kept() { return all; }",
   "const all = r.s.split(' '); for (const it of r.list) all.reverse(); return all;",
+  "let first; for (let all = [r.s, 'b'], i = 0; i < 2; i++) { all.reverse(); first ??= all; } return first;",
   "const all = r.s.split(' '); all.reverse(); return [ordered(all), all];",
   "const all = r.n > 1 ? r.list : r.s.split(' '); all.reverse(); return r.list;",
 ])("it runs as written if other code may have the list: %s", async (body) => {

@@ -17,6 +17,8 @@ export function isSortedInPlace({ id, scope, mentions }: Variable, variables: Va
   };
   const sorts = mentions.flatMap((it) => statementOf(it, /^(sort|reverse)$/) ?? []);
   if (sorts.length === 0 || variables.fixedValueOf(id) === undefined) return false;
+  // A list from the head of a loop outlasts a turn, which may keep it for the next one to sort.
+  if (scope.type === "ForStatement") return false;
   const around = (node: Node): Node[] =>
     node === scope ? [] : [node, ...around(parents.get(node)!)];
   // Such a statement then runs once at most, and in its written order.

@@ -52,6 +52,11 @@ function* each(items: number[]) {
   for (const item of items) yield item;
 }
 
+function* timesOf(date: Date) {
+  yield date.getTime();
+  yield date.getTime();
+}
+
 function* endless() {
   for (let a = 0; ; a++) yield { a, b: a };
 }
@@ -152,6 +157,15 @@ test.each<[string, Flatten]>([
       const [items, all] = [[...it.items], [] as { a: number; b: number }[]];
       for (const a of each(items)) all.push({ a, b: items.pop()! });
       return all;
+    },
+  ],
+  [
+    "reads a date that the body of its loop sets",
+    (it) => {
+      const date = new Date(it.id);
+      let a = 0;
+      for (const time of timesOf(date)) a += date.setTime(time + 5);
+      return [{ a, b: 0 }];
     },
   ],
   [

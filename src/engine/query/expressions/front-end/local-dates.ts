@@ -44,6 +44,11 @@ export function checkReturned(nodes: readonly Node[], frame: Frame, result: Valu
   }
 }
 
+/** Whether a call gets a date that is set later. A generator would read it after that. */
+export function lendsDate(node: Node): boolean {
+  return node.type === "CallExpression" && node.arguments.some((it) => (it as Name).local?.isLent);
+}
+
 /** The dates that a loop sets. Between its turns, their variables hold only their times. */
 export interface LoopDates {
   close(): void;

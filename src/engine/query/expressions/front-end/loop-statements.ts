@@ -20,7 +20,7 @@ import { counterOf, isShort } from "./counters.ts";
 import { drained, takeDrained } from "./generators.ts";
 import { YIELDED } from "./list-drafts.ts";
 import { statementLoop } from "./list-loops.ts";
-import { datesSetIn } from "./local-dates.ts";
+import { datesSetIn, lendsDate } from "./local-dates.ts";
 import {
   DISPOSES,
   type Frame,
@@ -107,10 +107,11 @@ export abstract class LoopStatements {
   protected forOf(node: ForOfStatement, jumps: Jumps): Value {
     const { left, right, body } = node;
     const [machine, owner] = [this.machine, ownerOfEntries(right)];
-    const readsAll = !owner && !contains(body, /^(Return|Break)/);
+    const readsAll = !owner && !contains(body, /^(Return|Break)/) && !lendsDate(right);
     const list = readsAll ? drained(machine, right, this.frame) : this.value(owner ?? right);
     const known = owner ? itemsBy(machine, list, "entries", right) : machine.iterated(list, right);
-    // A generator takes turns with the body. Only in a loop is the body sure to change nothing.
+    // A generator takes turns with the body. Only in a loop is the body sure to change nothing,
+    // except for a local date.
     const items = takeDrained(list) ? undefined : known;
     if (items === undefined) {
       const turn = owner ? turnBy(machine, "entries", list) : turnOf(machine.settle(list));

@@ -57,16 +57,21 @@ const TYPES = [
   ..."timestamp(ms) timestamp(us) timestamp(ns) decimal(5,2) decimal(9,1)".split(" "),
 ];
 
+const rows = rowRange(1, ROWS);
+
+function expectSameSummary(column: Column, type?: DataType): void {
+  const schema = type ? tentative(structOf([{ name: "v", type }])) : UNKNOWN;
+  const destination = { format: "parquet", partitionBy: [], schema } as unknown as Destination;
+  const [byColumn, byRow] = [new Shapes(destination), new Shapes(destination)];
+  expect(byColumn.addBatch({ names: ["v"], columns: [column], rows })).toBe(true);
+  for (const row of rows) byRow.add({ v: valueAt(column, row) });
+  expect(byColumn.summary()).toEqual(byRow.summary());
+}
+
 test("a few rows of a column tell as much as all of them", async () => {
   const check = (column: Column, name: string, isRequired: boolean) => {
     const type = { ...typeNamed(parseColumnType(name)!.kind).type, isRequired };
-    const schema = tentative(structOf([{ name: "v", type }]));
-    const destination = { format: "parquet", partitionBy: [], schema } as unknown as Destination;
-    const [byColumn, byRow] = [new Shapes(destination), new Shapes(destination)];
-    const rows = rowRange(1, ROWS);
-    expect(byColumn.addBatch({ names: ["v"], columns: [column], rows })).toBe(true);
-    for (const row of rows) byRow.add({ v: valueAt(column, row) });
-    expect(byColumn.summary()).toEqual(byRow.summary());
+    expectSameSummary(column, type);
   };
   await fc.assert(fc.property(columns, fc.constantFrom(...TYPES), fc.boolean(), check), {
     numRuns: 3000,
@@ -74,21 +79,7 @@ test("a few rows of a column tell as much as all of them", async () => {
 });
 
 test("so do a few of its records", async () => {
-  const destination = {
-    format: "parquet",
-    partitionBy: [],
-    schema: UNKNOWN,
-  } as unknown as Destination;
-  const check = (column: Column) => {
-    const [byColumn, byRow, rows] = [
-      new Shapes(destination),
-      new Shapes(destination),
-      rowRange(1, ROWS),
-    ];
-    expect(byColumn.addBatch({ names: ["v"], columns: [column], rows })).toBe(true);
-    for (const row of rows) byRow.add({ v: valueAt(column, row) });
-    expect(byColumn.summary()).toEqual(byRow.summary());
-  };
+  const check = (column: Column) => expectSameSummary(column);
   await fc.assert(fc.property(records, check), { numRuns: 1000 });
 });
 
@@ -115,13 +106,7 @@ test("so do a few nested values of a planned type", async () => {
   }));
   let spared = 0;
   const check = ({ column, type }: { column: Column; type: DataType }) => {
-    const schema = tentative(structOf([{ name: "v", type }]));
-    const destination = { format: "parquet", partitionBy: [], schema } as unknown as Destination;
-    const [byColumn, byRow] = [new Shapes(destination), new Shapes(destination)];
-    const rows = rowRange(1, ROWS);
-    expect(byColumn.addBatch({ names: ["v"], columns: [column], rows })).toBe(true);
-    for (const row of rows) byRow.add({ v: valueAt(column, row) });
-    expect(byColumn.summary()).toEqual(byRow.summary());
+    expectSameSummary(column, type);
     if ([...tellingRows(column, rows, type)].length < rows.length) spared++;
   };
   await fc.assert(fc.property(fc.oneof(structs, lists), check), { numRuns: 2000 });

@@ -23,7 +23,7 @@ export function tellingRows(column: Column, rows: Int32Array, type?: DataType): 
   if (fields && column.kind === "values" && (!type || type.kind === "struct"))
     return ofRecords(fields, column.at.some?.shapes(), rows, type);
   const items = !type || type.kind === "list" ? itemsOf(withItems(column, rows)) : undefined;
-  if (items) return ofLists(items, rows, type?.kind === "list" ? known(type.item) : undefined);
+  if (items) return ofLists(items, rows, type?.kind === "list" ? ifKnown(type.item) : undefined);
   if (type && !isDecidedByBounds(column, type)) return rows;
   if (column.kind === "bigint") return rows.subarray(0, 1);
   if (column.kind === "text") return ofPlaces(column.places, column.codes, rows);
@@ -33,7 +33,7 @@ export function tellingRows(column: Column, rows: Int32Array, type?: DataType): 
   return column.decimals ? ofNumbers(column.decimals.unscaled.values, rows, 1) : rows;
 }
 
-function known(type: DataType): DataType | undefined {
+function ifKnown(type: DataType): DataType | undefined {
   return type.kind === "unknown" ? undefined : type;
 }
 
@@ -77,7 +77,7 @@ function ofRecords(
   const found = new Set([missing, ...firsts.map((it) => it - 1)]);
   const all = rows.subarray(0, count);
   for (const [at, column] of columns.entries()) {
-    const own = tellingRows(withoutNull(column), all, type && known(memberOf(type, names[at]!)));
+    const own = tellingRows(withoutNull(column), all, type && ifKnown(memberOf(type, names[at]!)));
     if (own === all) return given;
     for (const row of own) found.add(row);
   }

@@ -21,8 +21,8 @@ export function isNewList(machine: Machine, of: Value, maker: Node): of is Expre
   return isList && isOwnList(machine, of) && machine.build.isMadeBy(of, maker);
 }
 
-/** The place among the locals that says whether a variable has begun with a new list. */
-function noteOf(id: number): number {
+/** Where the locals say whether a variable began with a new list. Their own ids are integers. */
+function flagPlaceOf(id: number): number {
   return id + 0.5;
 }
 
@@ -34,7 +34,7 @@ export function noteFirstValue(
   frame: Frame,
 ): void {
   if (local?.isSortedInPlace)
-    frame.locals.set(noteOf(local.id), constant(isNewList(machine, value, maker)));
+    frame.locals.set(flagPlaceOf(local.id), constant(isNewList(machine, value, maker)));
 }
 
 /** Undefined for a comparator that must run as written. */
@@ -59,8 +59,8 @@ export function reorderedInPlace(
 ): Expression | undefined {
   const local = receiverOf(maker);
   if (!local?.isSortedInPlace || !frame.isExact) return undefined;
-  const [list, note] = [frame.locals.get(local.id), frame.locals.get(noteOf(local.id))];
-  const isNew = local.isListDraft || (note?.kind === "constant" && note.value === true);
+  const [list, flag] = [frame.locals.get(local.id), frame.locals.get(flagPlaceOf(local.id))];
+  const isNew = local.isListDraft || (flag?.kind === "constant" && flag.value === true);
   if (!isNew || !list || !isExpression(list) || !isOwnList(machine, list)) return undefined;
   const result = reordered(machine, list, name, values, maker);
   if (!result) return undefined;

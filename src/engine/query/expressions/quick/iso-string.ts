@@ -5,7 +5,7 @@ import { DAY_MS } from "../../../../types/times.ts";
 const { getTime, toISOString } = Date.prototype;
 const PlainDate = Date;
 const [COLON, POINT, Z] = [58, 46, 90];
-/** So many days are remembered, each in the place that its number gives. It suits birthdays. */
+/** So many days are remembered, each in the place that its number gives. That is 90 years. */
 export const DAYS = 32_768;
 let days: ({ readonly day: number; readonly text: string } | undefined)[] | undefined;
 

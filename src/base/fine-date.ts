@@ -33,6 +33,11 @@ export function nanosOf(date: Date): number {
   return date instanceof FineDate ? date.nanos : 0;
 }
 
+/** Whether a value is a Date that microseconds cannot hold. */
+export function needsNanos(value: unknown): value is FineDate {
+  return value instanceof FineDate && value.nanos % 1000 !== 0;
+}
+
 export function copyDate(date: Date): Date {
   return date instanceof FineDate ? new FineDate(date.getTime(), date.nanos) : new Date(date);
 }

@@ -72,3 +72,19 @@ test("a duration keeps its unit if the field beside it gets the table's type", a
   const files = { first: await waits(1, "int32", 1n), second: await waits(0, "int64", 5n) };
   expect(await appended(files)).toMatchObject({ s: { wait: 5000n, n: 1 } });
 });
+
+test("a date with nanoseconds in the name of a folder can be written to Parquet", async () => {
+  const [table, csv] = [await tableOf({ id: "int" }, [{ id: 1 }]), "id,n\n1,2\n"];
+  const times = ["2024-01-30T10:00:00.000Z", "2024-01-31T10:00:00.123456789Z"];
+  const copied = async (format: string, content: string | Buffer) => {
+    const files = Object.fromEntries(
+      times.map((it) => [`in/t=${encodeURIComponent(it)}/a`, content]),
+    );
+    const rows = `read(${format}({ columns: { id: "int", t: "date" } }), "in")`;
+    const { bytes } = await outputOf(rows, files, "parquet");
+    return (await outputOf('rows.select("t")', { in: bytes })).text;
+  };
+  expect(await copied("parquet", table)).toBe(`t\n${times.join("\n")}\n`);
+  expect(await copied("csv", csv)).toContain("00.123456Z");
+  await expect(copied("ndjson", '{"id":1}')).rejects.toThrow('t: "timestamp(ns,UTC)"');
+});

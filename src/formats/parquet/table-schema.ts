@@ -2,6 +2,7 @@
 
 import { contentKey, type InputFile, type LoggedTable } from "../../api/input.ts";
 import type { FileStatistics } from "../../api/scan.ts";
+import { needsNanos } from "../../base/fine-date.ts";
 import { inParallel } from "../../base/in-parallel.ts";
 import { isBroken } from "../../files/read/checked-file.ts";
 import { READING } from "../../files/read/open-source.ts";
@@ -97,9 +98,11 @@ export async function unitedSchema(
       const [fields, log] = [await fieldsOf(file, parquet, selection), logs?.get(file)];
       const own = fields.filter(isInFolder);
       if (own.length > 0) folders.set(folderKey(file), own);
-      // The type of a folder's value depends on the value only if a log states one.
+      // The type of a folder's value depends on the value only by a log or its nanoseconds.
       const places = fields.map((it) =>
-        it.column ? it.name : [it.name, it.isInFolder, log && String(it.value)],
+        it.column
+          ? it.name
+          : [it.name, it.isInFolder, log && String(it.value), needsNanos(it.value)],
       );
       const key = JSON.stringify(places);
       if (last?.stored !== parquet.schema || last.log !== log || last.key !== key) {
@@ -273,6 +276,7 @@ function folderType(
   kind: TypeName | undefined,
   logged: DataType | undefined,
 ): DataType {
+  if (kind === "date" && needsNanos(value)) return declaredType("timestamp(ns,UTC)");
   const own = kind ? declaredType(kind) : STRING;
   if (!logged || !isScalar(logged) || /^(string|bytes)$/.test(logged.kind)) return own;
   if (value !== undefined && scalarOf(logged).parse(value) === undefined) return own;

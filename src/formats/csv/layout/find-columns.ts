@@ -4,6 +4,7 @@
  */
 
 import type { SheafError } from "../../../base/error.ts";
+import { FineDate, needsNanos } from "../../../base/fine-date.ts";
 import { counted } from "../../../base/wording/numbers.ts";
 import { nearest } from "../../../base/wording/suggest.ts";
 import { columnIndexes, exactName } from "../../rows/columns.ts";
@@ -64,7 +65,11 @@ export function findColumns(
       return undefined;
     // Without a header, a job that names as many columns as the file has means those of the file.
     const isOwn = !hasHeader && wanted.length === names.length;
-    return isOwn ? undefined : partitionValue(file, { column, ...type });
+    const found = isOwn ? undefined : partitionValue(file, { column, ...type });
+    const date = found?.value;
+    if (type.kind !== "date" || !needsNanos(date)) return found;
+    // As in a cell, the type "date" has microseconds.
+    return { value: new FineDate(date.getTime(), date.nanos - (date.nanos % 1000)) };
   });
   const own = wanted.filter((_, index) => folders[index] === undefined);
   const isByOrder = !hasHeader && own.every(({ column }) => typeof column === "string");

@@ -2,6 +2,7 @@
 
 import type { SchemaElement } from "hyparquet";
 import { assert } from "../../../base/assert.ts";
+import { needsNanos } from "../../../base/fine-date.ts";
 import { show } from "../../../base/wording/show.ts";
 import {
   type DataType,
@@ -90,7 +91,9 @@ export function storeOf(column: WrittenColumn, size: { bytes: number }, type = c
     const isDate = value instanceof Date && !Number.isNaN(value.getTime());
     const isFar = isDate && type.kind === "timestamp" && type.unit === "ns";
     const other = isFraction ? "float" : typeof value === "object" && !isFar ? "json" : "string";
-    const way = statement(name, type === column.type ? other : "json", column.format);
+    const isFiner = !isFar && type.kind === "timestamp" && needsNanos(value);
+    const fitting = isFiner ? `timestamp(ns${type.isUtc ? ",UTC" : ""})` : other;
+    const way = statement(name, type === column.type ? fitting : "json", column.format);
     const advice = column.isAdopted
       ? 'The existing table has that type. Convert the value with map(), or write the whole table without replace: "partitions".'
       : `${isFar ? FAR_ADVICE : "Convert it with map(), or state another type"}: ${way}.`;

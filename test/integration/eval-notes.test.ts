@@ -96,3 +96,25 @@ test("a time of day among the numbers of a sheet keeps its text", async () => {
   const { stdout } = await said({ "in/a.xlsx": workbook({ rows }) }, "rows");
   expect(stdout).toBe("id,at\n1,10:30:00\n2,1.5\n");
 });
+
+test("columns with the same name are numbered", async () => {
+  const files = { "in/a.csv": "id,v,id,v,id\nx,1.5e1,7,no,2024-01-31\n" };
+  expect((await said(files, "rows")).stdout).toBe("id,v,id_3,v_4,id_5\nx,1.5e1,7,no,2024-01-31\n");
+  expect((await said(files, "rows.map((r) => r.v + 1)")).stdout).toBe("value\n16\n");
+  const book = workbook({
+    rows: [
+      ["v", "v"],
+      [1, "a"],
+      ["2", "b"],
+    ],
+  });
+  expect((await said({ "in/a.xlsx": book }, "rows")).stdout).toBe("v,v_2\n1,a\n2,b\n");
+});
+
+test.each(["a_2", "A 2"])(
+  "a numbered name that may mean the column %s is refused",
+  async (name) => {
+    const { stdout, stderr } = await said({ "in/a.csv": `a,a,${name}\n1,2,3\n` }, "rows");
+    expect([stdout, stderr]).toEqual(["", expect.stringContaining("rename one in the file")]);
+  },
+);

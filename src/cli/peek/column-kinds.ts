@@ -61,6 +61,15 @@ export async function findKinds(
   }
 }
 
+/** A repeated name such as `id` means its first column only if `id_3` is read too. */
+export function withRepeated(wanted: readonly PeekedColumn[], names: readonly string[]) {
+  const isRepeated = (name: string) => {
+    const first = /^(.+)_\d+$/s.exec(name)?.[1];
+    return wanted.some((it) => it.name === first);
+  };
+  return [...names.filter(isRepeated).map((name) => ({ name, kind: "string?" })), ...wanted];
+}
+
 /**
  * The kind of a column of CSV whose cells leave no doubt. Each trial of `findKinds` detects the
  * file's layout again, which a table of many columns would have to wait for.

@@ -12,7 +12,14 @@ import { parquet } from "../../formats/parquet/parquet.ts";
 import { text } from "../../formats/text/text.ts";
 import { warc } from "../../formats/warc/warc.ts";
 import { files } from "../../formats/whole-files/files.ts";
-import { columnsCall, findKinds, plainKind, possibleCode, propertyName } from "./column-kinds.ts";
+import {
+  columnsCall,
+  findKinds,
+  plainKind,
+  possibleCode,
+  propertyName,
+  withRepeated,
+} from "./column-kinds.ts";
 import {
   type Findings,
   firstRecords,
@@ -169,7 +176,7 @@ async function peekCsv(peeked: PeekedFile): Promise<Findings | undefined> {
   const hasNames = !facts.includes("no header");
   const kinds = ["int", "number", "date", "boolean", "string"];
   const reading = (wanted: readonly PeekedColumn[]) => {
-    const columns = wanted.map(({ name, kind }) => {
+    const columns = withRepeated(wanted, names).map(({ name, kind }) => {
       return [name, { column: hasNames ? name : Number(name), type: kind as "string" }] as const;
     });
     return csv({ ...options, columns: Object.fromEntries(columns) });

@@ -8,7 +8,7 @@ import { xlsx } from "../../formats/xlsx/xlsx.ts";
 import { xlsxSettings } from "../../formats/xlsx/xlsx-options.ts";
 import { SheetQuestion } from "../../formats/xlsx/xlsx-settings.ts";
 import { DAY_MS } from "../../types/times.ts";
-import { columnsCall, findKinds } from "./column-kinds.ts";
+import { columnsCall, findKinds, withRepeated } from "./column-kinds.ts";
 import {
   type Findings,
   firstRecords,
@@ -41,9 +41,12 @@ export async function workbookFindings(peeked: PeekedFile): Promise<Findings> {
   const hasHeader = !facts[0]!.includes(", no header");
   const kinds = new Map(names.map((it) => [it, storedKind(records.map((row) => row[it]))]));
   const mixed = names.filter((it) => kinds.get(it) === undefined);
-  const tried = await findKinds(peeked, mixed, MIXED_KINDS, (column, type) => {
-    const place = hasHeader ? column : Number(column);
-    return xlsx({ ...chosen, columns: { value: { column: place, type: type as "string" } } });
+  const tried = await findKinds(peeked, mixed, MIXED_KINDS, (name, kind) => {
+    const columns = withRepeated([{ name, kind }], names).map((it) => [
+      it.name === name ? "value" : it.name,
+      { column: hasHeader ? it.name : Number(it.name), type: it.kind },
+    ]);
+    return xlsx({ ...chosen, columns: Object.fromEntries(columns) });
   });
   for (const it of tried.columns) kinds.set(it.name, it.kind);
   const columns = names.map((it) => ({

@@ -61,7 +61,8 @@ import { rowSchema } from "./rows/schema-rows.ts";
  * Date`. `{ column: "Total (EUR)", type: "number" }` reads a column with another name in the file,
  * and `{ column: 3, type: "number" }` reads the third. The files of an input may have their columns
  * in different orders. A column without a name gets its number, and a repeated name gets that as a
- * suffix: the header `,id,id` gives `1`, `id` and `id_3`. `__proto__` gets a suffix too.
+ * suffix: the header `,id,id` gives `1`, `id` and `id_3`. `__proto__` gets a suffix too. To declare
+ * `id`, declare `id_3` as well, or give the column's number.
  *
  * The separator, the quote, the line end, the header line, the encoding, and the number and date
  * formats are detected from the first 64 KiB of each file, or from its first three rows if these

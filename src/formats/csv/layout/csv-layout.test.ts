@@ -180,7 +180,8 @@ describe("csv() refuses, with the reason and what to do", () => {
       "Order Date,order_date\n2024-01-02,y\n",
       { columns: { orderDate: "date" } },
       'Cannot read a.csv as CSV: the column "orderDate" may be "Order Date" (column 1) and ' +
-        '"order_date" (column 2). Say which by its number: { column: 1, type: "date" }.',
+        '"order_date" (column 2). Say which by its number: { column: 1, type: "date" }. ' +
+        "Or rename one in the file.",
     ],
     [
       "too few names for a file without a header",

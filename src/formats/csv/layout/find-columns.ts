@@ -151,12 +151,16 @@ function fieldOf(
     throw unreadableCsv(file, why, `Give its number instead: { column: 1, type: "string" }.`);
   }
   const indexes = columnIndexes(column, names);
-  if (indexes.length === 1) return indexes[0]!;
+  // A job that reads `id_3` too means the first of two columns `id`.
+  const isReadApart = (at: number) =>
+    columnIndexes(distinct[at]!, names).length === 0 &&
+    wanted.some((it) => it.column === distinct[at]);
+  if (indexes.length > 0 && indexes.slice(1).every(isReadApart)) return indexes[0]!;
   if (indexes.length > 1) {
     const found = indexes.map((index) => `"${names[index]!}" (column ${index + 1})`).join(" and ");
     const why = `the column "${column}" may be ${found}`;
     const advice = `Say which by its number: { column: ${indexes[0]! + 1}, type: "${kind}" }.`;
-    throw unreadableCsv(file, why, advice);
+    throw unreadableCsv(file, why, `${advice} Or rename one in the file.`);
   }
   if (distinct.includes(column)) return distinct.indexOf(column);
   // numpy and VCF write their headers as comments.

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { tableFromIPC } from "@uwdata/flechette";
+import * as arrow from "@uwdata/flechette";
 import { expect, test } from "vitest";
 import { sheaf } from "./support/command.ts";
 import { RunFolder } from "./support/run-folder.ts";
@@ -23,7 +23,7 @@ test("the types of Arrow survive Parquet", async () => {
   await sheaf(folder.path, "eval", "rows", input, "-o", "out.parquet");
   await sheaf(folder.path, "eval", "rows", "out.parquet", "-o", "out.feather");
   const exactly = { useBigInt: true, useBigIntTimestamp: true, useDecimalInt: true };
-  const table = tableFromIPC(readFileSync(folder.at("out.feather")), exactly);
+  const table = arrow.tableFromIPC(readFileSync(folder.at("out.feather")), exactly);
   expect(Object.fromEntries(table.schema.fields.map((it) => [it.name, it.type]))).toMatchObject({
     price: { precision: 12, scale: 2 },
     at: { unit: 2, timezone: "Europe/Berlin" },
@@ -31,6 +31,16 @@ test("the types of Arrow survive Parquet", async () => {
   });
   expect(table.at(0)).toMatchObject({ price: 1230n, at: 1700000000123456n, counts: [["a", 1]] });
   expect(table.at(2)).toMatchObject({ id: null, second: -5n, tags: ["y"], point: { x: null } });
+});
+
+test("maps keep their order through Arrow and Parquet", async () => {
+  const pairs = [10, 2].map((key) => [`${key}`, key]);
+  const types = { m: arrow.map(arrow.utf8(), arrow.int32()) };
+  const table = arrow.tableFromArrays({ m: [pairs] }, { types });
+  using folder = new RunFolder({ "in.arrow": arrow.tableToIPC(table, {})! });
+  await sheaf(folder.path, "eval", "rows", "in.arrow", "-o", "out.parquet");
+  await sheaf(folder.path, "eval", "rows", "out.parquet", "-o", "out.arrow");
+  expect(arrow.tableFromIPC(readFileSync(folder.at("out.arrow"))).at(0)).toEqual({ m: pairs });
 });
 
 test("peek and eval take the sheet and the header that a workbook leaves open", async () => {

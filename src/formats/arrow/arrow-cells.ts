@@ -10,6 +10,7 @@ import type { PageMemory } from "../../kernels/page-memory.ts";
 import type { DataType } from "../../types/data-type.ts";
 import { type ColumnCells, LENGTH_BYTES, NumberCells, TextCells } from "../parquet/write/cells.ts";
 import { bitsOf } from "./arrow-columns.ts";
+import { mapField } from "./arrow-types.ts";
 
 const { Type } = arrow;
 /** A cell has 64 bits. */
@@ -50,9 +51,13 @@ class ValueCells implements ColumnCells {
 
 export function columnOfCells(cells: ColumnCells, type: arrow.DataType): arrow.Column<unknown> {
   if (!(cells instanceof NumberCells || cells instanceof TextCells)) {
-    const column = arrow.columnFromValues((cells as ValueCells).values, type);
-    for (const batch of column.data) mendFixedLists(batch as unknown as Built);
-    return column;
+    // Flechette cannot build a nested null type. Null strings give the same counts.
+    const built = mapField(arrow.field("", type), (it) =>
+      it.type.typeId === Type.Null ? { ...it, type: arrow.utf8() } : it,
+    );
+    const { data } = arrow.columnFromValues((cells as ValueCells).values, built.type);
+    for (const batch of data) mendFixedLists(batch as unknown as Built);
+    return new arrow.Column([...data], type);
   }
   const { rows: length, count, levels } = cells;
   const validity = packedBits(levels.subarray(0, count < length ? length : 0));

@@ -1,11 +1,12 @@
 /** Batches and records give the same Arrow file, which holds the values of its input. */
 
-import { fixedSizeList, float32, tableFromIPC } from "@uwdata/flechette";
+import { fixedSizeList, float32, Type, tableFromIPC } from "@uwdata/flechette";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { readFormat } from "../../../test/support/read-format.ts";
 import { rewritten } from "../../../test/support/rewritten-table.ts";
 import { tableOf, typesOf } from "../../../test/support/typed-tables.ts";
+import { structOf } from "../../types/data-type.ts";
 import { parquet } from "../parquet/parquet.ts";
 import { arrow } from "./arrow.ts";
 import { arrowEncoder } from "./arrow-records.ts";
@@ -79,3 +80,16 @@ test.each([[[[1, null], undefined, [3, 4]]], [[[1, null], ...Array(5000)]], [[[1
     expect((await readFormat(arrow(), file)).records).toEqual(rows);
   },
 );
+
+test("the null type stays within a list and a struct", async () => {
+  const fields = [{ name: "all", type: { kind: "list", item: { kind: "null" } } }] as const;
+  const type = structOf([...fields, { name: "one", type: { kind: "null" } }]);
+  const rows = [{ v: { all: [null, null], one: null } }, { v: undefined }];
+  const encoder = arrowEncoder([{ name: "v", type }], false);
+  const file = await rewritten(parquet(), await tableOf({ v: type }, rows), encoder, "records");
+  const item = { type: { typeId: Type.Null } };
+  expect(tableFromIPC(file).schema.fields[0]!.type).toMatchObject({
+    children: [{ type: { children: [item] } }, item],
+  });
+  expect((await readFormat(arrow(), file)).records).toEqual(rows);
+});

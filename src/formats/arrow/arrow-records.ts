@@ -185,15 +185,11 @@ function buildable(top: arrow.Field): arrow.Field {
     if (type.typeId === Type.Dictionary) return arrow.field(name, type.dictionary, nullable);
     if (type.typeId === Type.Utf8View) return { ...field, type: arrow.utf8() };
     if (type.typeId === Type.BinaryView) return { ...field, type: arrow.binary() };
-    if (!("children" in type)) return field;
-    const children = type.children.map((it) =>
-      it.type.typeId === Type.Null ? { ...it, type: arrow.utf8() } : it,
-    );
+    if (type.typeId !== Type.FixedSizeList) return field;
+    const item = type.children[0]!;
     // For a null list of a fixed size, it skips the items, which only numbers allow.
-    const hasNumbers = [Type.Int, Type.Float].some((id) => id === children[0]?.type.typeId);
-    if (type.typeId === Type.FixedSizeList && !hasNumbers)
-      return { ...field, type: arrow.list(children[0]!) };
-    return { ...field, type: { ...type, children } as arrow.DataType };
+    const hasNumbers = [Type.Int, Type.Float].some((id) => id === item.type.typeId);
+    return hasNumbers ? field : { ...field, type: arrow.list(item) };
   });
 }
 

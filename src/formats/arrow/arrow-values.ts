@@ -25,6 +25,11 @@ type Read = (value: never) => unknown;
 /** The values of each dictionary, by its id. */
 export type Dictionaries = Map<number, unknown[]>;
 
+interface Context {
+  readonly dictionaries: Dictionaries;
+  readonly makeMap: typeof mapOf;
+}
+
 export function isReadAsText({ column, kind = "string" }: ParquetField): boolean {
   return column?.type === textType && kind === "string";
 }
@@ -45,10 +50,11 @@ export function fieldReader(
     throw unreadable(file, `its column "${field.column.name}" holds a union`, advice);
   });
   const { column, convert } = field;
+  const isVerbatim = isTwin(field.name);
   const read = valueReader(
     stored!,
-    isTwin(field.name) ? verbatimNode(column.node) : column.node,
-    dictionaries,
+    isVerbatim ? verbatimNode(column.node) : column.node,
+    { dictionaries, makeMap: isVerbatim ? (pairs) => new Map(pairs) : mapOf },
     column.isNested ? undefined : isReadAsText(field) ? same : convert,
   );
   return (value) => read(value) ?? undefined;
@@ -65,13 +71,8 @@ function same(value: unknown): unknown {
 }
 
 /** `convert` is that of a flat column. Within a list, a map or a struct, each type has its own. */
-function valueReader(
-  field: arrow.Field,
-  node: SchemaNode,
-  dictionaries: Dictionaries,
-  convert?: Read,
-): Read {
-  const read = presentReader(field, node, dictionaries, convert);
+function valueReader(field: arrow.Field, node: SchemaNode, context: Context, convert?: Read): Read {
+  const read = presentReader(field, node, context, convert);
   // As in Parquet, a missing list, map or struct is undefined.
   const missing = isScalar(dataTypeOf(plainField(field))) ? null : undefined;
   return (value) => (value === null || value === undefined ? missing : read(value));
@@ -80,23 +81,23 @@ function valueReader(
 function presentReader(
   field: arrow.Field,
   node: SchemaNode,
-  dictionaries: Dictionaries,
+  context: Context,
   convert?: Read,
 ): Read {
   const { type } = field;
   const inner = (of: arrow.DataType, { children }: SchemaNode) =>
-    childrenOf(of).map((it, at) => valueReader(it, children[at]!, dictionaries));
+    childrenOf(of).map((it, at) => valueReader(it, children[at]!, context));
   switch (type.typeId) {
     case Type.Dictionary: {
-      const read = valueReader({ ...field, type: type.dictionary }, node, dictionaries, convert);
+      const read = valueReader({ ...field, type: type.dictionary }, node, context, convert);
       return (index: number | bigint) => {
-        const value = dictionaries.get(type.id)?.[Number(index)];
+        const value = context.dictionaries.get(type.id)?.[Number(index)];
         if (value === undefined) throw new Error("an index lies outside its dictionary");
         return read(value as never);
       };
     }
     case Type.RunEndEncoded:
-      return valueReader({ ...field, type: type.children[1].type }, node, dictionaries, convert);
+      return valueReader({ ...field, type: type.children[1].type }, node, context, convert);
     case Type.List:
     case Type.LargeList:
     case Type.ListView:
@@ -107,7 +108,8 @@ function presentReader(
     }
     case Type.Map: {
       const [key, item] = inner(type.children[0]!.type, node.children[0]!);
-      return (pairs: [never, never][]) => mapOf(pairs.map(([k, v]) => [key!(k), item!(v) ?? null]));
+      return (pairs: [never, never][]) =>
+        context.makeMap(pairs.map(([k, v]) => [key!(k), item!(v) ?? null]));
     }
     case Type.Struct: {
       const [names, reads] = [type.children.map(({ name }) => name), inner(type, node)];

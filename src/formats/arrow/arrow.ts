@@ -9,7 +9,7 @@ import type { ParquetColumns, ParquetOptions, ParquetValue } from "../parquet/pa
 import { type Selection, selectionOf } from "../parquet/selection.ts";
 import { typesOf } from "../rows/columns.ts";
 import { LazyReader } from "../rows/lazy-reader.ts";
-import { keepsJsonText } from "../rows/twins.ts";
+import { isVerbatimInArrow } from "../rows/twins.ts";
 
 /**
  * Reads Arrow IPC files (.arrow, .ipc, Feather version 2) and streams (.arrows): one record for
@@ -61,7 +61,7 @@ function arrowFormat(selection: Selection): InputFormat<Position, unknown> {
     withScales: (scales) => arrowFormat({ ...selection, scales }),
     withFineTimes: (fine = wanted.map(({ name }) => name)) => arrowFormat({ ...selection, fine }),
     verbatim: {
-      isNeeded: keepsJsonText,
+      isNeeded: isVerbatimInArrow,
       withTwins: (twins) => arrowFormat({ ...selection, twins }),
     },
     splittable: true,

@@ -9,7 +9,7 @@ import { someType } from "../../types/data-type.ts";
 import type { ColumnValue, TypeName } from "../../types/type-names.ts";
 import { typesOf } from "../rows/columns.ts";
 import { certainValue } from "../rows/partition-values.ts";
-import { keepsJsonText } from "../rows/twins.ts";
+import { isVerbatimInArrow } from "../rows/twins.ts";
 import type { ParquetField } from "./parquet-file.ts";
 import { ParquetReader } from "./parquet-reader.ts";
 import { type Selection, selectionOf } from "./selection.ts";
@@ -151,7 +151,7 @@ function parquetFormat(selection: Selection): InputFormat<Position, unknown> {
       isNeeded: (type, output) =>
         output === "parquet"
           ? someType(type, ({ kind }) => /^(map|json|encoded)$/.test(kind))
-          : keepsJsonText(type, output),
+          : isVerbatimInArrow(type, output),
       withTwins: (twins) => parquetFormat({ ...selection, twins }),
     },
     folderValue: (file, field) =>

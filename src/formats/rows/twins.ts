@@ -17,8 +17,11 @@ export function withoutTwin(name: string): string {
   return isTwin(name) ? name.slice(PREFIX.length) : name;
 }
 
-/** Whether JSON goes to or from Arrow as its text, since its `null` would become a missing value. */
-export function keepsJsonText(type: DataType, output: string): boolean {
+/**
+ * Whether a column goes to or from Arrow verbatim. Otherwise the `null` of JSON would become a
+ * missing value, and an object would reorder the keys of a map that are integers.
+ */
+export function isVerbatimInArrow(type: DataType, output: string): boolean {
   const has = (kind: DataType["kind"]) => someType(type, (it) => it.kind === kind);
-  return /^(parquet|arrows?)$/.test(output) && has("json") && !has("encoded");
+  return /^(parquet|arrows?)$/.test(output) && (has("json") || has("map")) && !has("encoded");
 }

@@ -5,6 +5,7 @@ import type { SchemaElement } from "hyparquet";
 import { type ColumnSource, parquetWriteBuffer } from "hyparquet-writer";
 import { describe, expect, test } from "vitest";
 import { InputFolder } from "../../../test/support/input-folder.ts";
+import { tableOf } from "../../../test/support/typed-tables.ts";
 import type { InputFormat, Position, Split } from "../../api/input.ts";
 import { openReader } from "../../engine/task/read/open-reader.ts";
 import { parquet } from "./parquet.ts";
@@ -96,6 +97,16 @@ describe("parquet()", () => {
     const { file } = split.segments[0]!;
     expect(await format.inspect?.(file, new Uint8Array())).toBe(
       "a.parquet: 3 rows, visits (integers), share (numbers)",
+    );
+  });
+
+  test("describes declared decimals as such, and counts the columns that it leaves out", async () => {
+    const types = { price: "decimal(12,2)", customer_name: "string", ship_mode: "int" } as const;
+    const columns = { ...types, a: "int", b: "int" } as const;
+    using folder = new InputFolder({ "a.parquet": await tableOf(columns, [{}]) });
+    const format = parquet({ columns });
+    expect(await format.inspect?.(folder.split("a.parquet").segments[0]!.file, Buffer.of())).toBe(
+      "a.parquet: 1 row, price (decimals), customer_name (strings), and 3 more columns",
     );
   });
 

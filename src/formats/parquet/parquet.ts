@@ -3,7 +3,6 @@
 import { checkArity } from "../../api/arity.ts";
 import type { InputFile, InputFormat, Position } from "../../api/input.ts";
 import { counted } from "../../base/wording/numbers.ts";
-import { excerptOf } from "../../files/encodings/decode-text.ts";
 import { READING } from "../../files/read/open-source.ts";
 import { someType } from "../../types/data-type.ts";
 import type { ColumnValue, TypeName } from "../../types/type-names.ts";
@@ -30,7 +29,7 @@ export interface ParquetColumn {
 /** The columns that a job reads, with their types. */
 export type ParquetColumns = Readonly<Record<string, ParquetColumnType | ParquetColumn>>;
 
-const FACTS_CHARS_MAX = 200;
+const FACTS_CHARS_MAX = 60;
 
 /** Options of `parquet()`. */
 export interface ParquetOptions<C extends ParquetColumns> {
@@ -180,12 +179,22 @@ async function describeParquet(file: InputFile, selection: Selection): Promise<s
   const rows = `${file.name}: ${counted(opened.rows, "row")}`;
   if (opened.rows === 0) return rows;
   const fields = await fieldsOf(file, opened, { ...selection, twins: [] });
-  const placeOf = ({ column }: ParquetField) => column?.node.firstLeaf ?? Number.MAX_SAFE_INTEGER;
+  // The line may be cut, so the columns that the file lacks come first.
+  const placeOf = (it: ParquetField) =>
+    it.column ? it.column.node.firstLeaf : it.isInFolder ? Number.MAX_SAFE_INTEGER : -1;
   const facts = fields
     .sort((a, b) => placeOf(a) - placeOf(b))
     .map((field) => {
-      if (field.column !== undefined) return `${field.column.name} (${field.column.type.words})`;
+      const { column, kind } = field;
+      if (column !== undefined)
+        return `${column.name} (${kind?.startsWith("decimal") ? "decimals" : column.type.words})`;
       return `${field.name} (${field.isInFolder ? "from the folder's name" : "not in this file"})`;
     });
-  return `${rows}, ${excerptOf(facts.join(", "), FACTS_CHARS_MAX)}`;
+  let chars = 0;
+  const shown = facts.filter((it, at) => {
+    chars += it.length + 2;
+    return at === 0 || chars <= FACTS_CHARS_MAX;
+  });
+  const more = facts.length - shown.length;
+  return [rows, ...shown, ...(more > 0 ? [`and ${counted(more, "more column")}`] : [])].join(", ");
 }

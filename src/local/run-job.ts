@@ -27,7 +27,7 @@ import {
 } from "../engine/plan/work-directory.ts";
 import { Sampler } from "../engine/slot/sampler.ts";
 import { OpenResources } from "../engine/task/open-resources.ts";
-import { removeSoon } from "../files/commit/folders.ts";
+import { removedSoFar, removeSoon } from "../files/commit/folders.ts";
 import { STANDARD_STREAM } from "../files/commit/one-file/standard-output.ts";
 import { openCommitter } from "../files/commit/open-committer.ts";
 import { partName } from "../files/commit/part/part-name.ts";
@@ -194,6 +194,7 @@ export async function runJob(request: RunRequest): Promise<JobResult> {
       inlineResources.close().catch(() => undefined),
     ]);
     for (const message of unclosed) onEvent({ type: "warning", message });
+    await removedSoFar();
     await Promise.all(cleanUp());
     jobFiles.close();
     cancelCleanUp();

@@ -2,7 +2,7 @@
  * Makes and removes folders for outputs and intermediate files.
  */
 
-import { rmdirSync, rmSync } from "node:fs";
+import { promises, rmdirSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { messageOf, SheafError, systemCodeOf } from "../../base/error.ts";
 import { makeFolders } from "../../base/paths/make-folders.ts";
@@ -33,22 +33,33 @@ export function removeEmptyFolders(lowest: string, topmost: string): void {
   }
 }
 
+const REMOVAL = { recursive: true, force: true, maxRetries: 2 };
+
 /**
  * Removes a file, or a folder with its contents, as far as that is possible. It never throws: a
  * leftover only takes space, and the next run removes it.
  */
 export function removeQuietly(path: string): void {
   try {
-    rmSync(path, { recursive: true, force: true, maxRetries: 2 });
+    rmSync(path, REMOVAL);
   } catch {
     // The next run removes it.
   }
 }
 
+const removals = new Set<Promise<unknown>>();
+
 /**
- * As `removeQuietly`, once the thread has nothing else to do. A disk takes milliseconds for each
- * folder, in which the slots can run the next step already.
+ * As `removeQuietly`, in the background. A disk may take a second for each gigabyte, in which this
+ * thread must give the slots their next tasks.
  */
 export function removeSoon(path: string): void {
-  setImmediate(removeQuietly, path);
+  const removal = promises.rm(path, REMOVAL).catch(() => undefined);
+  removals.add(removal);
+  void removal.then(() => removals.delete(removal));
+}
+
+/** Wait for it before removing a folder above these: a removal ends at a file that is gone. */
+export async function removedSoFar(): Promise<void> {
+  await Promise.all(removals);
 }

@@ -159,7 +159,7 @@ async function bindOptimized(
     }
     // A projection that a rule has merged may no longer carry a cell's text to the output.
     if (verbatimOf(bound) !== verbatimOf(stated)) return undefined;
-    const graph = { ...bound.graph, estimates: estimatesOf(bound, cardinality) };
+    const graph = { ...bound.graph, ...estimatesOf(bound, cardinality) };
     const revising = { properties, cardinality, skipsNoRecord, bind: bindPlan };
     return { ...bound, optimizer, graph, revising };
   };
@@ -192,16 +192,19 @@ function verbatimOf({ outputs }: BoundGraph): string {
   return JSON.stringify(outputs.destinations[0]!.verbatim);
 }
 
-function estimatesOf({ plan, graph }: BoundGraph, cardinality: Cardinality): Map<number, number> {
-  const all = joinedNodes(plan).map(
-    (node) => [graph.ids.get(node)!, cardinality.rowsOf(node)] as const,
-  );
+function estimatesOf(
+  { plan, graph }: BoundGraph,
+  cardinality: Cardinality,
+): Pick<Graph, "estimates" | "sampledFilters"> {
+  const nodes = joinedNodes(plan);
+  const all = nodes.map((node) => [graph.ids.get(node)!, cardinality.rowsOf(node)] as const);
   const estimates = new Map(all.filter(([, rows]) => rows > 0));
   // The maps that pick keys have no nodes.
   for (const { id, kind, parents } of graph.operators)
     if (kind === "map" && estimates.has(parents[0]!.id))
       estimates.set(id, estimates.get(parents[0]!.id)!);
-  return estimates;
+  const sampled = nodes.filter((it) => it.kind === "filter" && cardinality.isSampled(it));
+  return { estimates, sampledFilters: new Set(sampled.map((it) => graph.ids.get(it)!)) };
 }
 
 /** An optimized graph gets the `typed` outputs of the written one, so no rule can change a type. */

@@ -64,6 +64,12 @@ export class Cardinality {
     return this.#rows.get(node)!;
   }
 
+  /** Whether a sample has shown which share of the rows passes this filter. */
+  isSampled(filter: NodeOf<"filter">): boolean {
+    const predicate = this.#properties.expressionOf(filter);
+    return Boolean(this.#traced(filter.parent, predicate).table?.sample.length);
+  }
+
   #estimate(node: PlanNode): number {
     const inputs = inputsOf(node).map((input) => this.rowsOf(input));
     const [rows = Number.NaN] = inputs;

@@ -27,6 +27,7 @@ export interface InputSizes {
   readonly sourceBytes: readonly number[];
   /** The optimizer's cardinalities, by the ids of operators. */
   readonly estimates?: ReadonlyMap<number, number> | undefined;
+  readonly sampledFilters?: ReadonlySet<number> | undefined;
 }
 
 /**
@@ -43,7 +44,7 @@ const WIDE_RECORD_BYTES = 256;
 /** A right side of this size is built even if the left one is smaller, which keeps their order. */
 const FEW_RECORDS = 20_000;
 /** Storing a side in vain costs one more pass. That is risked up to this multiple of the limit. */
-const TRIED = { whole: 1, shrunk: 8 };
+const TRIED = { whole: 1, sampled: 1.25, shrunk: 8 };
 /** With so many probes for each of its rows, even a large table costs less than a shuffle. */
 const PROBES_PER_ROW_MIN = 4;
 
@@ -131,6 +132,14 @@ export class SizeGuesses {
     return hasManyKeys && isEstimated && this.of(join).records > 0.8 * probing.records;
   }
 
+  /** Whether it is a table, of which only filters drop rows, and a sample has shown how many. */
+  #isSampled(operator: Operator): boolean {
+    const { id, kind, parents } = operator;
+    if (kind === "source" || this.#stored.has(operator)) return true;
+    const isKnown = kind === "map" || this.#sizes.sampledFilters?.has(id) === true;
+    return isKnown && this.#isSampled(parents[0]!);
+  }
+
   /** A large table must fit the default memory together with all others. */
   #fits(side: StoredSize, probing: StoredSize): boolean {
     if (!fitsAlone(side)) return false;
@@ -161,13 +170,15 @@ export class SizeGuesses {
     const [smaller, larger] = isRightFirst ? [right!, left!] : [left!, right!];
     // Rows without a match are found only on the probe side.
     const builds = how === "join" ? [smaller, larger] : [right!];
-    const build = builds.find((it) =>
-      it.isStored
-        ? this.#fits(it, larger)
-        : it.followsShuffle ||
-          it.weight <= TRIED[it.mayShrink ? "shrunk" : "whole"] * BROADCAST_RECORDS_MAX,
-    );
     const mayFilter = smaller === left || how === "join" || how === "semiJoin";
+    const isWorthTrying = (it: typeof smaller): boolean => {
+      // A side that turns out too large may still serve as a runtime filter.
+      const mayServe = it === smaller && mayFilter && !this.#filtersInVain(join, smaller, larger);
+      const isSure = !mayServe && this.#isSampled(parents[it.side]!);
+      const tried = TRIED[it.mayShrink ? (isSure ? "sampled" : "shrunk") : "whole"];
+      return it.followsShuffle || it.weight <= tried * BROADCAST_RECORDS_MAX;
+    };
+    const build = builds.find((it) => (it.isStored ? this.#fits(it, larger) : isWorthTrying(it)));
     const filters =
       mayFilter &&
       (smaller.isStored || (smaller.mayShrink ? 2 : 16) * smaller.weight < larger.weight);

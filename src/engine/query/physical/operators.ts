@@ -248,6 +248,8 @@ export interface Graph {
   readonly isOptimized?: boolean;
   /** The estimated rows of operators, by their ids. Only the planner has them. */
   readonly estimates?: ReadonlyMap<number, number>;
+  /** The ids of the filters whose estimates come from a sample, and are no mere guesses. */
+  readonly sampledFilters?: ReadonlySet<number>;
   /** What each function computes that gets single records. */
   readonly expressions: ReadonlyMap<object, Expression>;
   /** What a compiled loop may evaluate in their place; see `compilableAt`. */

@@ -197,3 +197,25 @@ test("a shuffle join has no runtime filter of many keys that most rows would pas
   };
   expect([choiceFor(3e6), choiceFor(9e6)]).toEqual(["filtered", "shuffle"]);
 });
+
+test("a side that a sample shows to be too large is stored first only as a runtime filter", async () => {
+  const graph = await graphOf(big.filter(({ id }) => id > 0).join(other, "key", "id"));
+  const join = graph.operators.find((it) => it.kind === "join")!;
+  const [left, right] = join.parents as [Operator, Operator];
+  const choiceFor = (isSampled: boolean, kept: number, matches: number) => {
+    const rows = [left.parents[0]!, left, right, join].map(
+      ({ id }, at) => [id, [12e6, kept, 6e6, matches][at]!] as const,
+    );
+    const sampledFilters = new Set(isSampled ? [left.id] : []);
+    const sizes = { sourceBytes: [GIB, GIB], estimates: new Map(rows), sampledFilters };
+    return new SizeGuesses(graph.operators, new Map(), sizes).choose(join).kind;
+  };
+  expect([choiceFor(false, 11e6, 11e6), choiceFor(true, 11e6, 11e6)]).toEqual([
+    "broadcast",
+    "shuffle",
+  ]);
+  expect([choiceFor(true, 3.5e6, 3.5e6), choiceFor(true, 3.5e6, 6e6)]).toEqual([
+    "broadcast",
+    "shuffle",
+  ]);
+});

@@ -48,12 +48,13 @@ export interface Inherited<Stored> {
  * loops whose condition still held after their last round.
  */
 export function* planGraph<Stored extends StoredSize>(
-  { writers, estimates }: WholeGraph,
+  { writers, estimates, sampledFilters }: WholeGraph,
   sourceBytes: readonly number[],
   roundsMax = Number.POSITIVE_INFINITY,
   inherited?: Inherited<Stored>,
 ): Waves<Stored, ReadonlySet<OperatorOf<"repeat">>> {
-  const planner = new Planner<Stored>({ sourceBytes, estimates }, roundsMax, inherited?.steps ?? 0);
+  const sizes = { sourceBytes, estimates, sampledFilters };
+  const planner = new Planner<Stored>(sizes, roundsMax, inherited?.steps ?? 0);
   yield* planner.compute(writers, new Map(inherited?.stored), undefined);
   return planner.unconverged;
 }

@@ -84,6 +84,7 @@ export type FastPath =
   | "scanned keys"
   | "scattered texts"
   | "searched texts"
+  | "sent ranges"
   | "side columns"
   | "blanked columns"
   | "computed decimals"

@@ -145,6 +145,19 @@ const QUERIES: [FastPath | FastPath[], string, (rows: Plays) => unknown][] = [
       ),
   ],
   [
+    "sent ranges",
+    "ranges that overlap, last for several batches, are empty or lack a bound",
+    (rows) =>
+      rows.rangeJoin(
+        rows
+          .filter((it) => it.id % 97 === 0)
+          .map((it) => ({ ...it, end: it.id % 5 ? it.id + (it.id % 7) * 2000 - 1 : undefined })),
+        (it) => [it.user && it.user % 3, it.id],
+        (it) => [it.user && it.user % 3, it.id],
+        "end",
+      ),
+  ],
+  [
     "window rows",
     "lag and lead of records, pairs and decimals",
     (rows) =>

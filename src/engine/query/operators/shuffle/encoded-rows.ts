@@ -20,7 +20,7 @@ import { type RecordDecoder, readNumber } from "../encoding/record-decoder.ts";
 import type { ShuffleGroups } from "./shuffle-groups.ts";
 
 export const BLOCK_ROWS_MAX = 8192;
-const BLOCK_BYTES = 256 * KIB;
+export const BLOCK_BYTES: number = 256 * KIB;
 const HEAD_BYTES = 5;
 
 /** A row has the sort keys of the one before, or other ones, or is the first of its group. */

@@ -29,6 +29,8 @@ export class ShuffleGroups {
   channelBytes = 0;
   /** At what the channel has written for the current record. */
   readonly value: ByteReader = new ByteReader();
+  /** The map task that has sent the current record, unless `nextInMemory` has found it. */
+  task = 0;
   /** The keys and values as they are. */
   readonly source: GroupedSource;
   /** The number of groups so far. */
@@ -174,7 +176,8 @@ export class ShuffleGroups {
   reset(bytes: Buffer, start: number, end: number): void {
     this.#progress.showAlive();
     this.value.reset(bytes, start, end);
-    this.#decoder = this.decoders[readNumber(this.value)];
+    this.task = readNumber(this.value);
+    this.#decoder = this.decoders[this.task];
   }
 
   /** Decodes the next thing in the current value. */

@@ -9,11 +9,13 @@
 
 import { valueAt } from "../../../../../api/batch.ts";
 import { ByteWriter } from "../../../../../base/bytes/bytes.ts";
+import { noteFastPath } from "../../../../../base/fast-paths.ts";
+import { encodedColumn } from "../../../../../formats/rows/encoded-column.ts";
 import { FinalSharedFailure } from "../../../../task/record-failure.ts";
 import type { OperatorOf } from "../../../physical/operators.ts";
 import { joinProjection } from "../../../physical/projections.ts";
 import { keyNames } from "../../../physical/schema/casts.ts";
-import { fieldsOf, hasScalarKeys, listOf } from "../../batches/columns.ts";
+import { fieldsOf, hasScalarKeys } from "../../batches/columns.ts";
 import { presentRows } from "../../batches/missing-rows.ts";
 import { FORM } from "../../batches/row-bytes.ts";
 import { bytesByFlag, gapsAmong, orderedKeyParts, valueParts } from "../../batches/row-parts.ts";
@@ -24,8 +26,8 @@ import { BatchedSends } from "../../shuffle/batched-sends.ts";
 import { type ChannelReducer, sendingSink } from "../../shuffle/channel.ts";
 import type { ChannelWriter } from "../../shuffle/shuffle-writer.ts";
 import { Projector } from "../../vectors/projector.ts";
-import { ResultBatches } from "../../vectors/result-batches.ts";
 import { EMPTY, typesOfKey } from "../key-types.ts";
+import { CopiedPairs, HeldRecord } from "./encoded-pairs.ts";
 import { OpenRanges } from "./open-ranges.ts";
 
 type Join = OperatorOf<"join">;
@@ -39,12 +41,12 @@ export function asOfSink(task: FlowTask, join: Join, port: number, writer: Chann
   const [sends, counters] = [BatchedSends.of(task, writer), task.context.task];
   const tagOf = (last: unknown) => ((typesOfKey(last) & ~EMPTY) << 1) | port;
   const [highOf, bound] = [picked.values[1], new ByteWriter()];
-  const writeHigh = (high: unknown, low: unknown): boolean => {
+  const writeHigh = (to: ByteWriter, high: unknown, lowTag: number): boolean => {
     bound.position = 0;
     if (!writeOrderedKey(bound, high, join.site)) return false;
-    if (tagOf(high) !== tagOf(low)) throw differentTypes(join, "its two bounds");
-    writeNumber(writer.value, bound.position);
-    writer.value.writeBytes(bound.bytes, 0, bound.position);
+    if (tagOf(high) !== lowTag) throw differentTypes(join, "its two bounds");
+    writeNumber(to, bound.position);
+    to.writeBytes(bound.bytes, 0, bound.position);
     return true;
   };
   const write = (row: unknown, isCheck: boolean): boolean => {
@@ -59,25 +61,31 @@ export function asOfSink(task: FlowTask, join: Join, port: number, writer: Chann
     writer.value.writeByte(isWhole ? tagOf(parts.at(-1)) : UNMATCHED);
     if (!isCheck) counters.JOIN_INPUT_RECORDS++;
     if (!isWhole && port === 1) return false;
-    if (highOf && !writeHigh(highOf(row), parts.at(-1))) return false;
+    if (highOf && !writeHigh(writer.value, highOf(row), tagOf(parts.at(-1)))) return false;
     writer.encoder.write(writer.value, projector.value(picked.record(row)), maker);
     return true;
   };
   return sendingSink(writer, picked, write, ({ values, record }, given) => {
-    if (highOf) return false;
-    const list = fieldsOf(values[0]!);
-    const parts = list?.isList ? list.columns : values;
-    if (!sends || parts.length === 0 || !parts.every(hasScalarKeys)) return false;
-    const whole = presentRows(values[0]!, given);
+    const [key, high] = [values[0]!, highOf && values[1]!];
+    const parts = fieldsOf(key)?.isList ? fieldsOf(key)!.columns : [key];
+    if (!sends || parts.length === 0 || ![...parts, high ?? []].flat().every(hasScalarKeys))
+      return false;
+    const keyed = presentRows(key, given);
+    const whole = high ? presentRows(high, keyed) : keyed;
     const rows = port === 0 ? given : whole;
     if (whole.length === 0) return false;
     const tag = Uint8Array.of(tagOf(valueAt(parts.at(-1)!, whole[0]!)));
     const gaps = gapsAmong(rows, whole);
+    const highs =
+      high && encodedColumn(rows, (to, at) => writeHigh(to, valueAt(high, at), tag[0]!));
+    if (high && !highs) return false;
+    if (highs) noteFastPath("sent ranges", rows.length);
     const isSent = sends.send(rows, {
       group: parts.slice(0, -1).flatMap((column) => orderedKeyParts(column, rows)),
       order: [...orderedKeyParts(parts.at(-1)!, rows), Uint8Array.of(1 - port)],
       value: [
         gaps ? bytesByFlag(gaps, tag, Uint8Array.of(UNMATCHED), FORM.raw) : tag,
+        ...(highs ? [{ column: highs, form: FORM.raw }] : []),
         ...valueParts(projector.column(record), rows, writer.encoder),
       ],
     });
@@ -92,14 +100,14 @@ export function differentTypes({ how, site }: Join, where: string): Error {
 
 /** One group at a time, so that a skipped record takes no other group with it. */
 export function asOfReducer(task: FlowTask, join: Join): ChannelReducer {
-  const pairs = new ResultBatches(2, listOf);
+  const pairs = new CopiedPairs();
   const ranges = join.how === "rangeJoin" ? new OpenRanges(task, join) : undefined;
   return {
     givesBatches: true,
     finish: () => pairs.take(),
     *reduce(groups) {
       const { value } = groups;
-      let latest: unknown;
+      let latest: HeldRecord | undefined;
       ranges?.clear();
       for (let type = 0; groups.next();) {
         const tag = value.bytes[value.position++]!;
@@ -111,16 +119,12 @@ export function asOfReducer(task: FlowTask, join: Join): ChannelReducer {
         }
         if (tag & 1) {
           if (ranges) ranges.add(groups);
-          else latest = groups.read();
+          else latest = new HeldRecord(groups);
           continue;
         }
-        const record = groups.read();
         const around = tag === UNMATCHED ? undefined : ranges?.around(groups);
         for (let at = 0; at < (around?.length || 1); at++) {
-          pairs.vectors[0]!.add(record);
-          pairs.vectors[1]!.add(
-            tag === UNMATCHED ? undefined : around ? around[at]?.record : latest,
-          );
+          pairs.add(groups, tag === UNMATCHED ? undefined : around ? around[at] : latest);
           if (pairs.isFull) yield* pairs.take();
         }
       }

@@ -10,21 +10,16 @@ import type { OperatorOf } from "../../../physical/operators.ts";
 import { readNumber } from "../../encoding/record-decoder.ts";
 import { type FlowTask, refusedAt } from "../../flow-task.ts";
 import type { ShuffleGroups } from "../../shuffle/shuffle-groups.ts";
+import { HeldRecord } from "./encoded-pairs.ts";
 
-/** A decoded range counts as twice its encoded size and this. */
+/** What a range takes besides its bytes. */
 const RANGE_BYTES = 200;
-
-interface OpenRange {
-  /** Its upper bound as an ordered key, of which none is the beginning of another. */
-  readonly high: Buffer;
-  readonly record: unknown;
-  readonly bytes: number;
-}
 
 export class OpenRanges {
   readonly #site: object;
   readonly #bytesMax: number;
-  readonly #open: OpenRange[] = [];
+  /** Each begins with its upper bound as an ordered key, of which none begins another. */
+  readonly #open: HeldRecord[] = [];
   #bytes = 0;
   /** Ended ranges are dropped whenever the size has doubled. */
   #nextDropBytes = 0;
@@ -45,24 +40,20 @@ export class OpenRanges {
       const message = `The ranges of rangeJoin() that overlap do not fit in ${sizeInWords(this.#bytesMax)}. Raise --memory, or select() fewer fields of them.`;
       throw new FinalSharedFailure(refusedAt(this.#site, message));
     }
-    const { value } = groups;
-    const bytes = RANGE_BYTES + 2 * (value.end - value.position);
-    const length = readNumber(value);
-    const high = Buffer.from(value.bytes.subarray(value.position, value.position + length));
-    value.position += length;
-    this.#open.push({ high, record: groups.read(), bytes });
-    this.#bytes += bytes;
+    const range = new HeldRecord(groups, readNumber(groups.value));
+    this.#open.push(range);
+    this.#bytes += RANGE_BYTES + range.bytes.length;
   }
 
   /** The ranges that contain the key of the current record, by their lower bounds. */
-  around({ source, orderStart }: ShuffleGroups): readonly OpenRange[] {
+  around({ source, orderStart }: ShuffleGroups): readonly HeldRecord[] {
     const [open, key] = [this.#open, source.recordKeyBytes];
     let kept = 0;
     for (const range of open) {
-      const { high } = range;
-      const end = Math.min(orderStart + high.length, source.recordKeyEnd);
-      if (compareBytes(high, 0, high.length, key, orderStart, end) >= 0) open[kept++] = range;
-      else this.#bytes -= range.bytes;
+      const { bytes, start } = range;
+      const end = Math.min(orderStart + start, source.recordKeyEnd);
+      if (compareBytes(bytes, 0, start, key, orderStart, end) >= 0) open[kept++] = range;
+      else this.#bytes -= RANGE_BYTES + bytes.length;
     }
     if (kept < open.length) open.length = kept;
     this.#nextDropBytes = Math.min(2 * this.#bytes, this.#bytesMax);

@@ -143,6 +143,26 @@ const QUERIES: [name: string, FastPath, times: number, (rows: Invoices) => unkno
       })),
   ],
   [
+    "a lookup beside the spread of literals",
+    "side lookups",
+    1,
+    (rows) =>
+      withSide(rows).map((it, { all }) => ({
+        ...Object.fromEntries((["id", "no"] as const).map((name) => [name, it[name]])),
+        ...(it.paid && { paid: all.get(it.prior!)?.paid }),
+      })),
+  ],
+  [
+    "the number of a decimal or its default",
+    "decimal digits",
+    1 / ROWS,
+    (rows) =>
+      rows
+        .map((it) => ({ id: it.id, fee: it.id % 3 ? it.total : undefined }))
+        .sortBy("id")
+        .map(({ id, fee }) => ({ id, fee: Number(fee ?? 7), sign: 1 / Number(fee ?? -0) < 0 })),
+  ],
+  [
     "looked-up records",
     "side lookups",
     1,

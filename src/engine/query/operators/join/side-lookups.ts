@@ -178,6 +178,13 @@ function sideAskedBy(e: Expression, names: readonly string[]): string | undefine
   return isSide ? side.name : undefined;
 }
 
+/** Whether a spread of it gives only the fields of literals, as that of `test && { name }` does. */
+function isLiteral(given: Expression): boolean {
+  const e = resultOf(given);
+  const chooses = e.kind === "operator" && (e.name === "?:" || e.name === "&&");
+  return chooses ? e.args.slice(1).every(isLiteral) : e.kind === "object" || e.kind === "constant";
+}
+
 function rewrite(
   given: Expression,
   wanted: FieldUse,
@@ -212,7 +219,7 @@ function rewrite(
   const spread = nodesOf(e)
     .flatMap((it) => (it.kind === "object" ? it.parts : []))
     .flatMap(({ name, value }) => (name === undefined ? value : []))
-    .filter((it) => it !== record || whole.get("0") !== "kept");
+    .filter((it) => !isLiteral(it) && (it !== record || whole.get("0") !== "kept"));
   if (!spread.every((it) => pathOf(resultOf(it))?.length === 1 && it !== record)) return undefined;
   const seesShapes = spread.length > 0 || found.some((at) => whole.get(at) === "kept");
   return { e, lookups, uses, seesShapes };

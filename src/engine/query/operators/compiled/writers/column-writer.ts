@@ -215,7 +215,9 @@ export class ColumnWriter extends ChoiceWriter {
     if (!e || values.length < rest.length) return this.searchInText(name, args);
     if (kind === "text") return this.#ofText(name, e, values);
     const decimal =
-      name === "Number" || name === "toNumber" ? this.decimal(e, asObjects) : undefined;
+      name === "Number"
+        ? this.decimalOrDefault(e, asObjects)
+        : name === "toNumber" && this.decimal(e, asObjects);
     if (decimal) return decimal;
     if (name === "getTimezoneOffset" && this.hasTime(e)) {
       if (kind) this.require(e);

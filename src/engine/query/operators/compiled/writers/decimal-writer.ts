@@ -159,7 +159,20 @@ export class DecimalWriter extends SubstringWriter {
   /** A decimal as a number. Undefined for anything else. */
   protected decimal(e: Expression, slow: () => string): string | undefined {
     const form = this.#forms.ofDecimal(e);
-    return form && this.#orElse(`${this.#digits(e)} / 1e${form.scale}`, slow);
+    return form && this.#asNumber(e, form, slow);
+  }
+
+  /** The same, also for a decimal with an integer as its default, such as `discount ?? 0`. */
+  protected decimalOrDefault(e: Expression, slow: () => string): string | undefined {
+    const [given, otherwise] = e.kind === "operator" && e.name === "??" ? e.args : [];
+    const value = otherwise?.kind === "constant" ? otherwise.value : undefined;
+    const isInteger = Number.isInteger(value) && !Object.is(value, -0);
+    const form = isInteger && this.#forms.ofDecimal(given!) && this.#forms.of(e);
+    return form ? this.#asNumber(e, form, slow) : this.decimal(e, slow);
+  }
+
+  #asNumber(e: Expression, { scale }: DecimalForm, slow: () => string): string {
+    return this.#orElse(`${this.#digits(e)} / 1e${scale}`, slow);
   }
 
   /** For `compare` and `equals`. Undefined for any other call. */

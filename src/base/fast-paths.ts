@@ -31,6 +31,7 @@ export type FastPath =
   | "decoded shapes"
   | "distinct rows"
   | "divided loop"
+  | "edited texts"
   | "eliminated sorts"
   | "entry results"
   | "flat states"

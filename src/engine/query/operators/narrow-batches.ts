@@ -18,6 +18,7 @@ import type { LaterFunctions } from "./branches.ts";
 import { compiledFilter } from "./compiled/compiled-filter.ts";
 import { compiledFlatMap } from "./compiled/compiled-flat-map.ts";
 import { compiledMap, filteringMap } from "./compiled/compiled-map.ts";
+import { withEditedTexts } from "./compiled/edited-texts.ts";
 import { aroundCalls } from "./compiled/foreign/around-calls.ts";
 import { Layout, Plans } from "./compiled/layout.ts";
 import { withListedFields } from "./compiled/listed-fields.ts";
@@ -101,13 +102,14 @@ export function narrowBatches(
     [
       withParsedJson(e, operator, graph, compiler(copies)),
       withSideLookups(e, operator, task, host, copies, compiler(copies)),
+      withEditedTexts(e, operator, host, compiler(copies)),
       compiler(copies)(e),
     ].map((it) => it && backingOff(it));
-  const [parsing, joining, compiled] = waysFor(mayCopy);
+  const [parsing, joining, editing, compiled] = waysFor(mayCopy);
   if (compiled === undefined) return withOthers(listed);
   const mayTry = !mayCopy && arePure && !has(e, "count");
   const copied = mayTry && unlessCompared(firstOf(waysFor(true))!, later);
-  return withOthers(listed, copied, parsing, joining, compiled);
+  return withOthers(listed, copied, parsing, joining, editing, compiled);
 }
 
 type Ways = readonly (ChangeBatch | undefined | false)[];

@@ -84,6 +84,7 @@ test.each([
   "[s.trim().split(/\\s+/)[1], s.split(/[,=] ?|aa/).length, s.split(/\\W/).at(-1)]",
   "[/^\\w+$/.test(s), /^a/i.test(s?.split(',')[1])]",
   "[s.split(/\\s+/).join('|'), s.split(/[,=]/).join(','), s.split(/[,.]+/).length, s.split(/a+?/)[1]]",
+  "[s.split(/[^a-z0-9]+/).join('|'), s.split(/[ ,=b]/).join('|'), s.split(/\\W+/, 3).join('|')]",
   "[s.split(',', 1)[1], s.split(',', 2).at(-1), s.split(/ +/, 2).length, s.split('=', 3).join('')]",
   "{ const [a, ...r] = s.split(','); return [a, r.join(','), r.length, r[1], r.join('é')]; }",
   "{ const p = s.split('a'); return [p.slice(-2)[0], p.slice(1, -1).join('a'), p.slice(9).length]; }",

@@ -31,17 +31,21 @@ export abstract class Parts extends Cutter {
   }
 }
 
-/** If the separator is a byte within one or two ranges of ASCII, it tests four bytes at a time. */
+/** If the separator is a byte of a class of ASCII, it tests four bytes at a time. */
 abstract class Split extends Parts {
   /** A byte plus one of these has its highest bit set from a bound of a range on. */
   readonly #bounds: Int32Array | undefined;
+  /** Takes their place if there are more than two ranges, as in `\W`: that bit for each byte. */
+  readonly #table: Uint8Array | undefined;
   readonly #isRun: boolean;
   readonly #takesAnyText: boolean;
 
   constructor(of: ByteClass | undefined, takesAnyText: boolean, countMax: number, stop: Stop) {
     super(countMax, stop);
     const [one, other = one, more] = of?.ranges ?? [];
-    const bounds = one && !more ? [...one, ...other!] : undefined;
+    const bounds = one && [...one, ...other!];
+    this.#table = more && new Uint8Array(0x80);
+    for (const range of of?.ranges ?? []) this.#table?.fill(0x80, ...range);
     this.#bounds = bounds && Int32Array.from(bounds, (it) => (128 - it) * 0x01010101);
     this.#isRun = of?.isRun === true;
     this.#takesAnyText = takesAnyText;
@@ -58,6 +62,7 @@ abstract class Split extends Parts {
     const { view } = text;
     const { places, countMax } = this;
     const isRun = this.#isRun;
+    const table = this.#table;
     const a = bounds[0]!;
     const b = bounds[1]!;
     const c = bounds[2]!;
@@ -68,7 +73,10 @@ abstract class Split extends Parts {
     for (let at = from; at < end && count < countMax; at = (at + 4) | 0) {
       const word = view.getInt32(at, true);
       const low = word & 0x7f7f7f7f;
-      let hits = (((low + a) & ~(low + b)) | ((low + c) & ~(low + d))) & ~word & 0x80808080;
+      const within = table
+        ? bitsIn(table, low)
+        : ((low + a) & ~(low + b)) | ((low + c) & ~(low + d));
+      let hits = within & ~word & 0x80808080;
       all |= word;
       for (; hits !== 0; hits &= hits - 1) {
         const found = (at + ((31 - Math.clz32(hits ^ (hits - 1))) >> 3)) | 0;
@@ -85,6 +93,12 @@ abstract class Split extends Parts {
     places[(count << 1) | 1] = end - from;
     return Math.min(countMax, count + 1);
   }
+}
+
+/** The entries for the four bytes of a word, each in the place of its byte. */
+function bitsIn(table: Uint8Array, word: number): number {
+  const low = table[word & 0xff]! | (table[(word >> 8) & 0xff]! << 8);
+  return low | (table[(word >> 16) & 0xff]! << 16) | (table[word >> 24]! << 24);
 }
 
 export class PartsByText extends Split {

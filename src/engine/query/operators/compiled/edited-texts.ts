@@ -1,0 +1,104 @@
+/**
+ * Computes a text such as `line.toLowerCase()` as a column, before the rest of an expression splits
+ * it. The parts are then cuts of that column (`substrings/find-cuts.ts`), and no string is made.
+ */
+
+import { withoutNull, withRows } from "../../../../api/batch.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
+import { type Expression, INPUT, operator, UNDEFINED } from "../../expressions/expression.ts";
+import type { Path } from "../../expressions/uses.ts";
+import {
+  childrenOf,
+  field,
+  isCallOf,
+  isConstant,
+  isSame,
+  nodesOf,
+  pathOf,
+  transform,
+  withChildren,
+} from "../../expressions/walk.ts";
+import type { Operator } from "../../physical/operators.ts";
+import { type ChangeBatch, mappedOf } from "../batches/batch-ways.ts";
+import { asBatch, asColumn, columnAt, columnOf, listOf } from "../batches/columns.ts";
+import { compiledMap } from "./compiled-map.ts";
+import { parsedPaths } from "./parsed-texts.ts";
+import { type LoopHost, uncut } from "./row-loop.ts";
+
+const EDITS = ["toLowerCase", "toUpperCase", "replace", "replaceAll"];
+
+/** `e` reads a list of the record, and of what `edit` gives for it. */
+interface Rewritten {
+  readonly e: Expression;
+  /** It is undefined where the text at `path` is missing, so `e` fails where the function would. */
+  readonly edit: Expression;
+  readonly path: Path;
+}
+
+/** Compiled loops are kept by expression, so all tasks of a thread must get the same. */
+const rewritten = new WeakMap<Expression, Rewritten | undefined>();
+
+/** Undefined if `given` splits no such text. The result leaves other batches to the caller. */
+export function withEditedTexts(
+  given: Expression,
+  { kind }: Operator,
+  host: LoopHost,
+  compile: (e: Expression) => ChangeBatch | undefined,
+): ChangeBatch | undefined {
+  const found = rewritten.getOrInsertComputed(given, rewrite);
+  const change = found && compile(found.e);
+  if (found === undefined || change === undefined) return undefined;
+  const edit = compiledMap(found.edit, host, { mayCopy: false });
+  return (batch, base) => {
+    const source = columnAt(batch, found.path);
+    const texts = source && withoutNull(source);
+    // A dictionary has memos.
+    if (texts?.kind !== "text" || texts.codes || uncut.has(found.e)) return undefined;
+    const edited = edit(batch, base);
+    if (edited === undefined || asColumn(edited).kind !== "text") return undefined;
+    const both = columnOf(listOf([asColumn(batch), asColumn(edited)]));
+    const result = change(asBatch(both, edited.rows), base);
+    if (result === undefined) return undefined;
+    const count = edited.rows.length - (result.left?.length ?? 0);
+    noteFastPath("edited texts", count);
+    const passed = kind === "filter" ? withRows(batch, result.rows) : result;
+    return mappedOf(passed, batch.rows, count, (result.left ? result : edited).refusesNext);
+  };
+}
+
+function rewrite(given: Expression): Rewritten | undefined {
+  const text = nodesOf(given)
+    .flatMap((it) => (isSplit(it) ? childrenOf(it)[0]! : []))
+    .find((it) => sourceOf(it) && nodesOf(it).some((each) => isCallOf(each, ...EDITS)));
+  const source = text && sourceOf(text)!;
+  const path = source && pathOf(withoutDefault(source))!;
+  // All rows are edited, which does not pay if few get that far.
+  if (!text || !source || !path || !parsedPaths(given).includes(JSON.stringify(path)))
+    return undefined;
+  const e = transform(given, (it, original) => {
+    if (it.kind === "input") return field(INPUT, "0");
+    if (!isSplit(original) || !isSame(childrenOf(original)[0]!, text)) return it;
+    return withChildren(it, childrenOf(it).with(0, field(INPUT, "1")));
+  });
+  const edit = operator("?:", operator("==", source, UNDEFINED), UNDEFINED, text);
+  return { e, edit, path };
+}
+
+/** Whether it gives any number of parts of a text. */
+function isSplit(e: Expression): boolean {
+  const by = isCallOf(e, "match", "allMatches") ? e.args[1] : undefined;
+  const isGlobal = by?.kind === "constant" && by.value instanceof RegExp && by.value.global;
+  return isGlobal || isCallOf(e, "split");
+}
+
+/** The column, perhaps with a default, from which only edits with constants make this text. */
+function sourceOf(e: Expression): Expression | undefined {
+  if (pathOf(withoutDefault(e))) return e;
+  const [text, ...rest] = isCallOf(e, "trim", ...EDITS) ? e.args : [];
+  return text && rest.every((it) => it.kind === "constant") ? sourceOf(text) : undefined;
+}
+
+function withoutDefault(e: Expression): Expression {
+  const hasDefault = e.kind === "operator" && e.name === "??" && isConstant(e.args[1]!, "");
+  return hasDefault ? e.args[0]! : e;
+}

@@ -2,6 +2,7 @@
 
 import { csv, from, ndjson } from "sheaf";
 import { expect, test } from "vitest";
+import { counted, IN_THIS_THREAD } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
 const OPTIONS = { slots: 1, mapTasks: 1 };
@@ -53,4 +54,25 @@ test("a key whose fields change their order between batches keeps its last recor
     .groupBy("key" as never)
     .aggregate((of) => ({ i: of.last("i") }));
   expect(await last.toArray(OPTIONS)).toMatchObject([{ i: 3 }]);
+});
+
+test("groups are merged in batches although only one map task has sent a record as a key", async () => {
+  const GROUPS = 3000;
+  const lines = (file: number) => Array.from({ length: GROUPS }, (_, k) => `${k},${file}\n`);
+  const [a, b] = [1, 2].map((file) => `k,file\n${lines(file).join("")}`);
+  using folder = new RunFolder({ "in/a.csv": a!, "in/b.csv": b! });
+  const rows = from(csv({ columns: { k: "int", file: "int" } }), { path: folder.at("in") });
+  const ofSecond = rows.filter(({ file }) => file === 2).groupBy(({ k }) => ({ k: k % 2 }));
+  const merged = counted("merged states");
+  const found = await rows
+    .groupBy("k")
+    .count()
+    .concat(ofSecond.count())
+    .sortBy("count", "k")
+    .toArray({ ...IN_THIS_THREAD, splitBytes: a!.length, mapTasks: 2 });
+  expect(found).toEqual([
+    ...Array.from({ length: GROUPS }, (_, k) => ({ k, count: 2 })),
+    ...[0, 1].map((k) => ({ k, count: GROUPS / 2 })),
+  ]);
+  expect(merged.rows).toBeGreaterThan(0.9 * GROUPS);
 });

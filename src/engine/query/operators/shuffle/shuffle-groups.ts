@@ -36,7 +36,7 @@ export class ShuffleGroups {
   /** The number of groups so far. */
   groups = 0;
   readonly #progress: ProgressCells;
-  /** By map task. Tasks with the same shapes share one. */
+  /** By map task. Many share one; see `decodersFor`. */
   readonly decoders: RecordDecoder[] = [];
   #decoder: RecordDecoder | undefined;
   #shapeRecords = 0;
@@ -144,16 +144,17 @@ export class ShuffleGroups {
   #readShapes(): unknown[][] {
     const summaries: unknown[][] = [];
     const { source, value } = this;
-    const decoders = new Map<string, RecordDecoder>();
+    const byTask = new Map<number, string>();
     for (; source.next(); this.#shapeRecords++) {
       value.reset(source.valueBytes, source.valueStart, source.valueEnd);
       const task = readNumber(value);
       const text = value.bytes.toString("utf8", value.position, value.end);
       const [shapes, noted] = text.split("\n") as [string, string?];
       if (noted !== undefined) summaries.push(JSON.parse(noted));
-      if (!decoders.has(shapes)) decoders.set(shapes, new RecordDecoder(JSON.parse(shapes)));
-      this.decoders[task] = decoders.get(shapes)!;
+      byTask.set(task, shapes);
     }
+    const decoders = decodersFor(byTask.values());
+    for (const [task, shapes] of byTask) this.decoders[task] = decoders.get(shapes)!;
     return summaries;
   }
 
@@ -207,4 +208,21 @@ export class ShuffleGroups {
     const { recordKeyBytes, recordKeyStart, recordKeyEnd } = this.source;
     return recordKeyStart + recordKeyBytes[recordKeyEnd - 1]!;
   }
+}
+
+/**
+ * By the JSON of a task's shapes. A list that begins a longer one gets the decoder of that, since
+ * groups are reduced in batches only if their records have one decoder.
+ */
+function decodersFor(lists: Iterable<string>): Map<string, RecordDecoder> {
+  const decoders = new Map<string, RecordDecoder>();
+  // Without its last bracket, a list sorts just before those that begin with it.
+  const starts = Array.from(new Set(lists), (it) => it.slice(0, -1)).sort();
+  let decoder: RecordDecoder | undefined;
+  for (let at = starts.length - 1; at >= 0; at--) {
+    const list = `${starts[at]}]`;
+    if (!starts[at + 1]?.startsWith(starts[at]!)) decoder = new RecordDecoder(JSON.parse(list));
+    decoders.set(list, decoder!);
+  }
+  return decoders;
 }

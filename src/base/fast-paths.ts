@@ -86,6 +86,7 @@ export type FastPath =
   | "scattered texts"
   | "searched texts"
   | "sent ranges"
+  | "short texts"
   | "side columns"
   | "blanked columns"
   | "computed decimals"

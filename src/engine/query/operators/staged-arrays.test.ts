@@ -95,9 +95,11 @@ describe.skipIf(isSwitchedOff())("with staged arrays", () => {
       fc.constantFrom(0, 0, 2, 300),
       fc.boolean(),
     ] as const;
-    const paths: FastPath[] = ["staged texts", "packed texts", "batch dictionary"];
+    const paths: FastPath[] = ["staged texts", "packed texts", "batch dictionary", "short texts"];
     await agree(paths, fc.tuple(batches, ...sizes), ([{ all, rows }, different, gap, isCoded]) => {
-      const texts = Array.from(all, (row) => `${random(row, different)}`.repeat(row % 6));
+      // In half of the cases, some of the later ones are long.
+      const lengthOf = (row: number) => (row % 6) * (row > 90 && all.length % 2 ? 4 : 1);
+      const texts = Array.from(all, (row) => `${random(row, different)}`.repeat(lengthOf(row)));
       const bytes = Buffer.from(texts.join("-".repeat(gap)));
       const places = new Int32Array(2 * all.length);
       for (let row = 0, start = 0; row < all.length; start += texts[row++]!.length + gap)

@@ -7,12 +7,13 @@ import { BATCH_ROWS_MAX, type Column, type TextColumn } from "../../../../api/ba
 import { ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { KeyTable } from "../../../../base/bytes/key-table.ts";
 import { interned } from "../../../../base/compiled.ts";
+import { SHORT_BYTES_MAX, ShortTexts } from "./short-texts.ts";
 import type { TextBytes } from "./text-bytes.ts";
 
 const CHARS_MAX = 64;
 /** More of them are copied faster than they are looked up. */
 const SUBSTRINGS_MAX = 4096;
-const [SHORT_BYTES_MAX, SHORT_BITS] = [12, 13];
+const SHORT_BITS = 13;
 /** See `codeOfParts`. */
 export const PARTS_MAX = 3;
 /** The parts of a text are remembered after its template, and before its code. */
@@ -28,8 +29,7 @@ export class ResultDictionary {
   /** The texts that have come as bytes, and their codes. */
   readonly #byBytes = new KeyTable();
   readonly #codesByBytes: number[] = [];
-  /** A cache of the short ones: three words of the bytes, and one of the code and the length. */
-  #short: Int32Array | undefined;
+  #short: ShortTexts | undefined;
   readonly #byEntry = new WeakMap<Int32Array, Map<object, Int32Array>>();
   readonly #byPeriod = new WeakMap<object, Float64Array>();
   readonly #lastTexts: unknown[];
@@ -56,29 +56,9 @@ export class ResultDictionary {
   codeOfBytes(text: TextBytes, start: number, length: number): number {
     if (length < 0) return this.codeOf(undefined);
     if (length === 0 || length > SHORT_BYTES_MAX) return this.#codeOfAnyBytes(text, start, length);
-    // These three overlap, and together have all bytes.
-    const { view } = text;
-    const last = length < 4 ? length - 1 : length - 4;
-    const a = length < 4 ? view.getUint8(start) : view.getInt32(start, true);
-    const b =
-      length < 4 ? view.getUint8(start + (last >> 1)) : view.getInt32(start + (last >> 1), true);
-    const c = length < 4 ? view.getUint8(start + last) : view.getInt32(start + last, true);
-    const hash = Math.imul(a, 0x85ebca6b) ^ Math.imul(b ^ (b >>> 13), 0xc2b2ae35) ^ c ^ (c >>> 19);
-    const at = 4 * (Math.imul(hash, 0x9e3779b1) >>> (32 - SHORT_BITS));
-    this.#short ??= new Int32Array(4 << SHORT_BITS);
-    const short = this.#short;
-    if (
-      short[at] !== a ||
-      short[at + 1] !== b ||
-      short[at + 2] !== c ||
-      (short[at + 3]! & 15) !== length
-    ) {
-      short[at + 3] = (this.#codeOfAnyBytes(text, start, length) << 4) | length;
-      short[at] = a;
-      short[at + 1] = b;
-      short[at + 2] = c;
-    }
-    return short[at + 3]! >> 4;
+    this.#short ??= new ShortTexts(SHORT_BITS);
+    const code = this.#short.find(text.view, start, length);
+    return code < 0 ? this.#short.note(this.#codeOfAnyBytes(text, start, length)) : code;
   }
 
   #codeOfAnyBytes(text: TextBytes, start: number, length: number): number {

@@ -9,11 +9,14 @@
 import type { Buffer } from "node:buffer";
 import { BATCH_ROWS_MAX, type Column, rowRange } from "../../../../api/batch.ts";
 import { writeWtf8 } from "../../../../api/codec/wtf8.ts";
+import { viewOf } from "../../../../base/bytes/byte-views.ts";
 import { type ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
 import { grown, KeyTable } from "../../../../base/bytes/key-table.ts";
+import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { textAt } from "../batches/columns.ts";
 import { gatherInts, gatherPlaces, gatherShorts, type Texts } from "../batches/gather.ts";
+import { SHORT_BYTES_MAX, ShortTexts } from "../batches/short-texts.ts";
 import { withDictionary } from "../batches/text-dictionary.ts";
 import { ByteStore, type SharedBytes, writeValues } from "./byte-stores.ts";
 import {
@@ -36,6 +39,9 @@ const TRANSLATED_ENTRIES_MAX = 65_536;
 /** A batch with so many rows, and so many for each known entry, first gets its own dictionary. */
 const [CODED_ROWS_MIN, CODED_ROWS_PER_ENTRY] = [512, 4];
 
+const SHORT_ROWS_MIN = 64;
+
+const shortTexts = new ShortTexts(12);
 const shortCodes = new Uint16Array(BATCH_ROWS_MAX);
 /** For a chunk: the code of each of the store's entries, plus 1, and the places of its own. */
 const chunkCodes = new Int32Array(ENTRIES_MAX);
@@ -101,10 +107,36 @@ export class TextStore extends ByteStore implements Store {
 
   append(column: Column, rows: Int32Array, length: number): boolean {
     if (column.kind !== "text") return false;
-    const coded = this.#codes ? this.#appendCodes(column, rows, length) : 0;
+    let coded = this.#codes && !column.codes ? this.#appendShort(column, rows, length) : 0;
+    if (this.#codes) coded += this.#appendCodes(column, rows.subarray(coded), length + coded);
     if (coded < rows.length)
       this.#expand(length + coded).copy(column, rows.subarray(coded), length + coded);
     return true;
+  }
+
+  /** As `#appendCodes`, up to the first long string of a column without codes. */
+  #appendShort({ bytes, places }: Texts, rows: Int32Array, length: number): number {
+    if (rows.length < SHORT_ROWS_MIN) return 0;
+    this.#codes = grown(this.#codes!, length + rows.length);
+    const [view, to] = [viewOf(bytes), this.#codes];
+    let [i, total] = [0, 0];
+    shortTexts.clear();
+    for (; i < rows.length; i++) {
+      const start = places[2 * rows[i]!]!;
+      const size = places[2 * rows[i]! + 1]!;
+      if (size > SHORT_BYTES_MAX) break;
+      let code = size > 0 ? shortTexts.find(view, start, size) : -1;
+      if (code < 0) {
+        code = this.#codeOf(bytes, start, size, length + i);
+        if (code < 0) break;
+        if (size > 0) shortTexts.note(code);
+      }
+      to[length + i] = code;
+      total += Math.max(0, size);
+    }
+    noteFastPath("short texts", i);
+    this.#spendRepeated(total);
+    return i;
   }
 
   /** Returns for how many rows the dictionary had room. */

@@ -63,13 +63,13 @@ test("groups are merged in batches although only one map task has sent a record 
   using folder = new RunFolder({ "in/a.csv": a!, "in/b.csv": b! });
   const rows = from(csv({ columns: { k: "int", file: "int" } }), { path: folder.at("in") });
   const ofSecond = rows.filter(({ file }) => file === 2).groupBy(({ k }) => ({ k: k % 2 }));
-  const merged = counted("merged states");
+  const [merged, options] = [counted("merged states"), { ...IN_THIS_THREAD, mapTasks: 2 }];
   const found = await rows
     .groupBy("k")
     .count()
     .concat(ofSecond.count())
     .sortBy("count", "k")
-    .toArray({ ...IN_THIS_THREAD, splitBytes: a!.length, mapTasks: 2 });
+    .toArray(options);
   expect(found).toEqual([
     ...Array.from({ length: GROUPS }, (_, k) => ({ k, count: 2 })),
     ...[0, 1].map((k) => ({ k, count: GROUPS / 2 })),

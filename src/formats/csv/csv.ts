@@ -62,7 +62,7 @@ import { rowSchema } from "./rows/schema-rows.ts";
  * and `{ column: 3, type: "number" }` reads the third. The files of an input may have their columns
  * in different orders. A column without a name gets its number, and a repeated name gets that as a
  * suffix: the header `,id,id` gives `1`, `id` and `id_3`. `__proto__` gets a suffix too. To declare
- * `id`, declare `id_3` as well, or give the column's number.
+ * `id`, give the column's number, or declare `id_3` as well if the header has no such name.
  *
  * The separator, the quote, the line end, the header line, the encoding, and the number and date
  * formats are detected from the first 64 KiB of each file, or from its first three rows if these

@@ -52,8 +52,9 @@ export function withEditedTexts(
   return (batch, base) => {
     const source = columnAt(batch, found.path);
     const texts = source && withoutNull(source);
-    // A dictionary has memos.
-    if (texts?.kind !== "text" || texts.codes || uncut.has(found.e)) return undefined;
+    if (texts?.kind !== "text" || uncut.has(found.e)) return undefined;
+    // With a dictionary, the whole expression is evaluated only once for each entry.
+    if (texts.codes) return undefined;
     const edited = edit(batch, base);
     if (edited === undefined || asColumn(edited).kind !== "text") return undefined;
     const both = columnOf(listOf([asColumn(batch), asColumn(edited)]));

@@ -66,6 +66,9 @@ const QUERIES = {
   "a value that may be missing is counted in a list": `sales.distinct((it) => [it.shop, it.note])
     .groupBy("shop").count()`,
   "distinct stays if it does not decide the group": `sales.distinct("note").groupBy("shop").count()`,
+  "the groups of a window are estimated through another window and a distinct": `sales
+    .distinct("note").groupBy("product").sortBy("amount").window((of) => ({ n: of.rowNumber() }))
+    .groupBy("shop").window((of) => ({ total: of.sum("amount") }))`,
   "an aggregate that is spelt twice runs once": `totals().concat(totals().take(1))`,
   "small tables are joined first": `sold
     .join(towns, ([, shop]) => shop.town, "id").filter(([, town]) => town.country === "NO")`,

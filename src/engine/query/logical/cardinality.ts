@@ -165,7 +165,7 @@ export class Cardinality {
   #traced(node: PlanNode, value: Expression, isCounted = false) {
     let [origin, expression] = [node, value];
     while (isMovable(expression, this.#properties.typeOf(origin))) {
-      const [route] = routesOf(origin, expression, this.#properties);
+      const [route] = routesOf(origin, expression, this.#properties, true);
       if (route === undefined) {
         const columns = pathsOf(expression).flatMap(([name]) => name ?? []);
         const isKey = isCounted && pathOf(expression)?.length === 1;

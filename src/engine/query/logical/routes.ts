@@ -5,6 +5,7 @@
 
 import { type Expression, INPUT } from "../expressions/expression.ts";
 import { childrenOf, isSame, pathsOf } from "../expressions/tree.ts";
+import type { Path } from "../expressions/uses.ts";
 import { inputsOf, type NodeOf, type PlanNode } from "./plan.ts";
 import type { Properties } from "./properties.ts";
 
@@ -23,8 +24,16 @@ export function isTooLarge(root: Expression): boolean {
   return false;
 }
 
-/** None if the node computes the value from several records. Only `concat` has more than one. */
-export function routesOf(node: PlanNode, of: Expression, properties: Properties): Route[] {
+/**
+ * None if the node computes the value from several records. Only `concat` has more than one. A
+ * filter passes groups only by their keys; an estimate, with `byAnyField`, also by their records.
+ */
+export function routesOf(
+  node: PlanNode,
+  of: Expression,
+  properties: Properties,
+  byAnyField = false,
+): Route[] {
   const inputs = inputsOf(node);
   const via = (port: number, result?: Expression): Route[] => {
     const input = inputs[port]!;
@@ -45,9 +54,10 @@ export function routesOf(node: PlanNode, of: Expression, properties: Properties)
     case "select":
       return via(0, properties.expressionOf(node));
     case "distinct":
-      return node.by.length === 0 || readsOnly(node.by) ? via(0) : [];
+      return byAnyField || node.by.length === 0 || readsOnly(node.by) ? via(0) : [];
     case "groups":
-      return typeof node.each === "number" && readsOnly([node.key.by].flat()) ? via(0) : [];
+      if (typeof node.each !== "number") return [];
+      return byAnyField || readsOnly([node.key.by].flat()) ? via(0) : [];
     case "aggregate": {
       const key = node.key && properties.keyOf(node.key.by, node.parent);
       if (key?.kind !== "object") return [];
@@ -56,8 +66,8 @@ export function routesOf(node: PlanNode, of: Expression, properties: Properties)
     }
     case "window": {
       const keys: readonly unknown[] = [node.key?.by ?? []].flat();
-      const readsKeys = pathsOf(of).every(([item, name]) => item === "0" && keys.includes(name));
-      return readsKeys ? via(0, { kind: "array", args: [INPUT] }) : [];
+      const passes = ([item, name]: Path) => item === "0" && (byAnyField || keys.includes(name));
+      return pathsOf(of).every(passes) ? via(0, { kind: "array", args: [INPUT] }) : [];
     }
     case "join": {
       if (node.how === "semiJoin" || node.how === "antiJoin") return via(0);

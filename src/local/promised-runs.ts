@@ -8,11 +8,10 @@
 
 import { existsSync, renameSync, statSync } from "node:fs";
 import { dirname } from "node:path";
-import { setImmediate } from "node:timers/promises";
 import { SheafError } from "../base/error.ts";
 import type { StepOutcome, StepPlan } from "../engine/plan/executor.ts";
 import type { Work } from "../engine/query/operators/work.ts";
-import { makeFolder } from "../files/commit/folders.ts";
+import { makeFolder, removedSoFar } from "../files/commit/folders.ts";
 import { storedPaths } from "../files/commit/step-runs.ts";
 
 /** A run in the cache. */
@@ -70,8 +69,8 @@ export class PromisedRuns {
 
   /** Returns the paths of the step's new files. */
   async #compute(plan: StepPlan): Promise<string[]> {
-    // The folders of the runs that it reads may be waiting for their removal.
-    await setImmediate();
+    // The folders of the runs that it reads are made again, so their removal must have ended.
+    await removedSoFar();
     await this.#provideFor(plan);
     return pathsOf(...(await this.#runAgain((folder) => writingTo(folder, plan))));
   }

@@ -59,7 +59,10 @@ export function removeSoon(path: string): void {
   void removal.then(() => removals.delete(removal));
 }
 
-/** Wait for it before removing a folder above these: a removal ends at a file that is gone. */
+/**
+ * Wait for it before making one of those folders again, or removing one above them: a removal ends
+ * at a file that is gone.
+ */
 export async function removedSoFar(): Promise<void> {
   await Promise.all(removals);
 }

@@ -46,6 +46,7 @@ test.each<(row: Row) => unknown>([
   (r) => r.body.toLowerCase().match(/[a-z]+/g)?.[1],
   (r) => r.note?.toLowerCase().split(" ")[1],
   (r) => (r.note ?? "").toLowerCase().split(" ").at(-1),
+  (r) => (r.note || "").toUpperCase().split(" ").length,
   (r) => r.body.replace(/[,-]/g, " ").trim().toLowerCase().split(/\s+/),
   ({ body }) => {
     const lower = body.toLowerCase();

@@ -105,11 +105,11 @@ export function narrowBatches(
       withEditedTexts(e, operator, host, compiler(copies)),
       compiler(copies)(e),
     ].map((it) => it && backingOff(it));
-  const [parsing, joining, editing, compiled] = waysFor(mayCopy);
-  if (compiled === undefined) return withOthers(listed);
+  const ways = waysFor(mayCopy);
+  if (ways.at(-1) === undefined) return withOthers(listed);
   const mayTry = !mayCopy && arePure && !has(e, "count");
   const copied = mayTry && unlessCompared(firstOf(waysFor(true))!, later);
-  return withOthers(listed, copied, parsing, joining, editing, compiled);
+  return withOthers(listed, copied, ...ways);
 }
 
 type Ways = readonly (ChangeBatch | undefined | false)[];

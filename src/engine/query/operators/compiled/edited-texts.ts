@@ -11,7 +11,6 @@ import {
   childrenOf,
   field,
   isCallOf,
-  isConstant,
   isSame,
   nodesOf,
   pathOf,
@@ -24,6 +23,7 @@ import { asBatch, asColumn, columnAt, columnOf, listOf } from "../batches/column
 import { compiledMap } from "./compiled-map.ts";
 import { parsedPaths } from "./parsed-texts.ts";
 import { type LoopHost, uncut } from "./row-loop.ts";
+import { hasDefault } from "./substrings/find-cuts.ts";
 
 const EDITS = ["toLowerCase", "toUpperCase", "replace", "replaceAll"];
 
@@ -71,11 +71,11 @@ function rewrite(given: Expression): Rewritten | undefined {
   const text = nodesOf(given)
     .flatMap((it) => (isSplit(it) ? childrenOf(it)[0]! : []))
     .find((it) => sourceOf(it) && nodesOf(it).some((each) => isCallOf(each, ...EDITS)));
-  const source = text && sourceOf(text)!;
-  const path = source && pathOf(withoutDefault(source))!;
+  if (text === undefined) return undefined;
+  const source = sourceOf(text)!;
+  const path = columnPathOf(source)!;
   // All rows are edited, which does not pay if few get that far.
-  if (!text || !source || !path || !parsedPaths(given).includes(JSON.stringify(path)))
-    return undefined;
+  if (!parsedPaths(given).includes(JSON.stringify(path))) return undefined;
   const e = transform(given, (it, original) => {
     if (it.kind === "input") return field(INPUT, "0");
     if (!isSplit(original) || !isSame(childrenOf(original)[0]!, text)) return it;
@@ -94,12 +94,12 @@ function isSplit(e: Expression): boolean {
 
 /** The column, perhaps with a default, from which only edits with constants make this text. */
 function sourceOf(e: Expression): Expression | undefined {
-  if (pathOf(withoutDefault(e))) return e;
+  if (columnPathOf(e)) return e;
   const [text, ...rest] = isCallOf(e, "trim", ...EDITS) ? e.args : [];
   return text && rest.every((it) => it.kind === "constant") ? sourceOf(text) : undefined;
 }
 
-function withoutDefault(e: Expression): Expression {
-  const hasDefault = e.kind === "operator" && e.name === "??" && isConstant(e.args[1]!, "");
-  return hasDefault ? e.args[0]! : e;
+/** Of a column, also one with "" as its default. */
+function columnPathOf(e: Expression): Path | undefined {
+  return pathOf(hasDefault(e, "string") ? childrenOf(e)[0]! : e);
 }

@@ -281,7 +281,7 @@ function strippedOf(of: Expression, [pattern, by, ...more]: unknown[]): Taken | 
 }
 
 /** Whether it is `value ?? empty` or `value || empty`. */
-function hasDefault(e: Expression, kind: "string" | "array" | "object"): boolean {
+export function hasDefault(e: Expression, kind: "string" | "array" | "object"): boolean {
   const empty = e.kind === "operator" && /^(\?\?|\|\|)$/.test(e.name) ? e.args[1] : undefined;
   if (empty === undefined) return false;
   if (kind === "string") return isConstant(empty, "");

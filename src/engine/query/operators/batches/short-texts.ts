@@ -1,4 +1,4 @@
-/** Remembers the codes of short texts by their bytes, several times as fast as a hash table. */
+/** Remembers the codes of short texts by their bytes, in front of a hash table. */
 
 export const SHORT_BYTES_MAX = 12;
 

@@ -38,10 +38,12 @@ const DICTIONARY_BYTES_MAX = 64 * 1024;
 const TRANSLATED_ENTRIES_MAX = 65_536;
 /** A batch with so many rows, and so many for each known entry, first gets its own dictionary. */
 const [CODED_ROWS_MIN, CODED_ROWS_PER_ENTRY] = [512, 4];
-
+/** Fewer rows do not repay clearing the cache of short strings. */
 const SHORT_ROWS_MIN = 64;
+/** That cache has two places for each entry. */
+const SHORT_BITS = Math.log2(2 * ENTRIES_MAX);
 
-const shortTexts = new ShortTexts(12);
+const shortTexts = new ShortTexts(SHORT_BITS);
 const shortCodes = new Uint16Array(BATCH_ROWS_MAX);
 /** For a chunk: the code of each of the store's entries, plus 1, and the places of its own. */
 const chunkCodes = new Int32Array(ENTRIES_MAX);
@@ -108,7 +110,8 @@ export class TextStore extends ByteStore implements Store {
   append(column: Column, rows: Int32Array, length: number): boolean {
     if (column.kind !== "text") return false;
     let coded = this.#codes && !column.codes ? this.#appendShort(column, rows, length) : 0;
-    if (this.#codes) coded += this.#appendCodes(column, rows.subarray(coded), length + coded);
+    if (this.#codes && coded < rows.length)
+      coded += this.#appendCodes(column, rows.subarray(coded), length + coded);
     if (coded < rows.length)
       this.#expand(length + coded).copy(column, rows.subarray(coded), length + coded);
     return true;

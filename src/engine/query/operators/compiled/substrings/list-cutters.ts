@@ -44,8 +44,7 @@ abstract class Split extends Parts {
     super(countMax, stop);
     const [one, other = one, more] = of?.ranges ?? [];
     const bounds = one && [...one, ...other!];
-    this.#table = more && new Uint8Array(0x80);
-    for (const range of of?.ranges ?? []) this.#table?.fill(0x80, ...range);
+    this.#table = more && tableOf(of!);
     this.#bounds = bounds && Int32Array.from(bounds, (it) => (128 - it) * 0x01010101);
     this.#isRun = of?.isRun === true;
     this.#takesAnyText = takesAnyText;
@@ -93,6 +92,12 @@ abstract class Split extends Parts {
     places[(count << 1) | 1] = end - from;
     return Math.min(countMax, count + 1);
   }
+}
+
+function tableOf({ ranges }: ByteClass): Uint8Array {
+  const table = new Uint8Array(0x80);
+  for (const [first, end] of ranges) table.fill(0x80, first, end);
+  return table;
 }
 
 /** The entries for the four bytes of a word, each in the place of its byte. */

@@ -68,8 +68,8 @@ export function asOfSink(task: FlowTask, join: Join, port: number, writer: Chann
   return sendingSink(writer, picked, write, ({ values, record }, given) => {
     const [key, high] = [values[0]!, highOf && values[1]!];
     const parts = fieldsOf(key)?.isList ? fieldsOf(key)!.columns : [key];
-    if (!sends || parts.length === 0 || ![...parts, high ?? []].flat().every(hasScalarKeys))
-      return false;
+    if (!sends || parts.length === 0 || !parts.every(hasScalarKeys)) return false;
+    if (high && !hasScalarKeys(high)) return false;
     const keyed = presentRows(key, given);
     const whole = high ? presentRows(high, keyed) : keyed;
     const rows = port === 0 ? given : whole;

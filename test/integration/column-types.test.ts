@@ -227,6 +227,16 @@ describe("keys and measures", async () => {
       outputOf('rows.antiJoin(read(csv(), "a.csv"), "id", "amount")', files),
     ).rejects.toThrow(/'id' has the type int64.*'amount' has the type string/);
   });
+
+  test.each([
+    ['"id", "amount"', "the upper bound 'amount'"],
+    ['"amount", "id"', "the right key 'amount'"],
+  ])("rangeJoin with the bounds %s names the one of another type", async (bounds, name) => {
+    const ranges = 'read(csv({ columns: { id: "int", amount: "string" } }), "a.csv")';
+    await expect(outputOf(`rows.rangeJoin(${ranges}, "id", ${bounds})`, files)).rejects.toThrow(
+      `${name} has the type string`,
+    );
+  });
 });
 
 test("microseconds survive batches, sorts, groups and printing, but operators see milliseconds", async () => {

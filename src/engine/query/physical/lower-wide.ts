@@ -204,6 +204,7 @@ async function lowerJoin(lowerer: Lowerer, node: NodeOf<"join">): Promise<Operat
     how,
     picked: [left.picked, right.picked],
     keys: [key, otherKey],
+    high: node.high,
     isRuntimeFilter: node.isRuntimeFilter,
   } as const;
   return lowerer.builder.add(fields, [left.edge, right.edge], { site, calls: callsOf(node) });

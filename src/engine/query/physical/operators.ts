@@ -159,6 +159,8 @@ type Wide =
       readonly picked: readonly [Picked, Picked];
       /** The keys as the user wrote them, to show the key of a record. */
       readonly keys: readonly [Picker, Picker];
+      /** The same for the upper bound of a `rangeJoin`. */
+      readonly high?: Picker | undefined;
       /**
        * A `semiJoin` that only drops rows early. It needs no shuffle whatever the size of its right
        * side, may pass rows without a match, and never fails, warns or counts.

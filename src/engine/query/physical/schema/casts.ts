@@ -84,7 +84,8 @@ function joinCasts(
 ): (Cast | null)[] {
   const cast = joinCast(join, key, other);
   if (high === undefined) return [cast];
-  const own = joinCast(join, key.kind === "tuple" ? (key.items.at(-1) ?? UNKNOWN) : key, high);
+  const last = key.kind === "tuple" ? (key.items.at(-1) ?? UNKNOWN) : key;
+  const own = joinCast(join, last, high, true);
   const ofLow = cast?.to === "tuple" ? cast.items.at(-1)! : cast;
   return [cast, isKnownWide(high) ? own : ofLow && (own ?? ofLow)];
 }
@@ -123,9 +124,16 @@ function orderCast(given: DataType, stray: Cast | null = null): Cast | null {
   return isScalar(type) && scalarOf(type).order ? { to: "order", type } : null;
 }
 
-function joinCast(join: OperatorOf<"join">, left: DataType, right: DataType): Cast | null {
+function joinCast(
+  join: OperatorOf<"join">,
+  left: DataType,
+  right: DataType,
+  isHigh = false,
+): Cast | null {
   if (left.kind === "tuple" && right.kind === "tuple")
-    return tupleCast(left.items.map((it, at) => joinCast(join, it, right.items[at] ?? UNKNOWN)));
+    return tupleCast(
+      left.items.map((it, at) => joinCast(join, it, right.items[at] ?? UNKNOWN, isHigh)),
+    );
   const wide = [left, right].find(isKnownWide);
   if (wide !== undefined) {
     const hasTexts = [left, right].some((it) => it.kind === "string" && !it.storedAs);
@@ -141,18 +149,18 @@ function joinCast(join: OperatorOf<"join">, left: DataType, right: DataType): Ca
     : one && other && one !== other;
   if (!differs || join.isRuntimeFilter) return null;
   const example = hasTwoUnits ? 'at: "time(ns)"' : 'id: "int"';
-  const [first, second] = keyNames(join);
+  const [first, second] = keyNames(join, isHigh);
   const message =
     `${join.how}() can find no match: ${first} has the type ${typeName(left)}, and ${second} has the type ${typeName(right)}. ` +
     `Give both the same type, as with columns: { ${example} }, or convert one in a key function.`;
   throw errorAt(join.site, jobInvalid(message));
 }
 
-/** The two keys of a join, for a message. */
-export function keyNames({ keys }: OperatorOf<"join">): string[] {
-  return keys.map((by, port) => {
+/** The two keys of a join, for a message. With `isHigh`, the second is the upper bound. */
+export function keyNames({ keys, high }: OperatorOf<"join">, isHigh = false): string[] {
+  return (isHigh ? [keys[0], high] : keys).map((by, port) => {
     const name = typeof by === "string" ? show(by) : cut(String(by).replace(/\s+/g, " "), 60);
-    return `the ${port === 0 ? "left" : "right"} key ${name}`;
+    return `the ${port === 0 ? "left key" : isHigh ? "upper bound" : "right key"} ${name}`;
   });
 }
 

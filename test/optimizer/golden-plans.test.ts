@@ -4,7 +4,7 @@
 
 import { expect, test } from "vitest";
 import { mixHash } from "../../src/base/bytes/hash.ts";
-import { Cardinality } from "../../src/engine/query/logical/cardinality.ts";
+import { Cardinality, type StatisticsOf } from "../../src/engine/query/logical/cardinality.ts";
 import { printPlan } from "../../src/engine/query/logical/print.ts";
 import { plansOf, RULES } from "./support/plans.ts";
 
@@ -162,4 +162,21 @@ test("keys that come and go are expected to be many, and those that stay to be f
   expect(await groups((row) => (row >> 3) + (mixHash(row) & 15))).toBeGreaterThan(100_000);
   expect(await groups((row) => mixHash(row) & 127)).toBeLessThan(200);
   expect(await groups((row) => mixHash(row) & 16_383)).toBeLessThan(40_000);
+});
+
+test("a function that filters several tables or columns gets an estimate for each", async () => {
+  const statistics: StatisticsOf = ({ name }) => {
+    const step = name === "sales" ? 1 : 2;
+    const sample = Array.from({ length: 100 }, (_, at) => ({ id: step * at, town: 4 * at }));
+    return { rows: 1000, ranges: new Map(), sample };
+  };
+  const prelude = `${PRELUDE}
+    const others = table("sales", { id: "int" });
+    const [isEarly, isLow] = [({ id }) => id < 40, (it) => it < 40];`;
+  const queries = ["others.filter(isEarly)", "shops.filter(isEarly)"];
+  queries.push('shops.filter("id", isLow)', 'shops.filter("town", isLow)');
+  const plans = await plansOf(prelude, queries, statistics);
+  const cardinality = new Cardinality(plans[0]!.properties, statistics);
+  const rows = plans.map(({ written }) => cardinality.rowsOf(written.outputs[0]!.of));
+  expect(rows).toEqual([400, 200, 200, 100]);
 });

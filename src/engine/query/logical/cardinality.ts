@@ -8,7 +8,7 @@
 import { isOrderedJoin } from "../../../api/dataset/nodes.ts";
 import { functionOf, orTrue } from "../expressions/compile.ts";
 import type { Expression } from "../expressions/expression.ts";
-import { isMovable, pathOf, pathsOf } from "../expressions/tree.ts";
+import { isMovable, isSame, pathOf, pathsOf } from "../expressions/tree.ts";
 import { inputsOf, type NodeOf, nodesUnder, type PlanNode } from "./plan.ts";
 import { conjunctsOf } from "./predicates.ts";
 import type { Properties } from "./properties.ts";
@@ -34,6 +34,12 @@ export interface Domain {
   readonly distinct: number;
 }
 
+/** The share of a table's sample that passes a predicate. */
+interface Sampled {
+  readonly expression: Expression;
+  readonly share: number;
+}
+
 /** The selectivity of a conjunct that no sample can be asked about. */
 export const SELECTIVITY = 0.5;
 const SAMPLE_ROWS = 1000;
@@ -44,7 +50,7 @@ export class Cardinality {
   readonly #properties: Properties;
   readonly #statisticsOf: StatisticsOf;
   readonly #rows = new WeakMap<PlanNode, number>();
-  readonly #selectivities = new WeakMap<object, number>();
+  readonly #sampled = new WeakMap<Statistics, Sampled[]>();
   readonly #distinct = new WeakMap<Statistics, Map<string, number>>();
 
   constructor(properties: Properties, statisticsOf: StatisticsOf) {
@@ -149,15 +155,15 @@ export class Cardinality {
   }
 
   #selectivityOf(filter: NodeOf<"filter">): number {
-    if (this.#selectivities.has(filter.f)) return this.#selectivities.get(filter.f)!;
     const predicate = this.#properties.expressionOf(filter);
     const { expression, table } = this.#traced(filter.parent, predicate);
-    let share = SELECTIVITY ** Math.min(2, conjunctsOf(predicate).length);
-    if (table?.sample.length) {
-      const passes = functionOf(orTrue(expression));
-      share = Math.max(0.5, table.sample.filter((row) => passes(row)).length) / table.sample.length;
-    }
-    this.#selectivities.set(filter.f, share);
+    if (!table?.sample.length) return SELECTIVITY ** Math.min(2, conjunctsOf(predicate).length);
+    const all = this.#sampled.get(table) ?? [];
+    const known = all.find((it) => isSame(it.expression, expression));
+    if (known) return known.share;
+    const [passes, { sample }] = [functionOf(orTrue(expression)), table];
+    const share = Math.max(0.5, sample.filter((row) => passes(row)).length) / sample.length;
+    this.#sampled.set(table, [...all, { expression, share }]);
     return share;
   }
 

@@ -110,6 +110,25 @@ describe("sheaf peek", () => {
     expect(await peek(folder, "a.csv")).toContain('{ country: "string", paid: "boolean" }');
   });
 
+  test.each([
+    ["id,id,id_2", { id: "x", id_2: 1.5, id_2_3: "z" }],
+    ["id,id,ID 2", { id: "x", id_2: 1.5, "ID 2": "z" }],
+    ["id,id,id_2,2024", { id: "x", id_2: 1.5, id_2_3: "z", 2024: 7 }],
+  ])("gives the numbers of columns that the header %s leaves unclear", async (header, record) => {
+    const rows = [header.split(","), ["x", 1.5, "z", 7].slice(0, Object.keys(record).length)];
+    const text = rows.join("\n");
+    using folder = new RunFolder({
+      "in/a.csv": text,
+      "in/b.csv": text,
+      "a.xlsx": workbook({ rows }),
+    });
+    for (const path of ["in", "a.xlsx"]) {
+      const shown = await peek(folder, path, "--header");
+      const last = shown.slice(shown.lastIndexOf("  import {"));
+      expect(await recordsOf(folder, last)).toEqual([record]);
+    }
+  });
+
   test("reads standard input, and names it so in messages", async () => {
     using folder = new RunFolder();
     const piped = (input: string | Buffer) => {

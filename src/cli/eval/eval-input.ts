@@ -98,7 +98,10 @@ export async function evalInput(
   if (format === "xlsx" && columns !== undefined) {
     const rows = records as Record<string, unknown>[];
     const { all: found, renamed } = withLaterColumns(columns, await otherSheets(files, given));
-    const all = isWhole ? found : found.map((it) => guessedInSheet(it, isFinal));
+    // Other sheets may have another order, so no column is declared by its number.
+    const all = found.map((it) =>
+      isWhole ? { ...it, place: undefined } : guessedInSheet(it, isFinal),
+    );
     // Later codes must contradict a column of numbers, and later columns must not be lost.
     const checks = isWhole ? "" : "leadingZeros: false, others: true";
     const declare: Declare = (each) => ({

@@ -13,6 +13,7 @@ import {
   YES,
 } from "../../formats/csv/cells/cell-values.ts";
 import { amountIn } from "../../formats/csv/cells/currencies.ts";
+import { looseName } from "../../formats/rows/columns.ts";
 import { type PeekedColumn, type PeekedFile, triedRecords } from "./peeked-file.ts";
 
 /** Rows that are read to find out the kinds, unless `peekFurther` reads more. */
@@ -71,6 +72,19 @@ export function withRepeated(wanted: readonly PeekedColumn[], names: readonly st
 }
 
 /**
+ * The numbers of the columns that a reader cannot find by name. The header `id,id,id_2` gives `id`,
+ * `id_2` and `id_2_3`, but a declared `id_2` is the third column. `names` are in the file's order.
+ */
+export function unclearPlaces(names: readonly string[]): Map<string, number> {
+  const bases = names.map((it, at) => (it.endsWith(`_${at + 1}`) ? it.replace(/_\d+$/, "") : ""));
+  const alike = Map.groupBy(names, looseName);
+  const isTaken = (name: string) => bases.includes(name) || alike.get(looseName(name))!.length > 1;
+  const stemOf = (name: string) => looseName(name).replace(/\d+$/, "");
+  const stems = names.filter((it, at) => names.includes(bases[at]!) && isTaken(it)).map(stemOf);
+  return new Map(names.flatMap((it, at) => (stems.includes(stemOf(it)) ? [[it, at + 1]] : [])));
+}
+
+/**
  * The kind of a column of CSV whose cells leave no doubt. Each trial of `findKinds` detects the
  * file's layout again, which a table of many columns would have to wait for.
  */
@@ -123,7 +137,10 @@ export function isAmbiguous({ message }: Pick<Error, "message">): boolean {
  * text of another one.
  */
 export function columnsCall(format: string, columns: readonly PeekedColumn[], option = ""): string {
-  const fields = columns.map(({ name, kind }) => `${propertyName(name)}: "${kind}"`);
+  const fields = columns.map(({ name, kind, place }) => {
+    const declared = place ? `{ column: ${place}, type: "${kind}" }` : `"${kind}"`;
+    return `${propertyName(name)}: ${declared}`;
+  });
   const line = `${format}({ columns: { ${fields.join(", ")} }${option && `, ${option}`} })`;
   if (line.length <= 80) return line;
   const lines = fields.map((field) => `    ${field},\n`).join("");

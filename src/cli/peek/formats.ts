@@ -18,6 +18,7 @@ import {
   plainKind,
   possibleCode,
   propertyName,
+  unclearPlaces,
   withRepeated,
 } from "./column-kinds.ts";
 import {
@@ -174,10 +175,17 @@ async function peekCsv(peeked: PeekedFile): Promise<Findings | undefined> {
   const names = Object.keys((records[0] as object | undefined) ?? {});
   // Without a header, a job names the columns in their order.
   const hasNames = !facts.includes("no header");
+  // An object has the names that are integers first.
+  const schema =
+    hasNames && names.some((it) => /^\d+$/.test(it)) && (await format.schemaOf!([file]));
+  const places = unclearPlaces(
+    schema && schema.kind === "struct" ? schema.fields.map((it) => it.name) : names,
+  );
   const kinds = ["int", "number", "date", "boolean", "string"];
   const reading = (wanted: readonly PeekedColumn[]) => {
     const columns = withRepeated(wanted, names).map(({ name, kind }) => {
-      return [name, { column: hasNames ? name : Number(name), type: kind as "string" }] as const;
+      const column = places.get(name) ?? (hasNames ? name : Number(name));
+      return [name, { column, type: kind as "string" }] as const;
     });
     return csv({ ...options, columns: Object.fromEntries(columns) });
   };
@@ -198,7 +206,7 @@ async function peekCsv(peeked: PeekedFile): Promise<Findings | undefined> {
   const tried = await findKinds(peeked, others, kinds, (name, kind) => reading([{ name, kind }]));
   const found = [...plain, ...tried.columns];
   const columns: PeekedColumn[] = names
-    .map((name) => found.find((column) => column.name === name)!)
+    .map((name) => ({ ...found.find((column) => column.name === name)!, place: places.get(name) }))
     .map((it) =>
       it.kind.startsWith("boolean") ? { ...it, possibleCode: possibleCode(cellsOf(it.name)) } : it,
     );
@@ -206,6 +214,7 @@ async function peekCsv(peeked: PeekedFile): Promise<Findings | undefined> {
   const named = columns.map((it) => ({
     name: hasNames ? it.name : `column${it.name}`,
     kind: suggestedKind(it),
+    place: it.place,
   }));
   return {
     format: "csv",

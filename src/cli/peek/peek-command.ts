@@ -105,6 +105,8 @@ function areOneTable([first, ...others]: readonly (Findings | undefined)[]): boo
   if (first?.columns === undefined || !/^(csv|parquet|arrow)$/.test(first.format)) return false;
   const names = new Set(first.columns.map(({ name }) => name));
   return others.every((it) => {
+    // The files of a table may differ in their order, so its columns must be found by name.
+    if ([first, it].some((each) => each?.columns?.some(({ place }) => place))) return false;
     const shared = it?.columns?.filter(({ name }) => names.has(name)) ?? [];
     return it?.format === first.format && shared.length > names.size / 2;
   });

@@ -77,6 +77,8 @@ export interface PeekedColumn {
   readonly name: string;
   /** The kind, as the options of the format name it. */
   readonly kind: string;
+  /** Its number, from 1, if its name would find another column or several. */
+  readonly place?: number | undefined;
   /** The type that the files state. */
   readonly type?: DataType;
   /** Set if the kind fits the first rows, but later ones may need the column undeclared. */

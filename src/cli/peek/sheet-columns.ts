@@ -8,7 +8,7 @@ import { xlsx } from "../../formats/xlsx/xlsx.ts";
 import { xlsxSettings } from "../../formats/xlsx/xlsx-options.ts";
 import { SheetQuestion } from "../../formats/xlsx/xlsx-settings.ts";
 import { DAY_MS } from "../../types/times.ts";
-import { columnsCall, findKinds, withRepeated } from "./column-kinds.ts";
+import { columnsCall, findKinds, unclearPlaces, withRepeated } from "./column-kinds.ts";
 import {
   type Findings,
   firstRecords,
@@ -41,10 +41,11 @@ export async function workbookFindings(peeked: PeekedFile): Promise<Findings> {
   const hasHeader = !facts[0]!.includes(", no header");
   const kinds = new Map(names.map((it) => [it, storedKind(records.map((row) => row[it]))]));
   const mixed = names.filter((it) => kinds.get(it) === undefined);
+  const places = unclearPlaces(names);
   const tried = await findKinds(peeked, mixed, MIXED_KINDS, (name, kind) => {
     const columns = withRepeated([{ name, kind }], names).map((it) => [
       it.name === name ? "value" : it.name,
-      { column: hasHeader ? it.name : Number(it.name), type: it.kind },
+      { column: places.get(it.name) ?? (hasHeader ? it.name : Number(it.name)), type: it.kind },
     ]);
     return xlsx({ ...chosen, columns: Object.fromEntries(columns) });
   });
@@ -52,6 +53,7 @@ export async function workbookFindings(peeked: PeekedFile): Promise<Findings> {
   const columns = names.map((it) => ({
     name: hasHeader ? it : `column${it}`,
     kind: kinds.get(it)!,
+    place: places.get(it),
   }));
   const shown = records.map((row) =>
     Object.fromEntries(names.map((it, at) => [columns[at]!.name, row[it]])),

@@ -8,7 +8,7 @@ import { typeNamed } from "../../src/types/type-names.ts";
 import { IN_THIS_THREAD } from "../support/fast-paths.ts";
 import { tableOf } from "../support/typed-tables.ts";
 import { RunFolder } from "./support/run-folder.ts";
-import { outputOf } from "./support/written-types.ts";
+import { outputOf, typesIn } from "./support/written-types.ts";
 
 /** Each of its times is 09:30. */
 function timesIn(unit: "ms" | "us" | "ns", length = 1) {
@@ -86,5 +86,20 @@ test("a date with nanoseconds in the name of a folder can be written to Parquet"
   };
   expect(await copied("parquet", table)).toBe(`t\n${times.join("\n")}\n`);
   expect(await copied("csv", csv)).toContain("00.123456Z");
-  await expect(copied("ndjson", '{"id":1}')).rejects.toThrow('t: "timestamp(ns,UTC)"');
+  expect(await copied("ndjson", '{"id":1}')).toBe(`t\n${times.join("\n")}\n`);
+});
+
+test("a date of JSON is written to Parquet in nanoseconds if its first records have any", async () => {
+  const [usual, fine] = ["9999-12-31T10:00:00.123456Z", "2024-01-31T10:00:00.123456789Z"];
+  const rows = (others: boolean) =>
+    `read(ndjson({ columns: { end: "date", seenAt: "date?" }, others: ${others} }), "a.json")`;
+  const files = { "a.json": `{"end":"${usual}"}\n{"end":"${usual}", "seen_at": "${fine}"}\n` };
+  for (const others of [false, true])
+    expect(await typesIn(rows(others), files)).toContain(
+      "end timestamp(us,UTC); seenAt timestamp(ns,UTC)",
+    );
+  const { bytes } = await outputOf(rows(false), files, "parquet");
+  expect((await outputOf("rows", { in: bytes })).text).toContain(`${usual},${fine}`);
+  const late = { "a.json": `{"end":"${usual}"}\n`.repeat(5000) + files["a.json"] };
+  await expect(typesIn(rows(false), late)).rejects.toThrow('seenAt: "timestamp(ns,UTC)"');
 });

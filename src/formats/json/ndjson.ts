@@ -15,7 +15,7 @@ import { show } from "../../base/wording/show.ts";
 import { nearest } from "../../base/wording/suggest.ts";
 import { openHead } from "../../files/read/open-head.ts";
 import { READING } from "../../files/read/open-source.ts";
-import { columnIndexes, declaredSchema, typesOf } from "../rows/columns.ts";
+import { columnIndexes, typesOf } from "../rows/columns.ts";
 import { certainValue, partitionTexts, partitionValue } from "../rows/partition-values.ts";
 import type { TextSettings } from "../text/lines/text-settings.ts";
 import { WRAPPED } from "./extended-json.ts";
@@ -26,6 +26,7 @@ import {
   type NdjsonValue,
 } from "./json-columns.ts";
 import { JsonReader } from "./json-reader.ts";
+import { hasDates, jsonSchema } from "./json-schema.ts";
 import { BIG_INTEGERS } from "./json-settings.ts";
 import { LayoutFinder, type LayoutOptions } from "./layout-finder.ts";
 import { unitsOf } from "./units.ts";
@@ -171,12 +172,11 @@ export function ndjson(
         ? { columns: typesOf(columns.wanted), others: columns.hasOthers ? "any" : undefined }
         : "data",
     }),
-    ...(columns?.hasOthers && {
-      schemaOf: async () => ({
-        ...declaredSchema(typesOf(columns.wanted)),
-        isOpen: true,
-        isPartial: true,
+    ...(columns &&
+      (columns.hasOthers || hasDates(columns)) && {
+        schemaOf: (files) => jsonSchema(files, columns),
       }),
+    ...(columns?.hasOthers && {
       only(fields) {
         const isNamed = (name: string) =>
           name in {} || columns.wanted.some((it) => it.name === name);

@@ -1,7 +1,7 @@
 /** The outputs of datasets through `sheaf run`: names, standard output, folders and their manifests. */
 
 import { spawnSync } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { globSync, readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { SHEAF_PROGRAM, sheaf } from "./support/command.ts";
 import { jobFile, RunFolder } from "./support/run-folder.ts";
@@ -126,5 +126,27 @@ test.each([
     });
     const { code, stderr } = await sheaf(folder.path, "run", "job.ts", glob, "-o", "data/monday");
     expect([code, stderr.includes("the next run would read the output")]).toEqual([0, warns]);
+  },
+);
+
+test.each(["csv", "ndjson", "parquet", "arrow"])(
+  "two partitioned outputs of %s in one task have the bytes that each has alone",
+  async (format) => {
+    const [x, y] = ["kind", "third"].map(
+      (by) =>
+        `rows.map(({ n, kind }) => ({ n, kind, third: n % 3 })).write({ format: "${format}", partitionBy: ["${by}"] })`,
+    );
+    const filesOf = async (exported: string, ...names: string[]) => {
+      using folder = folderWith(`outputs({ ${exported} })`);
+      await run(folder, "-o", "out", "-R", "1");
+      return names.map((name) =>
+        globSync(folder.at(`out/${name}/*/*`))
+          .sort()
+          .map((path) => readFileSync(path, "latin1")),
+      );
+    };
+    const alone = [...(await filesOf(`x: ${x}`, "x")), ...(await filesOf(`y: ${y}`, "y"))];
+    expect(alone.map(({ length }) => length)).toEqual([2, 3]);
+    expect(await filesOf(`x: ${x}, y: ${y}`, "x", "y")).toEqual(alone);
   },
 );

@@ -110,7 +110,6 @@ class PartsWriter implements RecordWriter {
   /** The columns, if they come from the program and not from the records. */
   readonly #names: ReadonlySet<string> | undefined;
   #part: CurrentPart | undefined;
-  #room: Buffer | undefined;
   #files = 0;
 
   constructor(
@@ -204,8 +203,7 @@ class PartsWriter implements RecordWriter {
       : undefined;
     const prefix = size?.toString().padStart(SIZE_DIGITS, "0");
     const file = openPart();
-    const writer = new PartWriter(file.path, compression, { ...frame, prefix }, this.#room);
-    this.#room = writer.room;
+    const writer = new PartWriter(file.path, compression, { ...frame, prefix });
     this.#part = { file, folder, writer, encoder: open(), records: 0 };
     return this.#part;
   }

@@ -49,7 +49,7 @@ export class PartWriter {
   /** A block is written when it has this size. */
   readonly blockBytes: number;
   /** The buffer for a block. A huge record gets a larger buffer until its block is written. */
-  readonly room: Buffer;
+  #room: Buffer;
   /** If set, it writes the blocks in the place of this class. It must be done before `finish`. */
   send: ((file: number, block: Uint8Array) => void) | undefined;
   readonly #tail: Uint8Array;
@@ -73,10 +73,10 @@ export class PartWriter {
     this.#path = path;
     this.#compressed = compression === "gzip";
     this.blockBytes = this.#compressed ? GZIP_BLOCK_BYTES : BLOCK_BYTES;
-    this.room = room ?? borrowRoom(roomFor(this.blockBytes));
+    this.#room = room ?? borrowRoom(roomFor(this.blockBytes));
     this.#ownsRoom = room === undefined;
     this.writer = new ByteWriter(0);
-    this.writer.bytes = this.room;
+    this.writer.bytes = this.#room;
     this.#tail = frameBytes(frame?.tail, compression);
     this.#file = this.#withOutputError(() => openSync(this.#path, "w"));
     this.#write(frameBytes(frame?.prefix, "none"));
@@ -105,7 +105,7 @@ export class PartWriter {
     if (this.#compressed && this.#bytes === this.#prefixBytes)
       this.#write(gzipMember(this.writer.written()));
     this.#withOutputError(() => this.#close());
-    if (this.#ownsRoom) spareRoom = this.room;
+    if (this.#ownsRoom) spareRoom = this.#room;
     return { bytes: this.#bytes, crc32: crc32Text(this.#crc) };
   }
 
@@ -127,7 +127,7 @@ export class PartWriter {
     const block = this.writer.written();
     this.#write(this.#compressed ? gzipMember(block) : block);
     this.writer.position = 0;
-    this.writer.bytes = this.room;
+    this.writer.bytes = this.#room;
   }
 
   #write(block: Uint8Array): void {

@@ -97,9 +97,18 @@ function runningOperators(remaining: Remaining, heads: Map<Operator, Operator>):
   // Records that must be stored for a later step go as far as they can first.
   for (const operator of operators) {
     if (!running.has(operator) || toStore.has(operator)) continue;
-    for (const { to } of remaining.linksFrom(operator)) if (heads.has(to)) running.add(to);
+    const readers = remaining.linksFrom(operator).map(({ to }) => to);
+    // But one copy serves several readers, which can compute their keys themselves.
+    const isShared =
+      readers.some((to) => !heads.has(to)) ||
+      (readers.length > 1 && readers.every((to) => computesKeys(to) && !running.has(to)));
+    for (const to of readers) if (heads.has(to) && !(isShared && computesKeys(to))) running.add(to);
   }
   return operators.filter((operator) => running.has(operator));
+}
+
+function computesKeys(operator: Operator): boolean {
+  return operator.kind === "map" && operator.pickers !== undefined;
 }
 
 function stepOf(

@@ -103,6 +103,17 @@ describe("planGraph", () => {
     ]);
   });
 
+  test("stores the records that several shuffles read once, whatever computes their keys", async () => {
+    const rows = big.distinct("id");
+    const [byName, byParity] = [rows.groupBy("key"), rows.groupBy(({ id }) => ({ odd: id % 2 }))];
+    const byLength = rows.groupBy(({ note }) => ({ length: note.length }));
+    for (const first of [byName, byLength]) {
+      const graph = await graphOf(outputs({ a: first.take(2), b: byParity.take(2) }));
+      const { steps } = planGraph(graph, [GIB]).next().value;
+      expect(steps.flatMap((step) => step.outputs.map(({ kind }) => kind))).toEqual(["distinct"]);
+    }
+  });
+
   test("sends a small side of a join to every slot, in both directions", async () => {
     expect(await wavesOf(big.join(small, "key", "id"))).toEqual([["small (0)"], ["big join (0)"]]);
     expect(await wavesOf(small.join(big, "id", "key"))).toEqual([["small (0)"], ["big join (0)"]]);

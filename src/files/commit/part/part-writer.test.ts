@@ -59,12 +59,28 @@ describe("PartWriter", () => {
 
   test("releases the buffer of a huge record", () => {
     const part = new PartWriter(join(folder, "part"), "none");
+    const { bytes } = part.writer;
     part.writer.writeBytes(Buffer.alloc(20_000_000, 120), 0, 20_000_000);
     expect(part.writer.bytes.length).toBeGreaterThanOrEqual(20_000_000);
     part.flushIfLarge();
     expect(part.writer.position).toBe(0);
-    expect(part.writer.bytes.length).toBeLessThan(1_000_000);
+    expect(part.writer.bytes === bytes).toBe(true);
     expect(part.finish().bytes).toBe(20_000_000);
+  });
+
+  test("keeps the buffer of a row group for the next one, also in the next part", () => {
+    const buffers = ["a", "b"].flatMap((name) => {
+      const part = new PartWriter(join(folder, name), "none");
+      const used = [1, 2].map(() => {
+        part.writer.writeBytes(Buffer.alloc(3_000_000), 0, 3_000_000);
+        const { bytes } = part.writer;
+        part.flushIfLarge();
+        return bytes;
+      });
+      part.finish();
+      return used;
+    });
+    expect(new Set(buffers).size).toBe(1);
   });
 
   test("a gzip part can be read by the system's gunzip", () => {

@@ -36,6 +36,9 @@ const GZIP_BLOCK_BYTES = 1024 * 1024;
  */
 export const PART_BLOCK_BYTES: number = roomFor(GZIP_BLOCK_BYTES);
 
+/** A buffer that has grown to at most this size is kept, since row groups of Parquet are alike. */
+const KEPT_BYTES_MAX = 16 * 1024 * 1024;
+
 /** The size and the checksum of a finished part. */
 export type SizeAndChecksum = Pick<Part, "bytes" | "crc32">;
 
@@ -126,8 +129,10 @@ export class PartWriter {
   #flush(): void {
     const block = this.writer.written();
     this.#write(this.#compressed ? gzipMember(block) : block);
-    this.writer.position = 0;
-    this.writer.bytes = this.#room;
+    const { writer } = this;
+    if (this.#ownsRoom && writer.bytes.length <= KEPT_BYTES_MAX) this.#room = writer.bytes;
+    writer.position = 0;
+    writer.bytes = this.#room;
   }
 
   #write(block: Uint8Array): void {
@@ -166,7 +171,7 @@ export class PartWriter {
 let spareRoom: Buffer | undefined;
 
 function borrowRoom(bytes: number): Buffer {
-  const room = spareRoom?.length === bytes ? spareRoom : Buffer.allocUnsafeSlow(bytes);
+  const room = spareRoom && spareRoom.length >= bytes ? spareRoom : Buffer.allocUnsafeSlow(bytes);
   spareRoom = undefined;
   return room;
 }

@@ -31,6 +31,8 @@ export class BucketPacker implements ShuffleOutput {
   readonly #pack: ((...numbers: number[]) => number) | undefined;
   readonly #bytes: Buffer;
   readonly #copier: ByteCopier;
+  /** For a record that exceeds a pack's room. */
+  #large = new ByteCopier(Buffer.alloc(0));
   readonly #sizes: Int32Array;
   /** Where the records of the first pack begin, and the distance to those of the next. */
   readonly #packs: number;
@@ -72,9 +74,11 @@ export class BucketPacker implements ShuffleOutput {
     const valueStart = start + this.#head.position;
     const length = LENGTHS_BYTES + keyEnd - keyStart + end - valueStart;
     if (sizes[2 * bucket]! + length > this.#capacity) this.#flush(bucket);
-    // A record that exceeds a pack's room is a pack of its own.
+    // A large record is a pack of its own.
     const isLarge = length > this.#capacity;
-    const copier = isLarge ? new ByteCopier(Buffer.allocUnsafe(HEAD_BYTES + length)) : this.#copier;
+    if (isLarge && HEAD_BYTES + length > this.#large.target.length)
+      this.#large = new ByteCopier(Buffer.allocUnsafe(HEAD_BYTES + Math.ceil(1.25 * length)));
+    const copier = isLarge ? this.#large : this.#copier;
     const { target } = copier;
     let at = isLarge ? HEAD_BYTES : this.#packs + bucket * this.#stride + sizes[2 * bucket]!;
     target[at] = keyEnd - keyStart;

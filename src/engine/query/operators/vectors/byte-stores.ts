@@ -55,6 +55,13 @@ export class ByteStore {
     this.budget.spend(this.data.position - start);
   }
 
+  /** Moves `data` to at least so many bytes of the budget. */
+  protected grow(size: number): void {
+    const bytes = Buffer.from(this.budget.takeBuffer(size));
+    bytes.set(this.data.written());
+    this.data.bytes = bytes;
+  }
+
   /** Appends these rows. */
   protected copy({ bytes, places, codes }: Texts, rows: Int32Array, length: number): void {
     const [values, { data, budget }, all] = [{ bytes, places, codes }, this, length + rows.length];
@@ -64,9 +71,7 @@ export class ByteStore {
     const end = data.position + total + SPARE_BYTES;
     if (end > data.bytes.length) {
       const expected = Math.min(EXPECTED_BYTES_MAX, Math.ceil((1.1 * end * budget.capacity) / all));
-      const bytes = Buffer.from(budget.takeBuffer(Math.max(end, expected, 2 * data.position)));
-      bytes.set(data.written());
-      data.bytes = bytes;
+      this.grow(Math.max(end, expected, 2 * data.position));
     }
     this.places = grown(this.places, 2 * all);
     const { position } = data;

@@ -3,12 +3,14 @@
  * faults, and a full garbage collection for each 64 MB.
  */
 
+import { KeyTable } from "../../../../base/bytes/key-table.ts";
 import { KIB, MIB } from "../../../../base/limits.ts";
 import { BatchKeyTable } from "../../../../kernels/batch-key-table.ts";
 
-const SPARE_BYTES_MAX = 24 * MIB;
+/** Their number bounds the search for one that fits. */
+const [SPARE_BYTES_MAX, SPARES_MAX] = [24 * MIB, 512];
 /** Smaller ones are cheap to make. */
-const BUFFER_BYTES_MIN = 16 * KIB;
+const BUFFER_BYTES_MIN = KIB;
 
 /** The oldest comes first. */
 const spare: ArrayBuffer[] = [];
@@ -29,7 +31,8 @@ export function keepSpare(buffer: ArrayBuffer): void {
   if (buffer.byteLength < BUFFER_BYTES_MIN) return;
   spare.push(buffer);
   spareBytes += buffer.byteLength;
-  while (spareBytes > SPARE_BYTES_MAX) spareBytes -= spare.shift()!.byteLength;
+  while (spareBytes > SPARE_BYTES_MAX || spare.length > SPARES_MAX)
+    spareBytes -= spare.shift()!.byteLength;
 }
 
 /** An index has two tables. */
@@ -45,4 +48,19 @@ export function keepSpareTable(table: BatchKeyTable): void {
   if (tables.length === SPARE_TABLES_MAX || table.heldBytes > TABLE_BYTES_MAX) return;
   table.clear();
   tables.push(table);
+}
+
+/** Each has up to 200 KB. */
+const SPARE_DICTIONARIES_MAX = 32;
+const dictionaries: KeyTable[] = [];
+
+/** An empty table for the dictionary of a `TextStore`. */
+export function takeSpareDictionary(): KeyTable {
+  return dictionaries.pop() ?? new KeyTable();
+}
+
+export function keepSpareDictionary(table: KeyTable): void {
+  if (dictionaries.length === SPARE_DICTIONARIES_MAX) return;
+  table.clear();
+  dictionaries.push(table);
 }

@@ -3,11 +3,18 @@
 import { BATCH_ROWS_MAX, type Column } from "../../../../api/batch.ts";
 import type { ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { bytesOf, copyBytes } from "../../../../base/bytes/copy-bytes.ts";
-import { zeros } from "../../../../base/bytes/key-table.ts";
+import { KeyTable, zeros } from "../../../../base/bytes/key-table.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { BatchKeyTable } from "../../../../kernels/batch-key-table.ts";
 import { Staging } from "../../../../kernels/staging.ts";
-import { keepSpare, keepSpareTable, takeSpare, takeSpareTable } from "./spare-buffers.ts";
+import {
+  keepSpare,
+  keepSpareDictionary,
+  keepSpareTable,
+  takeSpare,
+  takeSpareDictionary,
+  takeSpareTable,
+} from "./spare-buffers.ts";
 
 /** The type of a store, as a chunk's header has it. */
 export type Layout =
@@ -112,6 +119,10 @@ export class Budget {
     return new BatchKeyTable();
   }
 
+  takeDictionary(): KeyTable {
+    return new KeyTable();
+  }
+
   /** About how many values have items for half a batch, if this is the budget of so many. */
   rowsForItems(length: number): number {
     return Math.ceil((length * BATCH_ROWS_MAX) / 2 / this.items);
@@ -127,6 +138,7 @@ export class Budget {
 export class ReusingBudget extends Budget {
   readonly #taken: ArrayBuffer[] = [];
   readonly #tables: BatchKeyTable[] = [];
+  readonly #dictionaries: KeyTable[] = [];
 
   override takeBuffer(bytes: number = 8 * this.capacity): ArrayBuffer {
     this.#taken.push(takeSpare(bytes));
@@ -142,10 +154,17 @@ export class ReusingBudget extends Budget {
     return this.#tables.at(-1)!;
   }
 
+  override takeDictionary(): KeyTable {
+    this.#dictionaries.push(takeSpareDictionary());
+    return this.#dictionaries.at(-1)!;
+  }
+
   /** Its vectors and their columns are no longer valid. */
   release(): void {
     for (const buffer of this.#taken.splice(0)) keepSpare(buffer);
     for (const table of this.#tables.splice(0)) keepSpareTable(table);
+    // In this order, each column of the next vector gets the table that has grown to its size.
+    for (const table of this.#dictionaries.splice(0).reverse()) keepSpareDictionary(table);
   }
 }
 

@@ -12,7 +12,7 @@ import { writeWtf8 } from "../../../../api/codec/wtf8.ts";
 import { viewOf } from "../../../../base/bytes/byte-views.ts";
 import { type ByteReader, ByteWriter } from "../../../../base/bytes/bytes.ts";
 import { sharedCopy } from "../../../../base/bytes/cross-thread.ts";
-import { grown, KeyTable } from "../../../../base/bytes/key-table.ts";
+import { grown, type KeyTable } from "../../../../base/bytes/key-table.ts";
 import { noteFastPath } from "../../../../base/fast-paths.ts";
 import { textAt } from "../batches/columns.ts";
 import { gatherInts, gatherPlaces, gatherShorts, type Texts } from "../batches/gather.ts";
@@ -57,7 +57,7 @@ export class TextStore extends ByteStore implements Store {
   /** Set while `data` and `places` are a dictionary. The code 0 stands for a missing string. */
   #codes: Int32Array | undefined;
   readonly #path: string;
-  readonly #table = new KeyTable();
+  #table: KeyTable | undefined;
   #entryCount = 1;
   /** The dictionary of the latest batch, and the code of each of its entries here, plus 1. */
   #source: { readonly places: Int32Array; readonly codes: Int32Array } | undefined;
@@ -174,6 +174,7 @@ export class TextStore extends ByteStore implements Store {
   #codeOf(bytes: Uint8Array, start: number, length: number, index: number): number {
     if (length < 0) return 0;
     if (length > DICTIONARY_BYTES_MAX) return -1;
+    this.#table ??= this.budget.takeDictionary();
     const code = 1 + this.#table.add(bytes, start + length, start);
     if (code < this.#entryCount) return code;
     const { data } = this;
@@ -184,6 +185,7 @@ export class TextStore extends ByteStore implements Store {
     this.places = grown(this.places, 2 * code + 2);
     this.places[2 * code] = data.position;
     this.places[2 * code + 1] = length;
+    if (data.position + length > data.bytes.length) this.grow(4 * (data.position + length));
     data.writeBytes(bytes, start, start + length);
     this.#entries = undefined;
     return this.#entryCount++;

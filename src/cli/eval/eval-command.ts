@@ -57,7 +57,9 @@ export async function evalCommand(
       inputs.set(name, await evalInput(paths.map(readable), dependencies.cwd, isFinal, flags));
     }
     for (const { format } of inputs.values()) if (inputs.has(format)) throw nameTaken(format);
-    const unknown = checkedNames(syntax, inputs);
+    // The statistics are written for the inferred types.
+    const output = flags.rewrite ? undefined : (flags.output ?? "-");
+    const unknown = checkedNames(syntax, inputs, output);
     const imports = importsOf(unknown, expression, [...given.keys()]);
     const text = () =>
       jobText(flags.rewrite?.(inputs.get(ROWS)!) ?? expression, inputs, given, imports);
@@ -91,7 +93,7 @@ export async function evalCommand(
       });
       if (note === undefined) return code;
       dependencies.stderr.write(`warning: ${spellOneLine(note)}\n`);
-      checkedNames(syntax, inputs);
+      checkedNames(syntax, inputs, output);
     }
   };
   if (![...given.values()].flat().includes("-")) return await run();
@@ -153,20 +155,20 @@ function nameTaken(name: string): Error {
 const TAKEN = /^(rows|from|csv|ndjson|parquet|text|warc)$/;
 
 /** Reads columns in the kinds that their use calls for. A column is changed at most once. */
-function reconcile(syntax: Node, inputs: Map<string, EvalInput>): UnknownNames {
+function reconcile(syntax: Node, inputs: Map<string, EvalInput>, output?: string): UnknownNames {
+  const notes: string[] = [];
   for (;;) {
-    const unknown = unknownNames(
-      syntax,
-      new Map([...inputs].map(([name, it]) => [name, it.record])),
-    );
-    if (unknown.retyped.size === 0) return unknown;
+    const records = new Map([...inputs].map(([name, it]) => [name, it.record]));
+    const unknown = unknownNames(syntax, records, output);
+    notes.push(...unknown.notes);
+    if (unknown.retyped.size === 0) return { ...unknown, notes };
     for (const [name, input] of inputs) inputs.set(name, retyped(input, unknown.retyped));
   }
 }
 
 /** Refuses what SQL and other libraries lead people to write, and says what to write here. */
-function checkedNames(syntax: Node, inputs: Map<string, EvalInput>): UnknownNames {
-  const unknown = reconcile(syntax, inputs);
+function checkedNames(syntax: Node, inputs: Map<string, EvalInput>, output?: string): UnknownNames {
+  const unknown = reconcile(syntax, inputs, output);
   const { methods, measures, variables, mistakes } = unknown;
   const known = Object.getOwnPropertyNames(Object.getPrototypeOf(from([])));
   const method = [...methods].find((name) => !known.includes(name));
@@ -250,14 +252,15 @@ function questionsOf(inputs: ReadonlyMap<string, EvalInput>): Doubt[] {
 
 function notesOf(
   inputs: ReadonlyMap<string, EvalInput>,
-  { warnings }: UnknownNames,
+  unknown: UnknownNames,
   expression: string,
 ): Doubt[] {
   const notes = [...inputs.values()].flatMap(({ notes = [], notesOnUse = [], declared }) => [
     ...notes,
     ...(declared?.columns.flatMap(codeWarning) ?? []),
     ...notesOnUse.flatMap(([name, note]) => (expression.includes(name) ? note : [])),
-    ...warnings,
+    ...unknown.warnings,
+    ...unknown.notes,
   ]);
   return notes.map((message) => ({ message, isRefused: false }));
 }

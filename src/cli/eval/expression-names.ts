@@ -11,69 +11,76 @@ import { childrenOf } from "../../base/syntax.ts";
 import { isFunction } from "../../engine/bundle/program/syntax.ts";
 import { treeOf } from "../../engine/query/expressions/syntax/function-code.ts";
 import { type Variable, Variables } from "../../engine/query/expressions/syntax/variables.ts";
-import type { PeekedColumn } from "../peek/peeked-file.ts";
-import { COPIES, CodeUses, codesIn } from "./code-columns.ts";
+import { COPIES, holdsNoCode, KEEPS_RECORDS, OTHER_ARGUMENTS, propertiesOf } from "./arguments.ts";
+import { CodeUses, codesIn } from "./code-columns.ts";
+import { FolderUses, isFolder, PICKING_MEASURES } from "./folder-columns.ts";
 import {
   COUNT,
   type DatasetShape,
+  extended,
   merged,
   NO_KEY,
   type RecordShape,
   type Shape,
 } from "./shapes.ts";
-import {
-  fieldMistake,
-  hasOtherLiterals,
-  literalMistake,
-  reconciled,
-  searchMistake,
-  zoneWarning,
-} from "./value-mistakes.ts";
+import { fieldMistake } from "./value-mistakes.ts";
+import { ValueUses } from "./value-uses.ts";
 
-export interface UnknownNames {
+export interface UnknownNames extends Pick<ValueUses, "mistakes" | "warnings" | "retyped"> {
   readonly variables: Set<string>;
   /** All that are called on a dataset or read from it, known or not. */
   readonly methods: Set<string>;
   /** All that are called on the argument of `aggregate`'s function, known or not. */
   readonly measures: Set<string>;
   readonly fields: { readonly name: string; readonly of: RecordShape }[];
-  /** Each is a message. */
-  readonly mistakes: string[];
-  readonly warnings: string[];
-  /** The columns whose inferred kind contradicts their use, with the kind that fits it. */
-  readonly retyped: Map<PeekedColumn, string>;
+  /** Warnings about the columns in `retyped`, which the next analysis cannot repeat. */
+  readonly notes: string[];
 }
 
-/** `inputs` has the shape of each input's records. */
-export function unknownNames(expression: Node, inputs: ReadonlyMap<string, Shape>): UnknownNames {
-  const finder = new Finder(expression, inputs);
+/**
+ * `inputs` has the shape of each input's records. `output` is the name of the output; without it,
+ * all columns of folders keep their inferred types.
+ */
+export function unknownNames(
+  expression: Node,
+  inputs: ReadonlyMap<string, Shape>,
+  output?: string,
+): UnknownNames {
+  const finder = new Finder(expression, inputs, output);
   finder.follow(expression);
   // A column that is about to change may still change the other key of its join.
-  for (const column of finder.retyped.size === 0 ? codesIn(inputs.values()) : [])
+  if (finder.retyped.size > 0) return finder;
+  for (const column of codesIn(inputs.values()))
     if (!finder.codes.isUsed(column)) finder.retyped.set(column, "string");
+  if (output === undefined) return finder;
+  const { strings, mistakes, warnings } = finder.folders.settle();
+  for (const column of strings) finder.retyped.set(column, "string");
+  finder.mistakes.unshift(...mistakes);
+  finder.notes.push(...warnings);
   return finder;
 }
 
-const KEEPS_RECORDS = ["filter", "take", "distinct", "sortBy", "using", "semiJoin", "antiJoin"];
-/** Their functions get no single record, and their texts are no fields. */
-const OTHER_ARGUMENTS = ["mapBatches", "repeat", "using", "write"];
-class Finder implements UnknownNames {
+class Finder extends ValueUses implements UnknownNames {
   readonly variables = new Set<string>();
   readonly methods = new Set<string>();
   readonly measures = new Set<string>();
   readonly fields: UnknownNames["fields"] = [];
-  readonly mistakes: string[] = [];
-  readonly warnings: string[] = [];
+  readonly notes: string[] = [];
   /** The fields that the expression has named so far. */
   readonly #read = new Set<Shape>();
-  readonly retyped = new Map<PeekedColumn, string>();
+  /** The variables that were mentioned before their declaration, as in a closure. */
+  readonly #early = new Set<Variable | string>();
   readonly codes = new CodeUses();
+  readonly folders: FolderUses;
   readonly #named: Variables["named"];
   /** By variable, and by name for the inputs. */
   readonly #shapes: Map<Variable | string, Shape>;
 
-  constructor(expression: Node, inputs: ReadonlyMap<string, Shape>) {
-    this.#named = new Variables(treeOf(expression)).named;
+  constructor(expression: Node, inputs: ReadonlyMap<string, Shape>, output: string | undefined) {
+    super();
+    const variables = new Variables(treeOf(expression));
+    this.#named = variables.named;
+    this.folders = new FolderUses(inputs.values(), this.codes, variables, output);
     this.#shapes = new Map([...inputs].map(([name, record]) => [name, { record }]));
   }
 
@@ -90,12 +97,17 @@ class Finder implements UnknownNames {
 
   /** For a value whose further uses the caller accounts for. */
   follow(node: Node): Shape {
+    return this.folders.meet(node, this.#follow(node));
+  }
+
+  #follow(node: Node): Shape {
     if (isFunction(node)) return void this.codes.use(this.#call(node, undefined));
     switch (node.type) {
       case "Identifier": {
         const variable = this.#variableOf(node);
         if (variable === node.name && this.#named.has(node) && !this.#shapes.has(variable))
           this.variables.add(node.name);
+        if (!this.#shapes.has(variable)) this.#early.add(variable);
         return this.#shapes.get(variable);
       }
       case "TSNonNullExpression":
@@ -117,12 +129,12 @@ class Finder implements UnknownNames {
       }
       case "BinaryExpression": {
         const { left, operator, right } = node;
-        this.#compare(this.shapeOf(left), operator, right);
-        return void this.#compare(this.shapeOf(right), operator, left);
+        const [a, b] = [this.follow(left), this.follow(right)];
+        if (!this.folders.compare(a, operator, b))
+          this.codes.use(this.folders.judge(left), this.folders.judge(right));
+        this.compare(a, operator, right);
+        return void this.compare(b, operator, left);
       }
-      case "TemplateLiteral":
-        for (const each of node.expressions) this.#asText(this.shapeOf(each), true);
-        return undefined;
       case "ArrayExpression": {
         const items = node.elements.map((each) => (each ? this.follow(each) : undefined));
         return node.elements.some((each) => each?.type === "SpreadElement")
@@ -134,7 +146,7 @@ class Finder implements UnknownNames {
       case "CallExpression":
         return this.#method(node);
       case "VariableDeclarator":
-        return void this.#bind(node.id, node.init ? this.shapeOf(node.init) : undefined);
+        return void this.#bind(node.id, node.init ? this.follow(node.init) : undefined);
       default:
         for (const child of childrenOf(node)) this.shapeOf(child);
         return undefined;
@@ -161,40 +173,15 @@ class Finder implements UnknownNames {
     if (name === undefined) return undefined;
     if ("record" in shape) return void this.#member(shape, name);
     if ("items" in shape) return shape.items[Number(name)];
-    if (name in String.prototype) this.#asText(shape);
-    if ("kind" in shape) return void this.#note(fieldMistake(shape, name));
+    if (name in String.prototype) this.asText(shape);
+    if ("kind" in shape) return void this.note(fieldMistake(shape, name));
     if (!shape.fields.has(name) && !(name in {})) this.fields.push({ name, of: shape });
     this.#read.add(shape.fields.get(name));
     return shape.fields.get(name);
   }
 
-  #compare(shape: Shape, operator: string, other: Node): void {
-    if (!shape || !("kind" in shape) || shape.isSample) return;
-    if (other.type === "StringLiteral" || (operator === "+" && shape.kind === "date"))
-      this.#asText(shape, operator === "+");
-    this.#note(literalMistake(shape, operator, other));
-  }
-
-  /** The name of a folder, or a word such as NO, stays a string if it is used as one. */
-  #asText(shape: Shape, isPrinted = false): void {
-    if (!shape || !("kind" in shape) || !shape.column || shape.kind === "string") return;
-    if ((shape.kind === "boolean" && !isPrinted) || shape.column.spelt === "folder")
-      this.retyped.set(shape.column, "string");
-  }
-
-  #join(own: Shape, other: Shape): void {
-    if (own && other && "items" in own && "items" in other)
-      for (const [index, item] of own.items.entries()) this.#join(item, other.items[index]);
-    if (!own || !other || !("kind" in own) || !("kind" in other)) return;
-    const kind = reconciled(own, other);
-    if (kind !== undefined) this.retyped.set(own.column!, kind);
-  }
-
-  #note(mistake: string | undefined): void {
-    if (mistake !== undefined) this.mistakes.push(mistake);
-  }
-
-  #member({ key, isMeasures }: DatasetShape, name: string): void {
+  #member({ key, isMeasures, isWindow }: DatasetShape, name: string): void {
+    if (isWindow) return;
     if (isMeasures) this.measures.add(name);
     else if (key === undefined) this.methods.add(name);
   }
@@ -235,13 +222,16 @@ class Finder implements UnknownNames {
       )
     )
       this.codes.use(shape);
-    if (pattern.type === "Identifier") this.#shapes.set(this.#variableOf(pattern), shape);
-    else if (pattern.type === "RestElement") this.#bind(pattern.argument, undefined);
+    if (pattern.type === "Identifier") {
+      if (this.#early.has(this.#variableOf(pattern))) this.codes.use(shape);
+      this.#shapes.set(this.#variableOf(pattern), shape);
+    } else if (pattern.type === "RestElement") this.#bind(pattern.argument, undefined);
     else if (pattern.type === "AssignmentPattern") {
       this.shapeOf(pattern.right);
       this.#bind(pattern.left, shape);
     } else if (pattern.type === "ArrayPattern") {
       const items = shape && "items" in shape ? shape.items : [];
+      if (items.length === 0) this.codes.use(shape);
       for (const [index, each] of pattern.elements.entries()) {
         if (each) this.#bind(each, items[index]);
       }
@@ -271,7 +261,7 @@ class Finder implements UnknownNames {
     if (order?.type === "ObjectProperty" && this.#name(order) === "descending") {
       return this.#pick(order.value, record);
     }
-    if (by.type !== "NumericLiteral") this.codes.use(record);
+    if (!holdsNoCode(by)) this.codes.use(record);
     return void this.shapeOf(by);
   }
 
@@ -281,43 +271,29 @@ class Finder implements UnknownNames {
     const method = isMember ? this.#name(callee) : undefined;
     if (method === undefined || object === undefined || !("record" in object)) {
       this.codes.use(object);
-      const isSearch =
-        /^(includes|has|indexOf|test)$/.test(method ?? "") && !hasOtherLiterals(callee);
-      for (const shape of given.map((each) => this.shapeOf(each))) {
-        const isCast = callee.type === "Identifier" && callee.name === "String";
-        if (isSearch || isCast) this.#asText(shape, isCast);
-        if (isMember && shape && "kind" in shape) this.#note(searchMistake(shape, callee));
-      }
-      if (method !== undefined && method in String.prototype && method !== "valueOf")
-        this.#asText(object, method === "toString");
-      const warning = object && "kind" in object && zoneWarning(object, method ?? "");
-      if (warning) this.warnings.push(warning);
-      return undefined;
+      const shapes = given.map((each) => this.shapeOf(each));
+      this.folders.pickLost(method ?? "", given, shapes);
+      return void this.call(callee, object, method ?? "", shapes);
     }
     const { record, key } = object;
     this.#member(object, method);
     const [first, second, third] = given;
-    if (/join$/i.test(method) && first !== undefined) {
-      const other = this.follow(first);
-      const right = other && "record" in other ? other.record : undefined;
-      const keys = [this.#pick(second, record), this.#pick(third ?? second, right)];
-      this.codes.join(keys[0], keys[1]);
-      this.#join(keys[0], keys[1]);
-      this.#join(keys[1], keys[0]);
-      const isRange = method === "rangeJoin";
-      if (isRange) this.#join(keys[0], this.#pick(given[3], right));
-      if (given.length > (isRange ? 4 : 3)) return void this.codes.use(object, other);
-      return KEEPS_RECORDS.includes(method) ? object : { record: { items: [record, right] } };
+    if (/join$/i.test(method) && first !== undefined) return this.#join(object, method, given);
+    if (/^(aggregate|window)$/.test(method) && first !== undefined && isFunction(first)) {
+      const isWindow = method === "window";
+      const measures = this.#call(first, { record, isMeasures: true, isWindow });
+      const base = isWindow ? record : (key ?? NO_KEY);
+      const result = isWindow ? extended(base, measures) : merged(base, measures);
+      return { record: result ?? void this.codes.use(base, measures) };
     }
-    if (method === "aggregate" && first !== undefined && isFunction(first)) {
-      const result = merged(key ?? NO_KEY, this.#call(first, { record, isMeasures: true }));
-      return { record: result ?? void this.codes.use(key) };
+    if (method === "pivot" && third !== undefined && isFunction(third)) {
+      this.folders.pivot(this.#pick(first, record), second);
+      this.shapeOf(second!);
+      return void this.codes.use(key, this.#call(third, { record, isMeasures: true }));
     }
-    // The folder of a partition should have the word NO, not the boolean that it may stand for.
-    for (const name of method === "write" && first ? stringsIn(first) : []) {
-      const field = record && "fields" in record ? record.fields.get(name) : undefined;
-      if (field && "kind" in field && field.kind === "boolean" && !this.#read.has(field))
-        this.#asText(field);
+    if (method === "write" && first) {
+      this.write(first, record, this.#read);
+      this.folders.write(first, record);
     }
     const isOther = OTHER_ARGUMENTS.includes(method) || (method === "flatMap" && "key" in object);
     const picked = given.map((each, index) => {
@@ -327,7 +303,11 @@ class Finder implements UnknownNames {
       return this.#pick(each, value && "kind" in value ? value : undefined);
     });
     const areNames = given.every((it) => it.type === "StringLiteral");
-    if (!COPIES.includes(method) || (picked.length > 1 && !areNames)) this.codes.use(...picked);
+    const others = this.folders.pick(method, given, picked);
+    if (!COPIES.includes(method) || (picked.length > 1 && !areNames && method !== "sortBy"))
+      this.codes.use(...others);
+    if (object.isWindow && /^(running|preceding)$/.test(method)) return object;
+    if (object.isMeasures && PICKING_MEASURES.test(method) && isFolder(picked[0])) return picked[0];
     const named = (): Shape =>
       given.every((each) => each.type === "StringLiteral")
         ? { fields: new Map(given.map(({ value }, index) => [value, picked[index]])) }
@@ -339,11 +319,31 @@ class Finder implements UnknownNames {
       return { record: merged(key ?? NO_KEY, COUNT) ?? void this.codes.use(key) };
     if (method === "take" || method === "sample") return { record };
     if (KEEPS_RECORDS.includes(method)) return object;
-    const isEnd = object.isMeasures ? given.length > 0 || method === "count" : method === "write";
+    // The function of a flatMap is the only way for its records to go on.
+    const isEnd = object.isMeasures || method === "write" || (method === "flatMap" && !isOther);
     return isEnd ? undefined : void this.codes.use(object);
   }
-}
 
-function stringsIn(node: Node): string[] {
-  return node.type === "StringLiteral" ? [node.value] : childrenOf(node).flatMap(stringsIn);
+  #join(object: DatasetShape, method: string, given: readonly Node[]): Shape {
+    const { record } = object;
+    const other = this.follow(given[0]!);
+    const right = other && "record" in other ? other.record : undefined;
+    const end = method === "rangeJoin" ? 4 : 3;
+    const key = this.#pick(given[1], record);
+    const matches = [given[2] ?? given[1], ...given.slice(3, end)].map((by) =>
+      this.#pick(by, right),
+    );
+    for (const match of matches) {
+      this.folders.join(key, match);
+      this.join(key, match);
+    }
+    this.join(matches[0], key);
+    this.folders.pick(method, given.slice(1), key ? [key] : []);
+    if (given.length <= end)
+      return KEEPS_RECORDS.includes(method) ? object : { record: { items: [record, right] } };
+    const name = new Map(propertiesOf(given[end]!)).get("as");
+    const fields = name?.type === "StringLiteral" && new Map([[name.value, right]]);
+    const named = fields ? extended(record, { fields }) : undefined;
+    return named ? { record: named } : void this.codes.use(object, other);
+  }
 }

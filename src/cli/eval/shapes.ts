@@ -17,10 +17,17 @@ export interface DatasetShape {
   readonly record: Shape;
   readonly key?: Shape;
   readonly isMeasures?: true;
+  readonly isWindow?: boolean;
 }
 
 export const NO_KEY: Shape = { fields: new Map() };
 export const COUNT: Shape = { fields: new Map([["count", undefined]]) };
+
+/** A record with further fields. */
+export function extended(record: Shape, more: Shape): Shape {
+  const all = merged(record, more);
+  return all && { ...record, ...all };
+}
 
 export function merged(a: Shape, b: Shape): Shape {
   const areKnown = a && b && "fields" in a && "fields" in b;

@@ -42,7 +42,9 @@ export async function parquetColumns(
   const schema = await tableSchema(files, ALL_COLUMNS, logs, (file) => note(file, stored));
   const log = logs.get(first.file);
   const logged = log && new Map(Array.from(log.columns, ([name, { kind }]) => [name, kind]));
-  const partitions = partitionColumns(files, logged);
+  const partitions = partitionColumns(files, logged).map(
+    (it): PeekedColumn => ({ ...it, isCopiedAsText: !logged?.has(it.name) }),
+  );
   const columns = new Map<string, PeekedColumn>();
   for (const { name, type, mayBeAbsent } of schema.kind === "struct" ? schema.fields : []) {
     const facts = stored.get(name);

@@ -22,7 +22,7 @@ export function partitionColumns(
     const kind = isStated
       ? known
       : GUESSES.find((it) => all.length > 0 && all.every((text) => spells(text, it)));
-    return { name, kind: (kind ?? "string") + mark, spelt: "folder" };
+    return { name, kind: (kind ?? "string") + mark, spelt: "folder", folders: all };
   });
 }
 

@@ -85,6 +85,10 @@ export interface PeekedColumn {
   readonly isUnsure?: boolean;
   /** Where its values stand as text, if its kind is inferred from that. */
   readonly spelt?: "cell" | "folder";
+  /** Its distinct values, as the names of folders spell them. */
+  readonly folders?: readonly string[];
+  /** Set if `sheaf eval` writes these names, not the values, to an output of text such as JSON. */
+  readonly isCopiedAsText?: boolean;
   /** A cell such as NO, if the kind is boolean but all cells may be codes. */
   readonly possibleCode?: string | undefined;
 }

@@ -20,7 +20,7 @@ import type { OperatorOf } from "../../physical/operators.ts";
 import { KeyCodes } from "../batches/key-codes.ts";
 import type { RowBytes, RowPlan } from "../batches/row-bytes.ts";
 import type { FlowTask } from "../flow-task.ts";
-import { tableBytesOf } from "../shuffle/channel.ts";
+import { groupsRoomOf, tableBytesOf } from "../shuffle/channel.ts";
 import type { ChannelWriter } from "../shuffle/shuffle-writer.ts";
 import { accumulatorsOf } from "./accumulators.ts";
 import type { Choice } from "./encoded-choices.ts";
@@ -126,8 +126,7 @@ export class GroupStates {
     if (measures.length > MEASURES_MAX) return undefined;
     const initial = measures.flatMap(({ kind }) => initialOf(kind));
     if (measures.some(({ kind }) => accumulates(kind))) initial.push(0);
-    const shares = parts * task.work.shuffles.length;
-    const room = shareOf(rows.memory.groupsRoom, parts * writer.channel, shares);
+    const room = shareOf(groupsRoomOf(task, writer, rows.memory), 0, parts);
     const logsRoom = roomForLogs(operator, room);
     const table = GroupTable.of({ ...room, end: logsRoom?.start ?? room.end }, initial);
     return table && new GroupStates(task, operator, writer, [rows, table, logsRoom]);

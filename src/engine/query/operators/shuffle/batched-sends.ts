@@ -14,6 +14,7 @@ import { KeyCodes } from "../batches/key-codes.ts";
 import { FORM, RowBytes, type RowPart } from "../batches/row-bytes.ts";
 import type { FlowTask, Sink } from "../flow-task.ts";
 import { Candidates } from "./candidates.ts";
+import { groupsRoomOf } from "./channel.ts";
 import type { ChannelWriter } from "./shuffle-writer.ts";
 
 /** The parts of a record of the shuffle (`shuffle-writer.ts`). */
@@ -54,18 +55,10 @@ export class BatchedSends {
         : dropping;
     this.#openTable = () => {
       // The table and the candidates have half of the channel's room each.
-      const shares = kept > 0 ? 2 : 1;
-      const [share, all] = [shares * writer.channel, shares * task.work.shuffles.length];
-      const table = GroupTable.of(
-        shareOf(rows.memory.groupsRoom, share, all),
-        new Array(kept).fill(-Infinity),
-      );
-      if (table && kept > 0)
-        this.#candidates = new Candidates(
-          rows,
-          writer,
-          shareOf(rows.memory.groupsRoom, share + 1, all),
-        );
+      const room = groupsRoomOf(task, writer, rows.memory);
+      const own = shareOf(room, 0, kept > 0 ? 2 : 1);
+      const table = GroupTable.of(own, new Array(kept).fill(-Infinity));
+      if (table && kept > 0) this.#candidates = new Candidates(rows, writer, shareOf(room, 1, 2));
       return table;
     };
   }

@@ -2,6 +2,8 @@
 
 import type { Batch } from "../../../../api/batch.ts";
 import { MIB } from "../../../../base/limits.ts";
+import { shareOf } from "../../../../kernels/group-table.ts";
+import type { MemoryArea, SlotMemory } from "../../../../kernels/slot-memory.ts";
 import type { Picked } from "../../physical/operators.ts";
 import { type PickedColumns, pickedColumns } from "../batches/columns.ts";
 import type { FlowTask, Sink } from "../flow-task.ts";
@@ -81,4 +83,16 @@ export function sendingSink(
  */
 export function tableBytesOf({ spec, work }: FlowTask): number {
   return Math.min(spec.memoryBytes / 4, 64 * MIB) / work.shuffles.length;
+}
+
+/**
+ * A channel's part of the room for groups. Shares are rounded, so half of it must be taken from this
+ * area: one of twice as many shares of the whole room may begin in the channel before.
+ */
+export function groupsRoomOf(
+  { work }: FlowTask,
+  { channel }: ChannelWriter,
+  memory: SlotMemory,
+): MemoryArea {
+  return shareOf(memory.groupsRoom, channel, work.shuffles.length);
 }

@@ -90,7 +90,7 @@ async function inMemory(
   port: number,
   bytesMax: number,
 ): Promise<JoinTable> {
-  const { shareOnce, spec } = task;
+  const { shareOnce, spec, work } = task;
   const side = join.parents[port]!;
   const make = async (): Promise<JoinTable> => {
     const table = new JoinTable(new Vector(new Budget(sideRecords(task, side))));
@@ -102,7 +102,8 @@ async function inMemory(
     return table;
   };
   if (shareOnce === undefined || expectedBytes(task, side) < SHARED_BYTES_MIN) return await make();
-  const key = JSON.stringify([spec.run, join.id, port, runsOf(task, side)[0]!.path]);
+  // A revised plan may give the id to another join.
+  const key = JSON.stringify([spec.run, work.revision, join.id, port, runsOf(task, side)[0]!.path]);
   return await shareOnce(key, { make, share: (table) => table.share(), adopt: JoinTable.of });
 }
 

@@ -4,7 +4,9 @@
  */
 
 import { gzipSync } from "node:zlib";
+import { csv, defineJob, int, run, sum } from "sheaf";
 import { expect, test } from "vitest";
+import { zipFile } from "../support/zip-file.ts";
 import { sheaf } from "./support/command.ts";
 import { RunFolder } from "./support/run-folder.ts";
 
@@ -32,6 +34,23 @@ test.each([
   });
   expect((await folder.run({ partitions: 1, splitBytes: 1024 })).text).toBe(text);
   expect((await folder.run({ partitions: 1, inline: true })).text).toBe(text);
+});
+
+test("a part without a header has that of its own input, after a run on others of its archive", async () => {
+  const parts = { "a/0": "x,y\n1,2\n", "a/1": "3,4\n", "b/0": "y,x\n6,5\n", "b/1": "8,7\n" };
+  const members = Object.entries(parts).map(([name, content]) => ({ name, content }));
+  using folder = new RunFolder({ "all.zip": zipFile(members) });
+  const points = defineJob({
+    input: csv({ columns: { x: "int", y: "int" } }),
+    intermediate: { key: int(), value: int() },
+    map: (_position, { x, y }, emit) => emit(x, y),
+    reduce: sum,
+  });
+  const read = async (pattern: string) => {
+    const result = await run(points, { inputs: [folder.at(pattern)], inline: true });
+    return (await Array.fromAsync(result.records())).join(" ");
+  };
+  expect([await read("all.zip/a/*"), await read("all.zip/b/*")]).toEqual(["1,2 3,4", "5,6 7,8"]);
 });
 
 test("parts with nothing but texts need the option", async () => {

@@ -17,6 +17,11 @@ interface FirstFile {
 
 let last: { settings: CsvSettings; key: string; first: FirstFile | undefined } | undefined;
 
+/** A layout also depends on the name of its file, and on which files of an archive are input. */
+export function layoutKey(file: InputFile): string {
+  return JSON.stringify([contentKey(file), file.name, file.members]);
+}
+
 /** Undefined if `file` is the first one, or if the first one is no table. */
 export async function firstLayout(
   file: InputFile,
@@ -24,7 +29,7 @@ export async function firstLayout(
   settings: CsvSettings,
 ): Promise<CsvLayout | undefined> {
   if (first === undefined || first.path === file.path) return undefined;
-  const key = contentKey(first);
+  const key = layoutKey(first);
   if (last?.settings !== settings || last.key !== key) {
     last = { settings, key, first: await readFirst(first, settings) };
   }

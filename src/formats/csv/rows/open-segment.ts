@@ -3,14 +3,14 @@
  * finds the rows that belong to the segment.
  */
 
-import { contentKey, type InputFile, type Segment } from "../../../api/input.ts";
+import type { InputFile, Segment } from "../../../api/input.ts";
 import { streamedEncoding, Utf8Source } from "../../../files/encodings/utf8-source.ts";
 import type { BlockReader } from "../../../files/read/block-reader.ts";
 import type { Reading } from "../../../files/read/byte-source.ts";
 import { HEAD_BYTES, readHead, readHeadOf } from "../../../files/read/file-head.ts";
 import { type CsvHead, csvHead } from "../layout/csv-head.ts";
 import { type CsvLayout, type CsvSettings, detectLayout } from "../layout/csv-layout.ts";
-import { firstLayout } from "../layout/first-file.ts";
+import { firstLayout, layoutKey } from "../layout/first-file.ts";
 import { findRowStart } from "./find-row-start.ts";
 
 /** A segment that is open at its first row. */
@@ -76,7 +76,7 @@ async function layoutOf(
   settings: CsvSettings,
   first: InputFile | undefined,
 ): Promise<CsvLayout> {
-  const key = [contentKey(file), file.name, first && contentKey(first)].join();
+  const key = [layoutKey(file), first && layoutKey(first)].join();
   if (last?.settings === settings && last.key === key) return last.layout;
   const { bytes, ...about } = await head();
   // The layout outlives the block that the head lies in.

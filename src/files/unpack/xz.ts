@@ -73,11 +73,10 @@ async function* unpackStream(
   // When the memory of the WebAssembly grows, it gets a new buffer.
   const fields = () => new Uint32Array(xz.memory.buffer, context, FIELDS);
   for (;;) {
-    const before = fields();
-    const needsInput = before[INPUT_AT] === before[INPUT_BYTES];
+    const needsInput = fields()[INPUT_AT] === fields()[INPUT_BYTES];
     const hasInput = !needsInput || (await stored.have(1));
     if (needsInput) {
-      const { buffer, start, end } = stored;
+      const [before, { buffer, start, end }] = [fields(), stored];
       const input = buffer.subarray(start, Math.min(end, start + before[BUFFER_BYTES]!));
       new Uint8Array(xz.memory.buffer).set(input, before[INPUT]);
       xz.supply_input(context, input.length);

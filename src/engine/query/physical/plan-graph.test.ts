@@ -114,6 +114,17 @@ describe("planGraph", () => {
     }
   });
 
+  test("stores only the keys if no shuffle needs the records, which may be any value", async () => {
+    const rows = big.distinct("id").map(({ note }) => new URL(note));
+    const a = rows.groupBy(({ host }) => ({ host })).count();
+    const b = rows.groupBy(({ port }) => ({ port })).count();
+    const { steps } = planGraph(await graphOf(outputs({ a, b })), [GIB]).next().value;
+    expect(steps.flatMap((step) => step.outputs.map((it) => "pickers" in it))).toEqual([
+      true,
+      true,
+    ]);
+  });
+
   test("sends a small side of a join to every slot, in both directions", async () => {
     expect(await wavesOf(big.join(small, "key", "id"))).toEqual([["small (0)"], ["big join (0)"]]);
     expect(await wavesOf(small.join(big, "id", "key"))).toEqual([["small (0)"], ["big join (0)"]]);

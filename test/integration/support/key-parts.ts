@@ -65,6 +65,20 @@ export const KEY_PARTS: Readonly<Record<string, Make>> = {
       export default s.outputs({ top, users: users.sortBy("a") });`,
     files: { "in/a": "id,a,b,c\n1,2,3,4\n2,5,6,7\n3,8,9,0\n" },
   }),
+  "the key fields that the function of a group reads": (n) => ({
+    job: `export default s.from(s.csv({ columns: { a: "int", b: "int", c: "int" } }))
+      .groupBy("a", "b").flatMap((_, rows) =>
+        [...rows].map((row) => ${["row.c", "row.c + row.a", "row.c + row.b"][n - 1]}));`,
+    files: { "in/a": `a,b,c\n${"1,2,3\n".repeat(2000)}` },
+  }),
+  "whether a later step tells an absent field from an undefined one": (n) => ({
+    job: `export default lines
+      .map((line) => Object.fromEntries(line.split("&").map((pair) => pair.split("="))))
+      .sortBy("id")
+      .map((row) => (${n === 1 ? "{ name: row.name }" : `{ name: "none ${n}", ...row }`}))
+      .groupBy("name").count();`,
+    files: { "in/a": "id=1&name=x\nid=2\n".repeat(1000) },
+  }),
   "its ETag"(n, _folder, server) {
     server.files.set("a", `${n}\n`);
     return { job: mapping("line"), inputs: [server.url("a")] };

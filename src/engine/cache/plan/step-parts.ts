@@ -16,10 +16,12 @@ import { outputShapedBy, type WholeGraph } from "../../query/physical/add-writer
 import type { Operator } from "../../query/physical/operators.ts";
 import {
   joinProjection,
+  listedProjection,
   projectionOf,
   sentProjection,
   storedProjection,
 } from "../../query/physical/projections.ts";
+import { mayTellLacking } from "../../query/physical/used-fields.ts";
 import type { StepCode, StepJob } from "../../task/step-code.ts";
 
 /** What the cache needs of a `StepPlan`. */
@@ -184,11 +186,16 @@ class DatasetParts {
       const stored = output !== -1 && storedProjection(this.#graph, operator);
       // A join, a lookup or a parser leaves out the fields that no later operator reads.
       const used = projectionOf(this.#graph.used[id]!);
+      // A compiled function may give an absent field as undefined, unless a later one can tell.
+      const isMap = /^(map|flatMap)$/.test(operator.kind);
+      const mayFill = isMap && used !== "all" && !mayTellLacking(this.#graph, operator);
       if (how === "reduced" || channel === -1)
-        return [this.#fieldsOf(operator), channel, output, stored, used];
+        return [this.#fieldsOf(operator), channel, output, stored, used, mayFill];
       // The function of each group, and its sides, belong to the reduce tasks.
       const isCalled = operator.kind === "groups" && typeof operator.each === "function";
       const sent = isCalled ? { ...operator, each: 0, sides: [], needs: [] } : operator;
+      // Listed records have the fields of their key only if that function reads them.
+      const listed = isCalled && listedProjection(this.#graph, operator);
       const projections = links
         .filter(([, to]) => to === id)
         .map(([, , port]) =>
@@ -198,7 +205,7 @@ class DatasetParts {
         );
       const shaped = outputShapedBy(this.#graph, destinations, operator);
       const noted = shaped === -1 ? [] : [shaped, destinations[shaped]];
-      return [this.#fieldsOf(sent), channel, isCalled, projections, ...noted];
+      return [this.#fieldsOf(sent), channel, listed, projections, ...noted];
     });
     const placed = links.map(([from, to, port]) => [ids.indexOf(from), ids.indexOf(to), port]);
     const hasSink = operators.some(

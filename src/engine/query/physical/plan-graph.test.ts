@@ -8,7 +8,7 @@ import { addWriters } from "./add-writers.ts";
 import { SizeGuesses, type StoredSize } from "./join-choice.ts";
 import { lower } from "./lower.ts";
 import type { Operator } from "./operators.ts";
-import { planGraph } from "./plan-graph.ts";
+import { planGraph, type Wave } from "./plan-graph.ts";
 
 const GIB = 1024 * MIB;
 const table = (name: string) =>
@@ -109,7 +109,7 @@ describe("planGraph", () => {
     const byLength = rows.groupBy(({ note }) => ({ length: note.length }));
     for (const first of [byName, byLength]) {
       const graph = await graphOf(outputs({ a: first.take(2), b: byParity.take(2) }));
-      const { steps } = planGraph(graph, [GIB]).next().value;
+      const { steps } = planGraph(graph, [GIB]).next().value as Wave<StoredSize>;
       expect(steps.flatMap((step) => step.outputs.map(({ kind }) => kind))).toEqual(["distinct"]);
     }
   });
@@ -118,7 +118,8 @@ describe("planGraph", () => {
     const rows = big.distinct("id").map(({ note }) => new URL(note));
     const a = rows.groupBy(({ host }) => ({ host })).count();
     const b = rows.groupBy(({ port }) => ({ port })).count();
-    const { steps } = planGraph(await graphOf(outputs({ a, b })), [GIB]).next().value;
+    const graph = await graphOf(outputs({ a, b }));
+    const { steps } = planGraph(graph, [GIB]).next().value as Wave<StoredSize>;
     expect(steps.flatMap((step) => step.outputs.map((it) => "pickers" in it))).toEqual([
       true,
       true,

@@ -118,7 +118,7 @@ export class KeyedLines {
    * can do it. The part's room must be from `roomIn`.
    */
   writeTo(part: PartWriter, separator: number): boolean {
-    const [kernel, { ends }, { writer, room }] = [this.#kernel, this, part];
+    const [kernel, { ends }, { writer, givenRoom: room }] = [this.#kernel, this, part];
     if (kernel === undefined || writer.bytes !== room) return false;
     const last = ends.byteOffset + ends.byteLength;
     const full = room.byteOffset + part.blockBytes;

@@ -60,7 +60,7 @@ export class TextBatches {
   /** Writes all records of the current batch. */
   write(batches: RecordBatches, count: number): void {
     const part = this.#part;
-    const { writer, room } = part;
+    const [{ writer }, room] = [part, part.givenRoom!];
     const blockEnd = room.byteOffset + part.blockBytes;
     const roomEnd = room.byteOffset + room.length;
     const end = 4 * batches.first + count * PLACE_BYTES;

@@ -47,7 +47,8 @@ export class PartWriter {
   /** The formatter appends to this. Its `position` returns to 0 when a block is written. */
   readonly writer: ByteWriter;
   readonly #path: string;
-  readonly #ownsRoom: boolean;
+  /** The buffer that the caller gave, for its kernels to write into. A borrowed one is private. */
+  readonly givenRoom: Buffer | undefined;
   readonly #compressed: boolean;
   /** A block is written when it has this size. */
   readonly blockBytes: number;
@@ -77,7 +78,7 @@ export class PartWriter {
     this.#compressed = compression === "gzip";
     this.blockBytes = this.#compressed ? GZIP_BLOCK_BYTES : BLOCK_BYTES;
     this.#room = room ?? borrowRoom(roomFor(this.blockBytes));
-    this.#ownsRoom = room === undefined;
+    this.givenRoom = room;
     this.writer = new ByteWriter(0);
     this.writer.bytes = this.#room;
     this.#tail = frameBytes(frame?.tail, compression);
@@ -108,7 +109,7 @@ export class PartWriter {
     if (this.#compressed && this.#bytes === this.#prefixBytes)
       this.#write(gzipMember(this.writer.written()));
     this.#withOutputError(() => this.#close());
-    if (this.#ownsRoom) spareRoom = this.#room;
+    if (!this.givenRoom) spareRoom = this.#room;
     return { bytes: this.#bytes, crc32: crc32Text(this.#crc) };
   }
 
@@ -130,7 +131,7 @@ export class PartWriter {
     const block = this.writer.written();
     this.#write(this.#compressed ? gzipMember(block) : block);
     const { writer } = this;
-    if (this.#ownsRoom && writer.bytes.length <= KEPT_BYTES_MAX) this.#room = writer.bytes;
+    if (!this.givenRoom && writer.bytes.length <= KEPT_BYTES_MAX) this.#room = writer.bytes;
     writer.position = 0;
     writer.bytes = this.#room;
   }

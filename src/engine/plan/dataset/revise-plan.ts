@@ -18,7 +18,7 @@ import {
 import type { Properties } from "../../query/logical/properties.ts";
 import type { WholeGraph } from "../../query/physical/add-writers.ts";
 import type { StoredSize } from "../../query/physical/join-choice.ts";
-import { functionsAt, type Operator, picksWithRecords } from "../../query/physical/operators.ts";
+import { functionsAt, type Operator } from "../../query/physical/operators.ts";
 import { covers, storedProjection } from "../../query/physical/projections.ts";
 import { Remaining } from "../../query/physical/remaining.ts";
 import { joinOrder } from "../../query/rules/joins/join-order.ts";
@@ -103,6 +103,10 @@ function pickersAt(operator: Operator) {
   return operator.kind === "map" ? operator.pickers : undefined;
 }
 
+function hasRecords(operator: Operator): boolean {
+  return operator.kind === "map" && operator.getters!.length > operator.pickers!.length;
+}
+
 function isPure(operator: Operator, { expressions }: WholeGraph): boolean {
   return functionsAt(operator).every((f) => isMovable(expressions.get(f)!));
 }
@@ -110,7 +114,7 @@ function isPure(operator: Operator, { expressions }: WholeGraph): boolean {
 function picksTheSame(a: Operator, b: Operator): boolean {
   const [ones, others] = [pickersAt(a), pickersAt(b)!];
   const areSame = ones?.length === others.length && ones.every((it, at) => it === others[at]);
-  return areSame && picksWithRecords(a) === picksWithRecords(b);
+  return areSame && hasRecords(a) === hasRecords(b);
 }
 
 function mapped(parent: PlanNode, e: Expression, properties: Properties): PlanNode {

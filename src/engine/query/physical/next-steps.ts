@@ -5,7 +5,7 @@
  * "map, shuffle, combine, reduce" of FlumeJava (section 4.2).
  */
 
-import { type Operator, picksWithRecords } from "./operators.ts";
+import type { Operator } from "./operators.ts";
 import { type Feed, type Link, ownsInputs, type Remaining } from "./remaining.ts";
 
 /** One MapReduce of a graph. */
@@ -98,13 +98,9 @@ function runningOperators(remaining: Remaining, heads: Map<Operator, Operator>):
   for (const operator of operators) {
     if (!running.has(operator) || toStore.has(operator)) continue;
     const readers = remaining.linksFrom(operator).map(({ to }) => to);
-    // But one copy serves several readers, which can compute their keys themselves. Records that
-    // none of them shuffles need not be plain data, so only their keys are stored.
-    const allWait = readers.every((to) => computesKeys(to) && !running.has(to));
-    const isShared =
-      readers.some((to) => !heads.has(to)) ||
-      (readers.length > 1 && allWait && readers.some(picksWithRecords));
-    for (const to of readers) if (heads.has(to) && !(isShared && computesKeys(to))) running.add(to);
+    // If they are stored here in any case, the rows of their keys would be a second copy.
+    const isStored = readers.some((to) => !heads.has(to));
+    for (const to of readers) if (heads.has(to) && !(isStored && computesKeys(to))) running.add(to);
   }
   return operators.filter((operator) => running.has(operator));
 }

@@ -291,12 +291,6 @@ export function functionsAt(operator: Operator): readonly object[] {
   return operator.reads.flatMap(({ functions }) => functions ?? []);
 }
 
-/** Whether it makes rows of `Picked` that end with the record. */
-export function picksWithRecords(operator: Operator): boolean {
-  if (operator.kind !== "map" || operator.pickers === undefined) return false;
-  return operator.getters!.length > operator.pickers.length;
-}
-
 /** Whether a join gives left records, and no pairs. */
 export function isFilter(how: JoinKind): boolean {
   return how === "semiJoin" || how === "antiJoin";

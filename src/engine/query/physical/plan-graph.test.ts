@@ -103,15 +103,12 @@ describe("planGraph", () => {
     ]);
   });
 
-  test("stores the records that several shuffles read once, whatever computes their keys", async () => {
+  test("stores no second copy of records for a shuffle whose key is computed", async () => {
     const rows = big.distinct("id");
     const [byName, byParity] = [rows.groupBy("key"), rows.groupBy(({ id }) => ({ odd: id % 2 }))];
-    const byLength = rows.groupBy(({ note }) => ({ length: note.length }));
-    for (const first of [byName, byLength]) {
-      const graph = await graphOf(outputs({ a: first.take(2), b: byParity.take(2) }));
-      const { steps } = planGraph(graph, [GIB]).next().value as Wave<StoredSize>;
-      expect(steps.flatMap((step) => step.outputs.map(({ kind }) => kind))).toEqual(["distinct"]);
-    }
+    const graph = await graphOf(outputs({ a: byName.take(2), b: byParity.take(2) }));
+    const { steps } = planGraph(graph, [GIB]).next().value as Wave<StoredSize>;
+    expect(steps.flatMap((step) => step.outputs.map(({ kind }) => kind))).toEqual(["distinct"]);
   });
 
   test("stores only the keys if no shuffle needs the records, which may be any value", async () => {

@@ -17,11 +17,14 @@ export function runWriteError(path: string, thrown: unknown): SheafError {
       { data, cause: thrown },
     );
   }
-  return new SheafError(
-    "OUTPUT_FAILED",
-    `Cannot write ${path}: ${messageOf(thrown)}. Check the folder and its permissions.`,
-    { data, cause: thrown },
-  );
+  const advice =
+    code === "EMFILE"
+      ? "Raise the limit of open files with `ulimit -n`, or give the run more --memory."
+      : "Check the folder and its permissions.";
+  return new SheafError("OUTPUT_FAILED", `Cannot write ${path}: ${messageOf(thrown)}. ${advice}`, {
+    data,
+    cause: thrown,
+  });
 }
 
 /** The error for damaged data of a region, found at `offset` of `path`. */

@@ -79,6 +79,14 @@ export const KEY_PARTS: Readonly<Record<string, Make>> = {
       .groupBy("name").count();`,
     files: { "in/a": "id=1&name=x\nid=2\n".repeat(1000) },
   }),
+  "R, if map tasks tell all partitions the columns": (n) => ({
+    job: `export default s.from(s.ndjson()).write({ format: "csv", partitionBy: ["k"] });`,
+    files: {
+      "in/a": '{"k":"a","x":1}\n',
+      "in/b": [..."bcdefg"].map((k) => `{"k":"${k}","y":${n}}\n`).join(""),
+    },
+    flags: ["-R", String(n + 1), "--map-tasks", "2"],
+  }),
   "its ETag"(n, _folder, server) {
     server.files.set("a", `${n}\n`);
     return { job: mapping("line"), inputs: [server.url("a")] };

@@ -25,7 +25,7 @@ export class DatasetPartitioning {
   readonly #isUsed: Uint8Array;
   readonly #reader = new ByteReader();
   readonly #value = new ByteWriter();
-  /** The record of the shapes, which each partition with records gets. */
+  /** The record of the shapes, which each partition with records gets, or with summaries all. */
   #shapes: { readonly key: Buffer; readonly value: Buffer } | undefined;
   #partition = 0;
 
@@ -50,6 +50,7 @@ export class DatasetPartitioning {
     if (keyBytes[keyStart] === 0) {
       const key = Buffer.from(keyBytes.subarray(keyStart, keyEnd));
       this.#shapes = { key, value: Buffer.from(value.written()) };
+      if (valueBytes.subarray(reader.position, valueEnd).includes("\n")) this.#isUsed.fill(1);
       return;
     }
     this.#partition = this.#partitionOf(keyBytes, keyStart, keyEnd);

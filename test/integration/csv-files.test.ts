@@ -3,6 +3,7 @@
  * names of folders, and the counts of the lines that any of the files passes over.
  */
 
+import { renameSync, utimesSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import { csv, defineJob, int, run, sum } from "sheaf";
 import { expect, test } from "vitest";
@@ -36,20 +37,31 @@ test.each([
   expect((await folder.run({ partitions: 1, inline: true })).text).toBe(text);
 });
 
+const points = defineJob({
+  input: csv({ columns: { x: "int", y: "int" } }),
+  intermediate: { key: int(), value: int() },
+  map: (_position, { x, y }, emit) => emit(x, y),
+  reduce: sum,
+});
+
+async function readPoints(input: string): Promise<string> {
+  const result = await run(points, { inputs: [input], inline: true });
+  return (await Array.fromAsync(result.records())).join(" ");
+}
+
+test("a part without a header follows a first file that is replaced with the same size and time", async () => {
+  using folder = new RunFolder({ "in/0": "x,y\n1,2\n", "in/1": "3,4\n", next: "y,x\n1,2\n" });
+  for (const name of ["in/0", "next"]) utimesSync(folder.at(name), 1e9, 1e9);
+  expect(await readPoints(folder.at("in"))).toBe("1,2 3,4");
+  renameSync(folder.at("next"), folder.at("in/0"));
+  expect(await readPoints(folder.at("in"))).toBe("2,1 4,3");
+});
+
 test("a part without a header has that of its own input, after a run on others of its archive", async () => {
   const parts = { "a/0": "x,y\n1,2\n", "a/1": "3,4\n", "b/0": "y,x\n6,5\n", "b/1": "8,7\n" };
   const members = Object.entries(parts).map(([name, content]) => ({ name, content }));
   using folder = new RunFolder({ "all.zip": zipFile(members) });
-  const points = defineJob({
-    input: csv({ columns: { x: "int", y: "int" } }),
-    intermediate: { key: int(), value: int() },
-    map: (_position, { x, y }, emit) => emit(x, y),
-    reduce: sum,
-  });
-  const read = async (pattern: string) => {
-    const result = await run(points, { inputs: [folder.at(pattern)], inline: true });
-    return (await Array.fromAsync(result.records())).join(" ");
-  };
+  const read = (pattern: string) => readPoints(folder.at(pattern));
   expect([await read("all.zip/a/*"), await read("all.zip/b/*")]).toEqual(["1,2 3,4", "5,6 7,8"]);
 });
 

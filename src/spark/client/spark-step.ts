@@ -9,7 +9,7 @@
  */
 
 import type { AttemptLabel } from "../../api/context.ts";
-import type { Split } from "../../api/input.ts";
+import type { InputFile, Split } from "../../api/input.ts";
 import { type Counters, sumCounters } from "../../api/results/counters.ts";
 import { assert } from "../../base/assert.ts";
 import { SheafError } from "../../base/error.ts";
@@ -293,9 +293,7 @@ function tooManySkipped(
 
 /** Removes the inode numbers from a split, because they mean nothing on another machine. */
 function forOtherMachines(split: Split): Split {
-  const segments = split.segments.map((segment) => {
-    const { inode: _inode, inodeChangedMs: _changed, ...file } = segment.file;
-    return { ...segment, file };
-  });
-  return { ...split, segments };
+  const sent = ({ inode: _inode, inodeChangedMs: _changed, ...file }: InputFile) => file;
+  const segments = split.segments.map((segment) => ({ ...segment, file: sent(segment.file) }));
+  return { ...split, segments, ...(split.first && { first: sent(split.first) }) };
 }

@@ -39,11 +39,8 @@ export function firstAdder(
   format: ReadyStep["format"],
   files: readonly InputFile[],
 ): (split: Split) => Split {
-  const found = format.needsFirst ? files.find(({ sizeBytes }) => sizeBytes > 0) : undefined;
-  if (found === undefined) return (split) => split;
-  // The inode means nothing on another machine.
-  const { inode: _inode, inodeChangedMs: _changedMs, ...first } = found;
-  return (split) => ({ ...split, first });
+  const first = format.needsFirst ? files.find(({ sizeBytes }) => sizeBytes > 0) : undefined;
+  return (split) => (first === undefined ? split : { ...split, first });
 }
 
 /** The results of a step that the next step reads: a sorted run for each partition. */

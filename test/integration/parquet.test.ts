@@ -76,3 +76,18 @@ test("the rows that a filter leaves of a clustered file are divided evenly", asy
   const unpruned = await folder.run({ job: "sort.ts", partitions: 3, optimize: false });
   expect(unpruned.parts).toEqual(sorted.parts);
 });
+
+test("a folder gives its value, after a file with the same columns and without that folder", async () => {
+  const columnData = [{ name: "Day", data: [1], type: "INT32" as const }];
+  const file = new Uint8Array(parquetWriteBuffer({ columnData }));
+  const job = `
+    import { defineJob, int, parquet, sum } from "sheaf";
+    export default defineJob({
+      input: parquet({ columns: { day: "int", Day: "int" } }),
+      intermediate: { key: int(), value: int() },
+      map: (_position, { day, Day }, emit) => emit(day, Day),
+      reduce: sum,
+    });`;
+  using folder = new RunFolder({ "job.ts": job, "in/a.parquet": file, "in/day=7/b.parquet": file });
+  expect((await folder.run({ partitions: 1, inline: true })).text).toBe("1\t1\n7\t1\n");
+});

@@ -46,9 +46,12 @@ export async function fieldsOf(
   const { columns } = parquet;
   const known = last?.columns === columns && last.wanted === wanted ? last : undefined;
   const names = known?.names ?? columns.map(({ name }) => name);
-  const named = wanted.map((field, index) =>
-    known?.named[index]?.column ? known.named[index] : fieldOf(file, parquet, field, wanted, names),
-  );
+  const named = wanted.map((field, index) => {
+    const before = known?.named[index];
+    // Whether another spelling counts depends on the folders of each file.
+    const isExact = before?.column?.name === field.column;
+    return isExact ? before : fieldOf(file, parquet, field, wanted, names);
+  });
   last = { columns, wanted, names, named };
   const stored = hasOthers ? await withOthers(file, parquet, named) : named;
   const durations = rescalesDurations(selection) ? await durationsOf(parquet.schema) : [];

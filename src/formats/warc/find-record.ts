@@ -4,26 +4,24 @@
  * record, some microseconds on a local disk.
  */
 
-import type { InputFile } from "../../api/input.ts";
+import { contentKey, type InputFile } from "../../api/input.ts";
 import { LocalFile } from "../../files/read/local-file.ts";
 import { afterLineEnds, HEADER_BYTES_MAX, nextRecord, parseWarcHeader } from "./warc-header.ts";
 
 const WINDOW_BYTES = 16 * 1024;
 
 /** Caches the last result, because a thread often reads the next segment of the same file. */
-let last = { path: "", modifiedMs: 0, sizeBytes: 0, at: 0 };
+let last = { key: "", at: 0 };
 
 /** The offset of the first record that begins at `offset` or after it; the file's size if none. */
 export function findRecordStart(file: InputFile, offset: number): number {
-  const { path, modifiedMs, sizeBytes } = file;
-  const isSame =
-    last.path === path && last.modifiedMs === modifiedMs && last.sizeBytes === sizeBytes;
+  const [key, { sizeBytes }] = [contentKey(file), file];
   const source = new LocalFile(file, 0);
   try {
     const window = new Window(source, sizeBytes);
-    let at = isSame && last.at <= offset ? last.at : window.skipLineEnds(0);
+    let at = last.key === key && last.at <= offset ? last.at : window.skipLineEnds(0);
     while (at < offset && at < sizeBytes) at = window.nextAfter(at);
-    last = { path, modifiedMs, sizeBytes, at };
+    last = { key, at };
     return at;
   } finally {
     source.close();

@@ -102,3 +102,17 @@ test("a record counts once if all its pairs fail", async () => {
 test("the limit counts pairs", async () => {
   await expect(folder.run(optionsFor(SWAPPED, 2))).rejects.toThrow("Too many bad records");
 });
+
+test.each([
+  [
+    'orders.flatMap((o) => (o.id < 0 ? [o, o] : [o])).leftJoin(few, "customer", "id").map(([o]) => JSON.parse(o.meta))',
+    3,
+    60,
+  ],
+  ['orders.leftJoin(few, "customer", "id").map(([o]) => JSON.parse(o.meta))', 3, 60],
+  ['few.leftJoin(orders, "id", "customer").map(([, o], { count }) => parse(o, count))', 3, 10],
+  ['few.leftJoin(orders, "id", "customer").map(([c, o]) => (c.id ? o.id : c.no.such))', 1, 10],
+])("a second try adds nothing to the counters of %s", async (program, skipped, input) => {
+  const { task } = (await folder.run(optionsFor(program, skipped))).result.counters;
+  expect([task.JOIN_INPUT_RECORDS, task.JOIN_OUTPUT_RECORDS]).toEqual([input, 60]);
+});

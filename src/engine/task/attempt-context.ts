@@ -17,6 +17,8 @@ export class AttemptContext implements Context {
   readonly task = zeroTaskCounters();
   #user = new Map<string, number>();
   #saved: Map<string, number> | undefined;
+  #savedJoinInput = 0;
+  #savedJoinOutput = 0;
 
   constructor(params: unknown, previous: Readonly<Record<string, number>>, attempt: AttemptLabel) {
     this.params = params;
@@ -57,9 +59,11 @@ export class AttemptContext implements Context {
     for (const [name, amount] of other.#user) this.count(name, amount);
   }
 
-  /** Remembers the user's counts, for `rollback`. The next count copies them. */
+  /** Remembers the counts of the user and of joins. The user's next count copies the former. */
   save(): void {
     this.#saved = this.#user;
+    this.#savedJoinInput = this.task.JOIN_INPUT_RECORDS;
+    this.#savedJoinOutput = this.task.JOIN_OUTPUT_RECORDS;
   }
 
   /** Restores the user's counts to their values at `save`. */
@@ -67,10 +71,16 @@ export class AttemptContext implements Context {
     if (this.#saved !== undefined) this.#user = this.#saved;
   }
 
+  /** Before a second try. A skipped record stays counted, as it does if a batch was joined. */
+  rollbackJoins(): void {
+    this.task.JOIN_INPUT_RECORDS = this.#savedJoinInput;
+    this.task.JOIN_OUTPUT_RECORDS = this.#savedJoinOutput;
+  }
+
   /** Drops the counts of `call` if it throws. An earlier `save` stays in force. */
   countUnlessFailing(call: () => void): void {
     const outer = this.#saved;
-    this.save();
+    this.#saved = this.#user;
     try {
       call();
     } catch (error) {

@@ -134,6 +134,7 @@ export class RecordUnits {
   #tryPair(push: Push, make: () => unknown): { error: unknown } | undefined {
     const [held, bad] = [this.#held!, this.#badPairs];
     const [heldCount, badCount] = [held.length, bad.length];
+    const { JOIN_INPUT_RECORDS, JOIN_OUTPUT_RECORDS } = this.#context.task;
     for (let tries = 1; ; tries++) {
       try {
         this.#context.countUnlessFailing(() => push(make()));
@@ -142,6 +143,7 @@ export class RecordUnits {
         if (!isCausedByRecord(error) || held.length >= 2 * HELD_RECORDS_MAX) throw error;
         [held.length, bad.length] = [heldCount, badCount];
         if (tries >= this.#source.guard!.tries) return { error };
+        Object.assign(this.#context.task, { JOIN_INPUT_RECORDS, JOIN_OUTPUT_RECORDS });
       }
     }
   }

@@ -132,6 +132,7 @@ export class RecordGuard implements RecordSink {
     this.#context.rollback();
     if (!isCausedByRecord(error)) throw error;
     if (tries >= this.tries) this.skipFailed(originNow(), error);
+    else this.#context.rollbackJoins();
     return tries < this.tries;
   }
 

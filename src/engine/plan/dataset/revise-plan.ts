@@ -18,7 +18,7 @@ import {
 import type { Properties } from "../../query/logical/properties.ts";
 import type { WholeGraph } from "../../query/physical/add-writers.ts";
 import type { StoredSize } from "../../query/physical/join-choice.ts";
-import { functionsAt, type Operator } from "../../query/physical/operators.ts";
+import { functionsAt, type Operator, pickersAt } from "../../query/physical/operators.ts";
 import { covers, storedProjection } from "../../query/physical/projections.ts";
 import { Remaining } from "../../query/physical/remaining.ts";
 import { joinOrder } from "../../query/rules/joins/join-order.ts";
@@ -99,10 +99,6 @@ function mayBeReplaced({ operators }: WholeGraph, stored: ReadonlyMap<Operator, 
 }
 
 /** Set for an operator that makes the rows of `Picked`. It has no node of its own. */
-function pickersAt(operator: Operator) {
-  return operator.kind === "map" ? operator.pickers : undefined;
-}
-
 function hasRecords(operator: Operator): boolean {
   return operator.kind === "map" && operator.getters!.length > operator.pickers!.length;
 }

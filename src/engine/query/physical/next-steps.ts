@@ -5,7 +5,7 @@
  * "map, shuffle, combine, reduce" of FlumeJava (section 4.2).
  */
 
-import type { Operator } from "./operators.ts";
+import { type Operator, pickersAt } from "./operators.ts";
 import { type Feed, type Link, ownsInputs, type Remaining } from "./remaining.ts";
 
 /** One MapReduce of a graph. */
@@ -99,14 +99,10 @@ function runningOperators(remaining: Remaining, heads: Map<Operator, Operator>):
     if (!running.has(operator) || toStore.has(operator)) continue;
     const readers = remaining.linksFrom(operator).map(({ to }) => to);
     // If they are stored here in any case, the rows of their keys would be a second copy.
-    const isStored = readers.some((to) => !heads.has(to));
-    for (const to of readers) if (heads.has(to) && !(isStored && computesKeys(to))) running.add(to);
+    const endsHere = readers.some((to) => !heads.has(to));
+    for (const to of readers) if (heads.has(to) && !(endsHere && pickersAt(to))) running.add(to);
   }
   return operators.filter((operator) => running.has(operator));
-}
-
-function computesKeys(operator: Operator): boolean {
-  return operator.kind === "map" && operator.pickers !== undefined;
 }
 
 function stepOf(

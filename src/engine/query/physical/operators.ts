@@ -291,6 +291,11 @@ export function functionsAt(operator: Operator): readonly object[] {
   return operator.reads.flatMap(({ functions }) => functions ?? []);
 }
 
+/** Set if it is a map that makes the rows of `Picked` for the next operator. */
+export function pickersAt(operator: Operator): readonly (Picker | undefined)[] | undefined {
+  return operator.kind === "map" ? operator.pickers : undefined;
+}
+
 /** Whether a join gives left records, and no pairs. */
 export function isFilter(how: JoinKind): boolean {
   return how === "semiJoin" || how === "antiJoin";

@@ -18,7 +18,7 @@ import {
 } from "../expressions/uses.ts";
 import type { WholeGraph } from "./add-writers.ts";
 import { functionUseOf, pickedUses, wholeUseOf } from "./group-uses.ts";
-import { type Graph, isFilter, type Operator, type OperatorOf } from "./operators.ts";
+import { type Graph, isFilter, type Operator, type OperatorOf, pickersAt } from "./operators.ts";
 
 /**
  * The whole value, or these fields of it, sorted by name, or only `EACH_ITEM`. It is plain data,
@@ -60,7 +60,7 @@ function ofRow(values: number, record: Projection, uses?: readonly FieldUse[]): 
 export function storedProjection(graph: WholeGraph, operator: Operator): Projection {
   if (/^(write|best|draw)$/.test(operator.kind)) return "all";
   const record = projectionOf(graph.used[operator.id]!);
-  const pickers = operator.kind === "map" ? operator.pickers : undefined;
+  const pickers = pickersAt(operator);
   const reader = pickers && graph.operators.find(({ parents }) => parents[0]?.id === operator.id);
   if (reader && "measures" in reader) return shuffleProjection(graph, reader);
   return pickers ? ofRow(pickers.length, record) : record;

@@ -25,7 +25,7 @@ export class DatasetPartitioning {
   readonly #isUsed: Uint8Array;
   readonly #reader = new ByteReader();
   readonly #value = new ByteWriter();
-  /** The record of the shapes, which each partition with records gets, or with summaries all. */
+  /** The record of the shapes, which each partition with records gets. */
   #shapes: { readonly key: Buffer; readonly value: Buffer } | undefined;
   #partition = 0;
 
@@ -50,6 +50,7 @@ export class DatasetPartitioning {
     if (keyBytes[keyStart] === 0) {
       const key = Buffer.from(keyBytes.subarray(keyStart, keyEnd));
       this.#shapes = { key, value: Buffer.from(value.written()) };
+      // A second line has summaries for writers, and all partitions need them (`shuffle-writer.ts`).
       if (valueBytes.subarray(reader.position, valueEnd).includes("\n")) this.#isUsed.fill(1);
       return;
     }

@@ -39,7 +39,7 @@ export class TextBatches {
 
   /**
    * Returns undefined if the kernel cannot write these records; then the formatter must be called
-   * for each record. The part's buffer must be inside `memory`.
+   * for each record. `part.givenRoom` must be inside `memory`.
    */
   static of(
     memory: SlotMemory,

@@ -7,7 +7,7 @@ import { KeyTable } from "../../../../base/bytes/key-table.ts";
 import { KIB, MIB } from "../../../../base/limits.ts";
 import { BatchKeyTable } from "../../../../kernels/batch-key-table.ts";
 
-/** Their number bounds the search for one that fits. */
+/** The second limit bounds the search for a buffer that fits. */
 const [SPARE_BYTES_MAX, SPARES_MAX] = [24 * MIB, 512];
 /** Smaller ones are cheap to make. */
 const BUFFER_BYTES_MIN = KIB;
@@ -50,7 +50,7 @@ export function keepSpareTable(table: BatchKeyTable): void {
   tables.push(table);
 }
 
-/** Each has up to 200 KB. */
+/** A `TextStore` bounds each to a few hundred KB. */
 const SPARE_DICTIONARIES_MAX = 32;
 const dictionaries: KeyTable[] = [];
 

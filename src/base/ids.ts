@@ -43,3 +43,8 @@ export function ownerOf(stepJob: JobId): JobId {
   const end = stepJob.indexOf(".");
   return end < 0 ? stepJob : jobId(stepJob.slice(0, end));
 }
+
+/** The job's id, and how often the job had restarted before this step. See `stepJobId`. */
+export function runKeyOf(stepJob: JobId): string {
+  return `${ownerOf(stepJob)}.${stepJob.split(".")[3] ?? 0}`;
+}

@@ -92,3 +92,25 @@ test.each([
   expect(await command.ended()).toMatchObject({ code, stderr: expect.stringContaining(says) });
   expect(folder.read("rows")).toBe(rows);
 });
+
+test("a worker that has missed the restart loads the job again", async () => {
+  const job = `import { existsSync, readFileSync, writeFileSync } from "node:fs";
+    import { text } from "sheaf"; ${GATE}
+    const label = readFileSync(process.env.LABEL, "utf8");
+    const gate = from([label]).mapAsync(async (it) => (await pass("side"), it)).asArray();
+    export default from(text()).distinct().sortBy((line) => line)
+      .using({ gate }).map((line) => label + line);`;
+  using folder = new RunFolder({ "in/a": "a\n", "job.ts": job, "hold-side": "", label: "old " });
+  await using cluster = await ClusterProcesses.start(folder, 0, { pingTimeout: "30s" });
+  const worker = await cluster.addWorker({ flags: ["--slots", "2"] });
+  const begun = cluster.begin("job.ts", "--json", "--env", `LABEL=${folder.at("label")}`);
+  await expect.poll(() => begun.command.stdout).toContain('"step-ended"');
+  worker.process.kill("SIGSTOP");
+  await kill(cluster.master);
+  folder.write("label", "new ");
+  await cluster.restart(cluster.masters[0]!);
+  await expect.poll(() => begun.command.stdout).toContain("plans it differently");
+  worker.process.kill("SIGCONT");
+  rmSync(folder.at("hold-side"));
+  expect((await cluster.output(begun)).parts.join("")).toBe('"new a"\n');
+});

@@ -209,9 +209,10 @@ export class ReusableSlots {
     return slot;
   }
 
-  /** The last job with this key has ended. */
+  /** The last job with this key has ended. The id of a run stands for all its keys. */
   release(key: string, isLastStep = false): void {
-    for (const slot of this.#slots) if (slot.key === key) slot.release(isLastStep);
+    for (const slot of this.#slots)
+      if (slot.key === key || slot.key?.startsWith(`${key}.`)) slot.release(isLastStep);
   }
 
   async close(): Promise<void> {

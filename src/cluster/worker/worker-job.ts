@@ -6,7 +6,7 @@
 import { unpackParams } from "../../api/packed-params.ts";
 import type { RawParams } from "../../api/params.ts";
 import type { SheafError } from "../../base/error.ts";
-import { ownerOf } from "../../base/ids.ts";
+import { runKeyOf } from "../../base/ids.ts";
 import type { JobBundle } from "../../engine/bundle/job-bundle.ts";
 import type { LostRegions, RegionLocation, RegionLocations } from "../rpc/wire/from-master.ts";
 import type { JobSetup } from "../rpc/wire/task.ts";
@@ -20,7 +20,7 @@ const IDLE_LOCATIONS_MAX = 100_000;
 
 export class WorkerJob {
   readonly setup: JobSetup;
-  /** The id of the run that this job is a step of. Only its steps may share a thread. */
+  /** Only the steps of one run may share a thread, and only until the run restarts. */
   readonly threadKey: string;
   /** The boundaries of the partitions, if the job partitions by range. */
   boundaries: readonly Uint8Array[] | undefined;
@@ -40,7 +40,7 @@ export class WorkerJob {
 
   constructor(setup: JobSetup, bundles: BundleStore) {
     this.setup = setup;
-    this.threadKey = ownerOf(setup.job);
+    this.threadKey = runKeyOf(setup.job);
     this.#bundles = bundles;
   }
 

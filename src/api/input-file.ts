@@ -106,6 +106,12 @@ export function mayBeCut({ compression, isPlain }: InputFile): boolean {
   return compression === "none" && isPlain !== false;
 }
 
+/** For another machine, on which the file may have another inode. */
+export function withoutInode(file: InputFile): InputFile {
+  const { inode: _inode, inodeChangedMs: _changedMs, ...others } = file;
+  return others;
+}
+
 /**
  * Marks a file as plain, for a format that reads files as they are stored
  * (`InputFormat.takesStored`). Only a file whose name says that it is compressed stays unmarked.

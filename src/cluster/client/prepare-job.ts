@@ -54,7 +54,7 @@ export interface PreparedJob {
 /** Tasks run in threads, and all threads of a process have its zone. */
 const ZONE_WARNING =
   "The variable TZ does not change the time zone of tasks, which is that of their worker. " +
-  'Name the zone in the program, as in dayIn("Asia/Tokyo", date), or start the workers with TZ.';
+  'Name the zone in the program, as in dayIn("Asia/Tokyo", date), or start all nodes with TZ.';
 
 /** Throws `USAGE`, `JOB_INVALID`, `USER_CODE`, `CANCELLED` as `run()` does. */
 export async function prepareJob(

@@ -9,7 +9,7 @@
  */
 
 import type { AttemptLabel } from "../../api/context.ts";
-import type { InputFile, Split } from "../../api/input.ts";
+import { type Split, withoutInode } from "../../api/input.ts";
 import { type Counters, sumCounters } from "../../api/results/counters.ts";
 import { assert } from "../../base/assert.ts";
 import { SheafError } from "../../base/error.ts";
@@ -291,9 +291,7 @@ function tooManySkipped(
   return new FailedTask({ phase: attempt.phase, ...ref, failure, ...counts }, report);
 }
 
-/** Removes the inode numbers from a split, because they mean nothing on another machine. */
 function forOtherMachines(split: Split): Split {
-  const sent = ({ inode: _inode, inodeChangedMs: _changed, ...file }: InputFile) => file;
-  const segments = split.segments.map((segment) => ({ ...segment, file: sent(segment.file) }));
-  return { ...split, segments, ...(split.first && { first: sent(split.first) }) };
+  const segments = split.segments.map((it) => ({ ...it, file: withoutInode(it.file) }));
+  return { ...split, segments, ...(split.first && { first: withoutInode(split.first) }) };
 }

@@ -3,7 +3,13 @@
  * many pieces of it.
  */
 
-import type { Compression, InputFile, Segment, Split } from "../../../api/input.ts";
+import {
+  type Compression,
+  type InputFile,
+  type Segment,
+  type Split,
+  withoutInode,
+} from "../../../api/input.ts";
 import { INPUT_FILES_MAX, SPLITS_MAX } from "../../../base/limits.ts";
 import {
   Compression as WireCompression,
@@ -79,12 +85,14 @@ function segmentFromWire(field: string, wire: WireSegment, files: readonly Input
   };
 }
 
-/** The inode is not sent, because the file may have another inode on other machines. */
 function fileToWire(file: InputFile): WireFile {
-  const { inode: _inode, inodeChangedMs: _changedMs, ...sent } = file;
   const compression = file.compression as keyof typeof COMPRESSIONS;
   const fullPath = file.members === undefined ? file.path : `${file.path}/${file.members}`;
-  return { ...sent, path: fullPath, compression: numberOf(compression, COMPRESSIONS) };
+  return {
+    ...withoutInode(file),
+    path: fullPath,
+    compression: numberOf(compression, COMPRESSIONS),
+  };
 }
 
 function fileFromWire(field: string, wire: WireFile): InputFile {

@@ -12,6 +12,7 @@ import { deserialize, serialize } from "node:v8";
 import type { RecordOrigin } from "../../../api/results/failure.ts";
 import { messageOf } from "../../../base/error.ts";
 import { MIB } from "../../../base/limits.ts";
+import { localZone } from "../../../base/local-zone.ts";
 import { monotonicMs } from "../../../base/monotonic-ms.ts";
 import type { CallJournal, CallOutcome, JournalCall } from "../../task/call-journal.ts";
 import { digestOf } from "../digest.ts";
@@ -70,8 +71,10 @@ export class CallJournals {
   /** `name` is a name of `Ticket.calls`. */
   readonly of = (name: string): CallJournal | undefined => {
     this.isUsed = true;
-    const key = this.#ticket.calls[name];
-    if (key === undefined) return undefined;
+    const planned = this.#ticket.calls[name];
+    if (planned === undefined) return undefined;
+    // See `KeptTask.zone`.
+    const key = digestOf(planned, localZone());
     const { keyFields } = this.#ticket;
     if (keyFields === undefined) return (origin, argument) => this.#find(key, origin, argument);
     // A record is then found again although it has moved.

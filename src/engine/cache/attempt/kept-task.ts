@@ -6,6 +6,7 @@
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import { localZone } from "../../../base/local-zone.ts";
 import { download } from "../../../files/commit/own-object.ts";
 import { taskFilePath } from "../../../files/commit/step-runs.ts";
 import { openStored } from "../../../files/read/open-source.ts";
@@ -28,6 +29,8 @@ export interface KeptTask {
   readonly layout: string;
   /** A record may be bad only because it does not fit this memory. */
   readonly memoryBytes: number;
+  /** The key has the planner's time zone, and a worker may have another. */
+  readonly zone: string;
   /** If they are volatile, the entry has no files, and only tells why. */
   readonly reads: Reads;
   /** For a reduce, the digest of its regions. Its key does not cover what the maps have read. */
@@ -44,9 +47,10 @@ export function layoutOf(spec: KeyedSpec): string {
 
 /** Whether this attempt could have had that result. */
 export function fits(
-  { result, memoryBytes, reads }: KeptTask,
+  { result, memoryBytes, zone, reads }: KeptTask,
   spec: Pick<KeyedSpec, "skipsLeft" | "memoryBytes">,
 ): boolean {
+  if (zone !== localZone()) return false;
   if (reads.volatile !== undefined || changedFile(reads.files) !== undefined) return false;
   if (result.skipped === 0) return true;
   return result.skipped <= spec.skipsLeft && memoryBytes === spec.memoryBytes;
@@ -93,8 +97,8 @@ export async function keepTask(
       await download({ path: file.path, offset: 0, lengthBytes: file.bytes }, path, openStored);
       files[index] = { ...file, path };
     }
-    const { memoryBytes } = spec;
-    const kept: KeptTask = { result, layout: layoutOf(spec), memoryBytes, reads, input };
+    const [{ memoryBytes }, zone] = [spec, localZone()];
+    const kept: KeptTask = { result, layout: layoutOf(spec), memoryBytes, zone, reads, input };
     await entries.write(key, kept, files);
   } finally {
     for (const path of copies) rmSync(path, { force: true });

@@ -4,10 +4,11 @@
  * the rest of the run may get a new plan.
  */
 
-import { type InputFormat, sizeOf } from "../../../api/input.ts";
+import { type InputFormat, sizeOf, withoutInode } from "../../../api/input.ts";
 import { countersOfRuns, sumCounters } from "../../../api/results/counters.ts";
 import { noteUseOfCode } from "../../../base/cache/code-cache.ts";
 import { MIB } from "../../../base/limits.ts";
+import { localZone } from "../../../base/local-zone.ts";
 import { taskFilePath } from "../../../files/commit/step-runs.ts";
 import { userLineOf } from "../../bundle/user-line.ts";
 import { has } from "../../query/expressions/walk.ts";
@@ -184,8 +185,12 @@ export class GraphRun {
       roots,
       ARRAYS_BYTES_MAX[executor.isLocal ? "local" : "remote"],
     );
+    const files = this.#inputs.map((it) =>
+      !executor.isLocal && roots.includes(it.operator) ? it.bordering.map(withoutInode) : [],
+    );
     const work: Work = {
       ...(arrays.length > 0 && { arrays }),
+      ...(files.some((it) => it.length > 0) && { ruledOut: { zone: localZone(), files } }),
       graph: hashOf(graph),
       rewrites,
       plan: encoded,

@@ -7,6 +7,7 @@ import type { RawParams } from "../../../api/params.ts";
 import { hashBytes } from "../../../base/bytes/hash.ts";
 import { remembered } from "../../../base/cache/code-cache.ts";
 import { jobInvalid } from "../../../base/error.ts";
+import { localZone } from "../../../base/local-zone.ts";
 import { AttemptContext } from "../../task/attempt-context.ts";
 import type { AttemptHost, StepCode } from "../../task/step-code.ts";
 import type { AnyTaskSpec } from "../../task/task-spec.ts";
@@ -17,11 +18,12 @@ import { addWriters, type WholeGraph } from "../physical/add-writers.ts";
 import type { BundleText } from "../physical/function-facts.ts";
 import { lower } from "../physical/lower.ts";
 import { projectionsHash } from "../physical/projections.ts";
+import { withoutRuledOut } from "../physical/pruning/ruled-out-files.ts";
 import { rewrite } from "../physical/schema/rewrite.ts";
 import type { FlowTask, FlowWatcher } from "./flow-task.ts";
 import { adoptArrays } from "./planned-arrays.ts";
 import { formatOf, hasLargeSides, isSamplePure, stepFeaturesOf } from "./step-facts.ts";
-import type { Work } from "./work.ts";
+import type { RuledOut, Work } from "./work.ts";
 import { exchangedBy, parseWork } from "./work.ts";
 
 /** Returns `job.ts:14` for a line of the program; empty if that is not known. */
@@ -88,6 +90,7 @@ export async function codeOfWork(
     hashOf(graph) === work.graph &&
     projectionsHash(graph, exchangedBy(work)) === work.projections;
   if (isSame && adoptArrays(graph, work)) {
+    if (work.ruledOut) await checkRuledOut(graph, work.ruledOut);
     steps.set(exported, { text, graph: promised, code: flowCode(graph, work, placeOf) });
     return steps.get(exported)!.code;
   }
@@ -95,6 +98,20 @@ export async function codeOfWork(
     "The job's module does not define the same dataset in every thread. What it defines may " +
       "depend on params, but not on the time, on chance or on the machine.",
   );
+}
+
+/** A thread cannot have a time zone of its own, so its filters may differ from the planner's. */
+async function checkRuledOut(graph: WholeGraph, { zone, files }: RuledOut): Promise<void> {
+  if (zone === localZone()) return;
+  for (const [index, source] of graph.sources.entries()) {
+    const [needed] = await withoutRuledOut(graph, source, files[index]!, false);
+    if (needed === undefined) continue;
+    throw jobInvalid(
+      `A filter keeps ${needed.name} in the time zone of this task, but has ruled it out in that ` +
+        "of the planner. Use UTC, as in getUTCDate() and Date.UTC(), or give the masters (on " +
+        "Spark, this command) the same TZ as the workers.",
+    );
+  }
 }
 
 /** The planner's graph, made of this thread's functions. Undefined if the program differs. */

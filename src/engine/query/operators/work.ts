@@ -3,6 +3,7 @@
  * slot builds the same graph as the planner, so operators are named by their ids.
  */
 
+import type { InputFile } from "../../../api/input.ts";
 import type { RunRegion } from "../../../files/commit/region.ts";
 import type { Destination } from "../../../formats/records/destination.ts";
 import { declaredType } from "../../../formats/rows/columns.ts";
@@ -29,8 +30,17 @@ export interface PlannedArray {
   readonly data: string | undefined;
 }
 
+/** Files that the planner's filters have ruled out. A task in another time zone checks them. */
+export interface RuledOut {
+  /** The planner's `localZone`. */
+  readonly zone: string;
+  /** For each source, its `borderingFiles`. */
+  readonly files: readonly (readonly InputFile[])[];
+}
+
 export interface Work {
   readonly arrays?: readonly PlannedArray[];
+  readonly ruledOut?: RuledOut;
   /** The kinds of all operators, as a hash. It shows whether the slot has the same graph. */
   readonly graph: number;
   /** The `projectionsHash` of `exchangedBy`. */

@@ -1,4 +1,7 @@
-/** What is one object in a result of `flatMap` is one object for the next function too. */
+/**
+ * What is one object in a result of `flatMap` is one object for the next function too. After a join
+ * or a window, each record has objects of its own.
+ */
 
 import { type Dataset, from, ndjson, parquet, run } from "sheaf";
 import { afterAll, describe, expect, test } from "vitest";
@@ -56,5 +59,30 @@ describe.each(Object.entries({ parquet, ndjson }))("from %s", async (name, forma
       .map(({ order, line }) => order.lines.indexOf(line))
       .toArray(IN_THIS_THREAD);
     expect(found).toEqual(orders.flatMap(() => [0, 1, 2]));
+  });
+
+  const lines = table.flatMap(({ first, lines }) =>
+    lines.map(({ units }) => ({ units: Number(units), first, again: first })),
+  );
+  const [once, twice] = [
+    [0, 1, 2],
+    [0, 0, 1, 1, 2, 2],
+  ].map((all) => from(all.map((units) => ({ units }))));
+  const JOINED = {
+    join: lines.join(once!, "units", "units").map(([line]) => line),
+    "join with several matches": lines.join(twice!, "units", "units").map(([line]) => line),
+    "leftJoin without a match": lines.leftJoin(once!, () => 9, "units").map(([line]) => line),
+    semiJoin: lines.semiJoin(once!, "units", "units"),
+    asOfJoin: lines.asOfJoin(once!, "units", "units").map(([line]) => line),
+  };
+
+  test.each(Object.entries(JOINED))("no object is shared after a broadcast %s", async (_, all) => {
+    const changed = all.map(({ first, again }) => {
+      const wasChanged = first.units < 0;
+      first.units = -1;
+      return wasChanged || again.units < 0;
+    });
+    for (const shared of [changed, all.map(({ first, again }) => first === again)])
+      expect(new Set(await shared.toArray(IN_THIS_THREAD))).toEqual(new Set([false]));
   });
 });

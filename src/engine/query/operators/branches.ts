@@ -23,7 +23,13 @@ import {
 } from "../expressions/uses.ts";
 import { DATA, type ValueType } from "../expressions/value-type.ts";
 import { nodesOf } from "../expressions/walk.ts";
-import { functionsAt, type Graph, isFilter, type Operator } from "../physical/operators.ts";
+import {
+  functionsAt,
+  type Graph,
+  isFilter,
+  type Operator,
+  pickersAt,
+} from "../physical/operators.ts";
 import { usesOf } from "../physical/projections.ts";
 import { asColumn, sharesObjects } from "./batches/columns.ts";
 import { mayCompareObjects } from "./compiled/writers/identities.ts";
@@ -32,7 +38,7 @@ import type { FlowTask, Push } from "./flow-task.ts";
 import type { WorkLink } from "./work.ts";
 
 /** The operators of a task, and their connections. */
-interface Linked {
+export interface Linked {
   readonly task: FlowTask;
   readonly links: readonly WorkLink[];
 }
@@ -198,6 +204,17 @@ export function laterFunctions(linked: Linked, operator: Operator): LaterFunctio
   };
 }
 
+/**
+ * Whether a function after a broadcast join could tell that its probing records share objects, with
+ * each other or between their fields. They would not after a shuffle.
+ */
+export function mayShowSharing(linked: Linked, join: Operator, port: number): boolean {
+  const { arePure, mayCompare } = laterFunctions(linked, join);
+  // A map with pickers passes its record on.
+  const passes = (it: Operator) => pickersAt(it) !== undefined || functionsAt(it).length === 0;
+  return (!arePure || mayCompare(DATA)) && !holdsOnlyData(linked, join.parents[port]!, passes);
+}
+
 /** Each operator of a chain asks about all later ones, so a type is derived only if it matters. */
 function mayCompareAfter(linked: Linked, { id }: Operator, typeIn: () => ValueType): boolean {
   const { graph, work } = linked.task;
@@ -262,8 +279,15 @@ function effectsIn({ effects }: Graph, functions: readonly object[]): Effects[] 
   return functions.map((f) => effects.get(f) ?? ANY_EFFECTS);
 }
 
-/** Whether each object in an operator's records was made for that record. */
-function holdsOnlyData(linked: Linked, operator: Operator): boolean {
+/**
+ * Whether each object in an operator's records was made for that record. The operators on their way
+ * must also pass `allows`, except for filters and joins.
+ */
+function holdsOnlyData(
+  linked: Linked,
+  operator: Operator,
+  allows: (operator: Operator) => boolean = () => true,
+): boolean {
   const { graph, work } = linked.task;
   if (work.inputs.some(({ root, isStored }) => isStored && root === operator.id)) return true;
   if (operator.kind === "source") {
@@ -277,8 +301,9 @@ function holdsOnlyData(linked: Linked, operator: Operator): boolean {
   return (
     operator.kind !== "calls" &&
     (operator.kind === "filter" || functionsAt(operator).every(makesData)) &&
+    (/^(filter|join)$/.test(operator.kind) || allows(operator)) &&
     linked.links.every(
-      ([from, to]) => to !== operator.id || holdsOnlyData(linked, graph.operators[from]!),
+      ([from, to]) => to !== operator.id || holdsOnlyData(linked, graph.operators[from]!, allows),
     )
   );
 }

@@ -218,7 +218,7 @@ export class Flow {
   }
 
   async #joinPush(operator: OperatorOf<"join">, port: number, next: Push): Promise<Push> {
-    const [ways, join] = [this.#ways, await BroadcastJoin.open(this.#parts.task, operator, port)];
+    const [ways, join] = [this.#ways, await BroadcastJoin.open(this.#parts, operator, port)];
     const [push, takeNext] = [join.joining(next, this.#parts.units), ways.into(next, operator)];
     this.#endings.add(join);
     if (this.#isCareful && join.repeats) return push;

@@ -5,6 +5,7 @@ import { isFilter, type OperatorOf } from "../../physical/operators.ts";
 import { joinProjection } from "../../physical/projections.ts";
 import { takeRepeated } from "../batches/batch-ways.ts";
 import { pickedColumns, sharesObjects } from "../batches/columns.ts";
+import { type Linked, mayShowSharing } from "../branches.ts";
 import { RecordCopier } from "../encoding/record-decoder.ts";
 import type { FlowTask, Push, TakeBatch } from "../flow-task.ts";
 import type { RecordUnits } from "../record-units.ts";
@@ -28,9 +29,13 @@ export class BroadcastJoin {
   readonly #projector: Projector;
   readonly #types = new KeyTypes();
   readonly #copier = new RecordCopier();
+  /** Whether each result needs objects of its own, as a shuffle would give it. */
+  readonly #copies: boolean;
 
-  private constructor(task: FlowTask, join: Join, port: number, table: JoinTable | DiskTable) {
+  private constructor(linked: Linked, join: Join, port: number, table: JoinTable | DiskTable) {
+    const { task } = linked;
     this.#task = task;
+    this.#copies = mayShowSharing(linked, join, port);
     this.#join = join;
     this.#port = port;
     this.#table = table;
@@ -40,8 +45,8 @@ export class BroadcastJoin {
     this.#types.sides[1 - port] = table instanceof OrderedTable ? 0 : table.types;
   }
 
-  static async open(task: FlowTask, join: Join, port: number): Promise<BroadcastJoin> {
-    return new BroadcastJoin(task, join, port, await broadcastTable(task, join, 1 - port));
+  static async open(linked: Linked, join: Join, port: number): Promise<BroadcastJoin> {
+    return new BroadcastJoin(linked, join, port, await broadcastTable(linked.task, join, 1 - port));
   }
 
   /** Whether a row may give several results. */
@@ -70,13 +75,16 @@ export class BroadcastJoin {
     };
     const pairOf = (own: unknown, match: number): unknown =>
       port === 0 ? [own, table.recordAt(match)] : [table.recordAt(match), own];
+    const copyOf = (record: unknown) => this.#copier.copyIfFit(this.#projector.value(record));
+    const lastOf = (record: unknown) => (this.#copies ? copyOf(record) : record);
     return (row) => {
       const first = firstOf(keyOf(row));
       const record = recordOf(row);
       this.#types.sides[port]! |= joinKeys.allTypes;
       counters.JOIN_INPUT_RECORDS++;
-      if (isFilter(how)) return first >= 0 === (how === "semiJoin") ? give(record) : undefined;
-      if (first < 0) return how === "join" ? undefined : give([record, undefined]);
+      if (isFilter(how))
+        return first >= 0 === (how === "semiJoin") ? give(lastOf(record)) : undefined;
+      if (first < 0) return how === "join" ? undefined : give([lastOf(record), undefined]);
       let following = table.after(first);
       if (units.isGuarded && following !== -1) {
         const matches = [first];
@@ -84,8 +92,8 @@ export class BroadcastJoin {
         return units.runPairs(give, matches, (it) => pairOf(this.#copier.copyIfFit(record), it));
       }
       for (let match = first; ; match = following, following = table.after(match)) {
-        if (following === -1) return give(pairOf(record, match));
-        give(pairOf(this.#copier.copyIfFit(record), match));
+        if (following === -1) return give(pairOf(lastOf(record), match));
+        give(pairOf(copyOf(record), match));
       }
     };
   }
@@ -98,8 +106,9 @@ export class BroadcastJoin {
     const columns = pickedColumns(batch, picked[this.#port]!);
     if (columns === undefined) return false;
     const { repeats } = this;
-    const own = repeats ? this.#projector.column(columns.record) : columns.record;
-    if (repeats && sharesObjects(own)) return false;
+    const needsOwn = repeats || (this.#copies && sharesObjects(columns.record));
+    const own = needsOwn ? this.#projector.column(columns.record) : columns.record;
+    if (needsOwn && sharesObjects(own)) return false;
     const keys = columns.values[0]!;
     const rows =
       table instanceof OrderedTable
@@ -108,7 +117,7 @@ export class BroadcastJoin {
     if (rows === undefined) return false;
     this.#types.sides[this.#port]! |= probe.types;
     context.task.JOIN_INPUT_RECORDS += batch.rows.length;
-    const isSame = isFilter(how) && picked[this.#port]!.recordIndex === undefined;
+    const isSame = !needsOwn && isFilter(how) && picked[this.#port]!.recordIndex === undefined;
     for (const results of isSame ? [withRows(batch, rows)] : probe.results(table, own, rows)) {
       context.task.JOIN_OUTPUT_RECORDS += results.rows.length;
       if (repeats) takeRepeated(progress, next, results, base, probe.origins);

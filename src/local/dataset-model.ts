@@ -165,7 +165,8 @@ export class DatasetModel {
             const columns = measures.map((measure) => windowed(measure, group, orders));
             return group.map((record, at) => {
               const results = measures.map(({ name }, index) => [name, columns[index]![at]]);
-              return { ...checkWindowed(record, site), ...Object.fromEntries(results) };
+              const own = this.#copier.copyIfFit(Object.fromEntries(results)) as object;
+              return { ...checkWindowed(record, site), ...own };
             });
           },
         );
@@ -181,9 +182,11 @@ export class DatasetModel {
         });
       }
       case "join": {
-        const all = joined(node, await this.records(node.left), await this.records(node.right));
+        const [left, right] = [await this.records(node.left), await this.records(node.right)];
+        // The engine accepts any value in a field that is not read later.
+        const all = joined(node, left, right).map((it) => this.#copier.copyIfFit(it));
         const { as } = node;
-        return as ? (all as object[][]).map(([left, right]) => ({ ...left, [as]: right })) : all;
+        return as ? (all as object[][]).map(([own, match]) => ({ ...own, [as]: match })) : all;
       }
       case "repeat":
         return await this.#repeated(node);

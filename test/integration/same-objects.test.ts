@@ -4,6 +4,7 @@
  */
 
 import { type Dataset, from, ndjson, parquet, run } from "sheaf";
+import { testDataset } from "sheaf/testing";
 import { afterAll, describe, expect, test } from "vitest";
 import { IN_THIS_THREAD } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
@@ -85,4 +86,17 @@ describe.each(Object.entries({ parquet, ndjson }))("from %s", async (name, forma
     for (const shared of [changed, all.map(({ first, again }) => first === again)])
       expect(new Set(await shared.toArray(IN_THIS_THREAD))).toEqual(new Set([false]));
   });
+});
+
+test("testDataset gives each result of a join or a window objects of its own", async () => {
+  const rows = from([1, 2, 3].map((id) => ({ id, group: 0, seen: [] as number[] })));
+  const lists = [
+    rows.join(rows.take(1), "group", "group").map(([, match]) => match.seen),
+    rows.window((of) => ({ first: of.first("seen") })).map(({ first }) => first!),
+  ];
+  for (const each of lists) {
+    const lengths = each.map((seen) => seen.push(0));
+    expect(await lengths.toArray(IN_THIS_THREAD)).toEqual([1, 1, 1]);
+    expect((await testDataset(lengths, {})).output).toEqual([1, 1, 1]);
+  }
 });

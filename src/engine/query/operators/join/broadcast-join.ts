@@ -1,15 +1,19 @@
 /** The join without a shuffle: each thread keeps the build side's table for all its tasks. */
 
 import { type Batch, withRows } from "../../../../api/batch.ts";
+import { copyDate } from "../../../../base/fine-date.ts";
 import { isFilter, type OperatorOf } from "../../physical/operators.ts";
 import { joinProjection } from "../../physical/projections.ts";
 import { takeRepeated } from "../batches/batch-ways.ts";
 import { pickedColumns, sharesObjects } from "../batches/columns.ts";
 import { type Linked, mayShowSharing } from "../branches.ts";
 import { RecordCopier } from "../encoding/record-decoder.ts";
+import { fieldsOfArray } from "../encoding/record-format.ts";
 import type { FlowTask, Push, TakeBatch } from "../flow-task.ts";
+import { isOfDate } from "../frozen-values.ts";
 import type { RecordUnits } from "../record-units.ts";
 import { Projector } from "../vectors/projector.ts";
+import { isRecord } from "../vectors/struct-store.ts";
 import { broadcastTable } from "./broadcast-table.ts";
 import { DiskTable } from "./disk-table.ts";
 import { joinKeys } from "./join-keys.ts";
@@ -18,6 +22,9 @@ import { KeyTypes } from "./key-types.ts";
 import { OrderedTable } from "./ordered/ordered-table.ts";
 
 type Join = OperatorOf<"join">;
+
+/** Deeper values go to the copier, which notices a cycle. */
+const QUICK_LEVELS = 3;
 
 /** Looks up the rows of the parent `port` in the other side, which is stored. */
 export class BroadcastJoin {
@@ -75,7 +82,7 @@ export class BroadcastJoin {
     };
     const pairOf = (own: unknown, match: number): unknown =>
       port === 0 ? [own, table.recordAt(match)] : [table.recordAt(match), own];
-    const copyOf = (record: unknown) => this.#copier.copyIfFit(this.#projector.value(record));
+    const copyOf = (record: unknown) => this.#copyOf(this.#projector.value(record), QUICK_LEVELS);
     const lastOf = (record: unknown) => (this.#copies ? copyOf(record) : record);
     return (row) => {
       const first = firstOf(keyOf(row));
@@ -96,6 +103,19 @@ export class BroadcastJoin {
         give(pairOf(copyOf(record), match));
       }
     };
+  }
+
+  /** The copier encodes and decodes, which takes longer than the rest of the join. */
+  #copyOf(value: unknown, levels: number): unknown {
+    if (typeof value !== "object" || value === null) return value;
+    if (isOfDate(Object.getPrototypeOf(value))) return copyDate(value as Date);
+    if (levels > 0 && Array.isArray(value) && !fieldsOfArray(value))
+      return value.map((item) => this.#copyOf(item, levels - 1));
+    if (levels === 0 || !isRecord(value)) return this.#copier.copyIfFit(value);
+    const copy = { ...value };
+    for (const name in copy)
+      if (typeof copy[name] === "object") copy[name] = this.#copyOf(copy[name], levels - 1);
+    return copy;
   }
 
   /** As `joining`, for a batch. False if its records must come one by one. */

@@ -58,6 +58,10 @@ export function has(root: Expression, ...kinds: Expression["kind"][]): boolean {
   return nodesOf(root).some(({ kind }) => kinds.includes(kind));
 }
 
+export function readsClock(root: Expression): boolean {
+  return nodesOf(root).some((it) => isCallOf(it, "now"));
+}
+
 /** The number of nodes, if none were shared. `known` keeps the sizes for further calls. */
 export function sizeOf(e: Expression, known = new Map<Expression, number>()): number {
   let size = known.get(e);

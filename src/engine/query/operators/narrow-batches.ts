@@ -6,7 +6,7 @@ import type { Picker } from "../../../api/dataset/nodes.ts";
 import type { Expression } from "../expressions/expression.ts";
 import { type FieldUse, NO_USES, type Path } from "../expressions/uses.ts";
 import { DATA } from "../expressions/value-type.ts";
-import { has, nodesOf } from "../expressions/walk.ts";
+import { has, readsClock } from "../expressions/walk.ts";
 import { functionsAt, type Graph } from "../physical/operators.ts";
 import { projectionOf } from "../physical/projections.ts";
 import { mayTellLacking } from "../physical/used-fields.ts";
@@ -139,10 +139,6 @@ function firstOf(given: Ways): ChangeBatch | undefined {
   if (ways.length < 2) return ways[0];
   return (batch, base) =>
     ways.reduce<ReturnType<ChangeBatch>>((result, way) => result ?? way(batch, base), undefined);
-}
-
-function readsClock(e: Expression): boolean {
-  return nodesOf(e).some((it) => it.kind === "call" && it.name === "now");
 }
 
 /** Calls the user's functions in a loop. */

@@ -21,7 +21,15 @@ import { helperOf } from "../../../expressions/own-functions.ts";
 import { periodOfFormat } from "../../../expressions/quick/locales.ts";
 import { SELECTS } from "../../../expressions/standard.ts";
 import { isPrimitive } from "../../../expressions/value-type.ts";
-import { childrenOf, has, isSame, nodesOf, pathOf, transform } from "../../../expressions/walk.ts";
+import {
+  childrenOf,
+  has,
+  isSame,
+  nodesOf,
+  pathOf,
+  readsClock,
+  transform,
+} from "../../../expressions/walk.ts";
 import { type Slot, slotOf } from "../layout.ts";
 import type { KeptStrings } from "../runtime/kept-strings.ts";
 import { MATCHES } from "../runtime/text-functions.ts";
@@ -118,9 +126,9 @@ export function isLookup(e: Expression): boolean {
   return SELECTS.test(e.name) && e.args.slice(e.name === "?:" ? 1 : 0).every(isLookup);
 }
 
-/** What a loop reads besides its own variables; the loop itself if it does more than read. */
+/** What a loop reads besides its own variables; the loop itself if no column decides it. */
 function inputsOf(e: Loop, found: ReadonlyMap<Expression, Dependency>): readonly Expression[] {
-  if (isOpen(e) || has(e, "count", "scope")) return [e];
+  if (isOpen(e) || has(e, "count", "scope") || readsClock(e)) return [e];
   const inputs = new Set<Expression>([e]);
   const isInput = (it: Expression) => pathOf(it) !== undefined || (found.has(it) && !isOpen(it));
   for (const it of inputs) if (!isInput(it)) for (const child of childrenOf(it)) inputs.add(child);

@@ -318,6 +318,20 @@ describe("csv({ keepText })", () => {
     expect((await outputOf(table + calls, files)).text.trim().replaceAll("\n", " ")).toBe(lines);
   });
 
+  test.each([
+    ["rows.map((r) => (r.n > 1 ? { ...r, ok: null } : r))", "ok false "],
+    ["rows.concat(rows.map((r) => ({ ...r, ok: null })))", "ok NO SI "],
+    [
+      `rows.leftJoin(rows.filter((r) => r.n > 1).map((r) => ({ n: r.n, ok: undefined })), "n", "n")
+        .map(([x, y]) => ({ ...x, ...y }))`,
+      "ok NO ",
+    ],
+  ])("a cell that %s empties stays empty", async (query, cells) => {
+    const { text } = await outputOf(`((rows) => ${query}.select("n", "ok"))(${table})`, files);
+    const lines = text.trim().split("\n");
+    expect([...new Set(lines.map((it) => it.split(",")[1]))].join(" ")).toBe(cells);
+  });
+
   test("a column that a record has lost does not make it distinct", async () => {
     const one = "rows.map(({ n, ok, 2024: x, ...rest }) => rest).distinct()";
     const joined = `${one}.join(rows, () => 0, () => 0).map(([, r]) => ({ n: r.n }))`;

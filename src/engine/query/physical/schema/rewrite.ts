@@ -14,6 +14,7 @@ import {
   resultOf,
   sequence,
   stepsOf,
+  UNDEFINED,
 } from "../../expressions/expression.ts";
 import { NO_EFFECTS, type Path } from "../../expressions/uses.ts";
 import { transform } from "../../expressions/walk.ts";
@@ -133,7 +134,10 @@ function valueAt(path: Path): Expression {
 
 function copyInMap(draft: Draft, map: MapOperator, copies: readonly TwinCopy[]): Operator {
   const [{ f: own }, reads] = [map, map.reads[0]!];
-  const parts = copies.map((copy) => ({ name: twinOf(copy.name), value: valueAt(twinPath(copy)) }));
+  const parts = copies.map((copy) => ({
+    name: twinOf(copy.name),
+    value: copy.from.length === 0 ? UNDEFINED : valueAt(twinPath(copy)),
+  }));
   const names = parts.map(({ name }) => name);
   if (map.selects !== undefined) {
     const selects = [...map.selects, ...names];

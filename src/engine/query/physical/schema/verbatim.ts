@@ -17,7 +17,10 @@ import { usedFields } from "../used-fields.ts";
 import { inputsOf, type Origin, originsIn } from "./lineage.ts";
 import { type Schemas, spreadFields, typeOf } from "./schemas.ts";
 
-/** An operator gives the field `name` a twin: that of the field at `from` in its input. */
+/**
+ * An operator gives the field `name` a twin: that of the field at `from` in its input, or with an
+ * empty path a missing one.
+ */
 export interface TwinCopy {
   readonly id: number;
   readonly name: string;
@@ -54,7 +57,8 @@ export function planTwins(
         hasTwin(operator.source, memberOf(schemas.of(operator), field))
       );
     };
-    return copies.length > 0 && copies.every(isPossible) ? [{ name, copies }] : [];
+    const isRead = copies.some(({ id }) => graph.operators[id]!.kind === "source");
+    return isRead && copies.every(isPossible) ? [{ name, copies }] : [];
   });
   const copies = new Map(
     traced.flatMap((it) => it.copies).map((it) => [`${it.id} ${it.name}`, it]),
@@ -125,9 +129,11 @@ function trace(
     if (found === undefined) return false;
     if (isCopied) {
       const isObject = schemas.of(operator).kind === "struct";
-      if (!isObject || path.length > 1 || found.length !== 1 || found[0]!.path.length < 2)
-        return false;
-      copies.push({ id, name, from: found[0]!.path.slice(1) });
+      if (!isObject || path.length > 1 || found.length !== 1) return false;
+      const [only, isBlank] = [found[0]!, found[0] === BLANK && kind === "map"];
+      if (!isBlank && only.path.length < 2) return false;
+      copies.push({ id, name, from: only.path.slice(1) });
+      if (isBlank) continue;
     }
     for (const {
       path: [port, ...rest],
@@ -145,6 +151,9 @@ function pickerOf({ picked, parents }: OperatorOf<"aggregate">): Operator | unde
 /** The places in the input that a value may come from. `isAlone` if it leaves its record. */
 type Found = readonly { readonly path: Path; readonly isAlone: boolean }[] | undefined;
 
+/** A field that is set to null. Without a twin of its own, it would get one from a spread. */
+const BLANK = { path: [], isAlone: true };
+
 interface Scope {
   readonly input: DataType;
   readonly dropped: ReadonlySet<string>;
@@ -156,7 +165,7 @@ function resolve(origin: Origin, path: Path, scope: Scope): Found {
     all.includes(undefined) ? undefined : all.flatMap((it) => it!);
   switch (origin.kind) {
     case "missing":
-      return [];
+      return first === undefined ? [BLANK] : [];
     case "computed":
     case "number":
     case "guess":

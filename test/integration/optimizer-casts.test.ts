@@ -42,6 +42,15 @@ test.each([
     "shop,amount\n2,100000.123456789012345678\n",
   ],
   [
+    "a decimal that is read as a string keeps its order if the sort moves into groups",
+    `from(parquet({ columns: { user: "int", shop: "int", price: "string" } }), { path: "sales.parquet" })
+      .join(read("users", { user: "int" }, true), "user", "user")
+      .map(([sale, user]) => ({ ...sale, ...user, shop: sale.shop })).select("shop", "price")
+      .join(read("shops", { shop: "int" }).filter((it) => it.shop === 1), "shop", "shop")
+      .map(([it]) => it).filter((it) => it.price > 5).sortBy("price").distinct("shop")`,
+    "shop,price\n1,5.19\n",
+  ],
+  [
     "the greatest decimals of a padded side add up exactly",
     `read("users", { user: "int" }).leftJoin(sales, "user", "user")
       .groupBy(([it]) => ({ user: it.user })).aggregate((of) => ({ top: of.max(([, it]) => it?.price) }))

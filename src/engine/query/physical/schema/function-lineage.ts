@@ -147,6 +147,8 @@ function functionLineage(root: Expression, local?: Origin): FunctionLineage {
     if (given && given.length < choices!.length)
       return guess({ kind: "either", items: [oneOf(given), MISSING] });
     if (choices) return oneOf(choices);
+    if (e.kind === "field" && isOfSpread(e))
+      return { kind: "member", of: originOf(e.of), name: e.name };
     if (e.kind === "object") {
       const parts = e.parts.map(({ value, ...part }) => {
         return { ...part, origin: part.name === undefined ? recordOf(value) : originOf(value) };
@@ -260,6 +262,13 @@ function sidePathOf(whole: Expression): Path | undefined {
 /** A rule may have put `undefined` for the owner in `owner?.field`. */
 function isOfMissing(e: Expression): boolean {
   return isMissing(e) || (e.kind === "field" && isOfMissing(e.of));
+}
+
+/** Whether it is part of a literal with a spread, as when a rule has merged two projections. */
+function isOfSpread(whole: Expression): boolean {
+  const e = resultOf(whole);
+  if (e.kind === "field") return isOfSpread(e.of);
+  return e.kind === "object" && e.parts.some(({ name }) => name === undefined);
 }
 
 function guess(of: Origin, isWeak = false): Origin {

@@ -22,6 +22,8 @@ export type Origin =
   | { readonly kind: "object"; readonly parts: readonly ObjectPart[] }
   | { readonly kind: "tuple"; readonly items: readonly Origin[] }
   | { readonly kind: "list"; readonly of: Origin }
+  /** As in `{ ...a, ...b }.name`, where only the types tell which part has the field. */
+  | { readonly kind: "member"; readonly of: Origin; readonly name: string }
   /** With `isLoose`, for guesses, a computed choice does not hide the type of the others. */
   | { readonly kind: "either"; readonly items: readonly Origin[]; readonly isLoose?: boolean }
   /**
@@ -216,7 +218,7 @@ function below(at: Path, origin: Origin): Origin {
 export function replaceInputs(origin: Origin, ofInput: (path: Path) => Origin): Origin {
   const inner = (it: Origin) => replaceInputs(it, ofInput);
   if (origin.kind === "input") return ofInput(origin.path);
-  if (origin.kind === "guess" || origin.kind === "list") return { ...origin, of: inner(origin.of) };
+  if ("of" in origin) return { ...origin, of: inner(origin.of) };
   if ("items" in origin) return { ...origin, items: origin.items.map(inner) };
   if (origin.kind !== "object") return origin;
   return { ...origin, parts: origin.parts.map((it) => ({ ...it, origin: inner(it.origin) })) };

@@ -161,6 +161,8 @@ export function typeOf(origin: Origin, input: DataType): DataType {
       return origin.path.reduce(memberOf, input);
     case "side":
       return input.kind === "tuple" ? origin.path.reduce(memberOf, input.items.at(-1)!) : UNKNOWN;
+    case "member":
+      return memberOf(typeOf(origin.of, input), origin.name);
     case "guess": {
       const { of } = origin;
       const type = of.kind === "object" ? objectType(of.parts, input, true) : typeOf(of, input);

@@ -170,6 +170,7 @@ function resolve(origin: Origin, path: Path, scope: Scope): Found {
     case "number":
     case "guess":
     case "list":
+    case "member":
     case "side":
       return undefined;
     case "input":

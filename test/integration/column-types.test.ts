@@ -332,6 +332,16 @@ describe("csv({ keepText })", () => {
     expect([...new Set(lines.map((it) => it.split(",")[1]))].join(" ")).toBe(cells);
   });
 
+  test("a distinct that compares texts is not reused for one that compares values", async () => {
+    const format = 'csv({ columns: { n: "number" }, keepText: true })';
+    const query = `rows.distinct().join(rows.distinct().count(), () => 0, () => 0)
+      .map(([it, { count }]) => ({ n: it.n, count })).sortBy("n").take(1)`;
+    const program = `((all) => ${query.replaceAll("rows", 'all.select("n")')})(read(${format}, "a.csv"))`;
+    expect((await outputOf(program, { "a.csv": "n\n1.0\n3.1\n3.10\n" })).text).toBe(
+      "n,count\n1.0,2\n",
+    );
+  });
+
   test("a column that a record has lost does not make it distinct", async () => {
     const one = "rows.map(({ n, ok, 2024: x, ...rest }) => rest).distinct()";
     const joined = `${one}.join(rows, () => 0, () => 0).map(([, r]) => ({ n: r.n }))`;

@@ -188,8 +188,13 @@ function mayGain(nodes: readonly PlanNode[]): boolean {
   return nodes.length <= OPTIMIZED_NODES_MAX && nodes.some(isOpen);
 }
 
-function verbatimOf({ outputs }: BoundGraph): string {
-  return JSON.stringify(outputs.destinations[0]!.verbatim);
+/** A `distinct` of whole records may compare twins, so no rule may replace it. */
+function verbatimOf({ outputs, graph }: BoundGraph): string {
+  const { verbatim = [] } = outputs.destinations[0]!;
+  const distincts = graph.operators.filter(
+    (it) => it.kind === "distinct" && it.picked.values[0] === it.picked.record,
+  );
+  return JSON.stringify(verbatim.length > 0 && [verbatim, distincts.length]);
 }
 
 function estimatesOf(

@@ -11,8 +11,12 @@ import { SHORT_BYTES_MAX, ShortTexts } from "./short-texts.ts";
 import type { TextBytes } from "./text-bytes.ts";
 
 const CHARS_MAX = 64;
+/** A `Map` interns each new string that it looks up, which takes longer than hashing so many. */
+const HASHED_CHARS_MAX = 12;
 /** More of them are copied faster than they are looked up. */
 const SUBSTRINGS_MAX = 4096;
+/** An entry takes a microsecond, so these decide whether further ones are worth it. */
+const JUDGED_ENTRIES = 1024;
 const SHORT_BITS = 13;
 /** See `codeOfParts`. */
 export const PARTS_MAX = 3;
@@ -39,6 +43,7 @@ export class ResultDictionary {
   readonly #bytes = new ByteWriter();
   readonly #places: Int32Array;
   #column: TextColumn | undefined;
+  #hasEntries = false;
 
   /** `entriesMax` is a power of two. */
   constructor(entriesMax = 16_384) {
@@ -49,6 +54,13 @@ export class ResultDictionary {
 
   /** Throws if the value does not fit. */
   codeOf(text: unknown): number {
+    if (typeof text !== "string" || text.length > HASHED_CHARS_MAX) return this.#find(text);
+    let hash = 0;
+    for (let i = 0; i < text.length; i++) hash = Math.imul(hash + text.charCodeAt(i), 0x9e3779b1);
+    return this.codeBy(hash >>> 16, text);
+  }
+
+  #find(text: unknown): number {
     return this.#byText.get(text) ?? this.#add(text);
   }
 
@@ -74,6 +86,7 @@ export class ResultDictionary {
    * plus 1, which the caller notes. `outcome` stands for how the text is made.
    */
   codesByEntry(places: Int32Array, outcome: object): Int32Array {
+    this.#hasEntries = true;
     if (!this.#byEntry.has(places)) this.#byEntry.set(places, new Map());
     const tables = this.#byEntry.get(places)!;
     if (!tables.has(outcome)) tables.set(outcome, new Int32Array(places.length / 2));
@@ -91,7 +104,7 @@ export class ResultDictionary {
   codeBy(key: number, text: unknown): number {
     const place = key & (this.#lastCodes.length - 1);
     if (this.#lastTexts[place] !== text || this.#lastCodes[place]! < 0) {
-      this.#lastCodes[place] = this.codeOf(text);
+      this.#lastCodes[place] = this.#find(text);
       this.#lastTexts[place] = text;
     }
     return this.#lastCodes[place]!;
@@ -146,6 +159,7 @@ export class ResultDictionary {
       text === null ||
       (typeof text === "string" && text.length <= CHARS_MAX && text.isWellFormed());
     if (!fits || size === this.#lastCodes.length) this.#refuse();
+    if (size === JUDGED_ENTRIES && this.isTooVaried) this.#refuse();
     const [bytes, start] = [this.#bytes, this.#bytes.position];
     const own = typeof text === "string" ? interned(text) : undefined;
     bytes.writeText(own ?? "");
@@ -156,6 +170,17 @@ export class ResultDictionary {
     // A dictionary that was handed on never changes.
     this.#column = undefined;
     return size;
+  }
+
+  /**
+   * Whether it would overflow, by Chao's lower bound from the texts that `codes` has once and
+   * twice. The entries of another dictionary may just come in turn.
+   */
+  get isTooVaried(): boolean {
+    const [counts, { codes }] = [new Int32Array(this.#texts.length), this];
+    for (let row = 0; row < codes.length; row++) if (codes[row]! > 0) counts[codes[row]!]!++;
+    const seen = (times: number) => counts.filter((it) => it === times).length;
+    return !this.#hasEntries && seen(1) ** 2 / (2 * seen(2) + 2) > 2 * this.#lastCodes.length;
   }
 
   /** It has `undefined` for null. */

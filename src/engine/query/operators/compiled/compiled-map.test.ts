@@ -197,6 +197,21 @@ test.each([
   expect(take).toHaveBeenCalled();
 });
 
+test.each([
+  [100_000, 1500, false],
+  [3000, 3500, true],
+])("of %i possible texts, dictionaries make at most %i", async (texts, most, areKept) => {
+  const next = seededNumbers(1);
+  const records = Array.from({ length: 9000 }, () => ({ n: Math.floor(next() * texts) }));
+  using made = vi.spyOn(ResultDictionary.prototype, "noteParts");
+  const source =
+    "({ n }) => ({ a: n % 9 ? ('a' + n).slice(0, 8) : null, b: 'b' + n, c: 'c' + n % 7 })";
+  const { columns } = await expectResults("", source, records);
+  const all = columns.map((it) => ("nonNull" in it ? it.nonNull : it) as TextColumn);
+  expect(all.map(({ codes }) => codes !== undefined)).toEqual([areKept, areKept, true]);
+  expect(made.mock.calls.length).toBeLessThan(most);
+});
+
 test("labels and other outcomes of one choice keep their codes apart", async () => {
   using byParts = vi.spyOn(ResultDictionary.prototype, "noteParts");
   const value = "n % 2 ? at.toISOString().slice(0, 4) : JSON.stringify([n % 1000])";

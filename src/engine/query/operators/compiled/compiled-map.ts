@@ -29,7 +29,7 @@ import { bind, type LoopHost, uncut } from "./row-loop.ts";
 import { ResultParts } from "./runtime/result-parts.ts";
 import { ResultTexts } from "./runtime/result-texts.ts";
 import { ResultDecimals } from "./writers/decimal-writer.ts";
-import { ENCODINGS, type Encoding } from "./writers/encodings.ts";
+import { ENCODINGS, type Encoding, valueIndexOf } from "./writers/encodings.ts";
 
 type Result =
   | Int32Array
@@ -44,7 +44,7 @@ type Result =
 const TRIED_ROWS = 512;
 
 const plansByExpression = new WeakMap<Expression, Plans<MapPlan>>();
-/** The computed texts that an encoding could not hold, once for each such encoding. */
+/** The `valueIndexOf` of what an encoding could not hold, once for each such encoding. */
 const variedByExpression = new WeakMap<Expression, number[]>();
 
 export interface MapOptions {
@@ -120,9 +120,11 @@ export function compiledMap(e: Expression, host: LoopHost, options: MapOptions):
       : batch.rows.length;
     const hasFailed = count === undefined;
     if (count === undefined) {
-      const full = results.findIndex((it) => "isFull" in it && it.isFull);
-      if (full >= 0) {
-        varied.push(full);
+      if (results.some(isFull)) {
+        // Each new plan is compiled and warmed up again, so all unfit encodings go at once.
+        for (const [at, it] of results.entries())
+          if (isFull(it) || (it instanceof ResultDictionary && it.isTooVaried))
+            varied.push(valueIndexOf(plan.encodings, at));
         plans.clear();
         buffers.clear();
         return change(batch, base);
@@ -180,6 +182,10 @@ export function filteringMap(
     noteFastPath("fused filters", count);
     return result;
   };
+}
+
+function isFull(result: Result): boolean {
+  return "isFull" in result && result.isFull;
 }
 
 function forgetRows(result: Result): void {

@@ -48,6 +48,7 @@ import {
   isNewDate,
   type Made,
   stored,
+  valueIndexOf,
 } from "./writers/encodings.ts";
 import { ResultWriter } from "./writers/result-writer.ts";
 import { type Place, type Spelt, SpeltRecords } from "./writers/spelt-records.ts";
@@ -335,14 +336,11 @@ export class MapPlan {
     if (known >= 0) return this.#assemblers[known]!;
     const at = this.#computed.push(e) - 1;
     this.#writer.line(SEAM);
-    const misses = this.#varied.filter((it) => it === at).length;
+    const misses = this.#varied.filter((it) => it === valueIndexOf(this.encodings, at)).length;
     const encoding = encodingOf(this.#writer, e, type, { misses, mayCopy: this.#mayCopy });
     this.encodings.push(encoding);
-    this.#assemblers[at] = stored(this.#writer, e, {
-      encoding,
-      at,
-      addIntegers: () => this.#addIntegers(),
-    });
+    const addIntegers = () => this.#addIntegers();
+    this.#assemblers[at] = stored(this.#writer, e, { encoding, at, addIntegers });
     return this.#assemblers[at];
   }
 }

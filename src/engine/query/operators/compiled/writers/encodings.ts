@@ -34,6 +34,11 @@ export const ENCODINGS = [
 ] as const;
 export type Encoding = (typeof ENCODINGS)[number];
 
+/** It stays the same if an earlier value gets another encoding, with further integers. */
+export function valueIndexOf(encodings: readonly Encoding[], at: number): number {
+  return encodings.slice(0, at).filter((it) => it !== "integers").length;
+}
+
 /** `misses` is how many encodings could not hold its values. */
 export function encodingOf(
   writer: ResultWriter,
@@ -54,8 +59,8 @@ export function encodingOf(
   if (type.kind !== "string") return mayCopy || isNewDate(e) ? "dates" : "any";
   const isBuilt = writer.isBuilt(e);
   const tried: Encoding[] = isBuilt ? ["texts"] : [];
-  if (!isBuilt || writer.mayRepeat(e)) tried.unshift("dictionary");
   if (writer.labelsOf(e)) tried.unshift("labels");
+  else if (!isBuilt || writer.mayRepeat(e)) tried.unshift("dictionary");
   return tried[misses] ?? "any";
 }
 

@@ -342,6 +342,20 @@ describe("csv({ keepText })", () => {
     );
   });
 
+  test.each([
+    "renamed.concat(rows.map(({ ok }) => ({ v: ok }))).distinct()",
+    `renamed.concat(rows.map(({ ok }) => ({ v: ok }))).join(from([0]), () => 0, () => 0)
+      .distinct().map(([it]) => it)`,
+    `rows.join(rows, () => 0, () => 0)
+      .map(([{ n, ok, 2024: x, ...rest }, y]) => ({ ...rest, v: y.ok })).distinct()`,
+    `rows.join(rows.map((r) => ({ ...r, n: 0, ok: 0, 2024: 0 })), () => 0, () => 0)
+      .distinct().map(([it]) => ({ v: it.ok }))`,
+  ])("a renamed or replaced column does not make records distinct in %s", async (query) => {
+    const renamed = 'rows.select("ok").map(({ ok, ...rest }) => ({ ...rest, v: ok }))';
+    const program = `((rows) => ${query.replace("renamed", renamed)}.sortBy("v"))(${table})`;
+    expect((await outputOf(program, files)).text).toBe("v\nNO\nSI\n");
+  });
+
   test("a column that a record has lost does not make it distinct", async () => {
     const one = "rows.map(({ n, ok, 2024: x, ...rest }) => rest).distinct()";
     const joined = `${one}.join(rows, () => 0, () => 0).map(([, r]) => ({ n: r.n }))`;

@@ -255,7 +255,12 @@ async function bind(
     const records = source.withKeys ? memberOf(schema, "1") : schema;
     return (records.kind === "struct" && records.scales) || null;
   });
-  const rewrites = { casts: Object.fromEntries(casts), twins: twins?.copies ?? [], scales };
+  const rewrites = {
+    casts: Object.fromEntries(casts),
+    twins: twins?.copies ?? [],
+    comparedTwins: twins?.compared ?? {},
+    scales,
+  };
   const graph = addWriters(rewrite(lowered, rewrites), destinations);
   const files = own.map((table) => table.files);
   return { graph, files, outputs: { ...planned, destinations }, rewrites, schemas, plan, tables };

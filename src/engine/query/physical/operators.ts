@@ -150,6 +150,8 @@ type Wide =
       readonly kind: "distinct";
       readonly picked: Picked;
       readonly names?: readonly string[] | undefined;
+      /** If set, only the twins at these paths count in a whole record. */
+      readonly twins?: readonly (readonly string[])[] | undefined;
     }
   /** With a `count`, only that many records are passed on, by one reduce task. */
   | ({ readonly kind: "sort"; readonly count: number | undefined } & Sorting)

@@ -1,9 +1,13 @@
 /** `distinct`: a map task drops the keys that it has sent, and the reduce task keeps each first. */
 
+import type { Row } from "../../../../formats/rows/make-row.ts";
+import { isTwin } from "../../../../formats/rows/twins.ts";
+import type { Path } from "../../expressions/uses.ts";
 import type { OperatorOf } from "../../physical/operators.ts";
 import { sentProjection } from "../../physical/projections.ts";
 import { keyParts, recordKeyParts, valueParts } from "../batches/row-parts.ts";
 import { writeKey, writeRecordKey } from "../encoding/keys.ts";
+import { isPlainObject } from "../encoding/record-format.ts";
 import { type FlowTask, makerOf, type Sink } from "../flow-task.ts";
 import { BatchedSends } from "../shuffle/batched-sends.ts";
 import { sendingSink } from "../shuffle/channel.ts";
@@ -21,10 +25,12 @@ export function distinctSink(
   const isWholeRecord = picked.values[0] === picked.record;
   const names = operator.names && new Set(operator.names);
   const keySite = isWholeRecord ? maker : site;
-  const sends = BatchedSends.of(task, writer, { kind: "repeated" });
+  const twins = isWholeRecord ? operator.twins : undefined;
+  const sends = twins ? undefined : BatchedSends.of(task, writer, { kind: "repeated" });
   const projector = new Projector(sentProjection(task.graph, operator));
   const write = (row: unknown, isCheck: boolean): boolean => {
     if (names) writeRecordKey(writer.key, picked.record(row), names, keySite);
+    else if (twins) writeKey(writer.key, keyWith(twins, picked.record(row)), keySite);
     else for (const keyOf of picked.values) writeKey(writer.key, keyOf(row), keySite);
     writer.endGroup();
     if (!isCheck && !sent.isNew(writer.key)) return false;
@@ -40,4 +46,17 @@ export function distinctSink(
       value: valueParts(projector.column(record), rows, writer.encoder),
     }),
   );
+}
+
+function keyWith(twins: readonly Path[], record: unknown): unknown {
+  const at = (path: Path) => path.reduce((of, name) => (of as Row | undefined)?.[name], record);
+  return [withoutTwins(record), ...twins.map(at)];
+}
+
+/** A join or a literal may have nested the records that have twins. */
+function withoutTwins(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutTwins);
+  if (typeof value !== "object" || value === null || !isPlainObject(value)) return value;
+  const fields = Object.entries(value).filter(([name]) => !isTwin(name));
+  return Object.fromEntries(fields.map(([name, it]) => [name, withoutTwins(it)]));
 }

@@ -22,12 +22,13 @@ import { addFacts, type Facts } from "../function-facts.ts";
 import { getterOf, rowMakerOf, selectorOf } from "../graph-builder.ts";
 import type { Getter, Graph, Operator, OperatorOf } from "../operators.ts";
 import { type Casts, withCasts } from "./casts.ts";
-import { getsCopies, type TwinCopy } from "./verbatim.ts";
+import { type ComparedTwins, getsCopies, type TwinCopy } from "./verbatim.ts";
 
 export interface Rewrites {
   /** By the ids of operators. */
   readonly casts: Readonly<Record<number, Casts | undefined>>;
   readonly twins: readonly TwinCopy[];
+  readonly comparedTwins?: ComparedTwins;
   /** For each source. */
   readonly scales?: readonly (CommonScales | null)[];
 }
@@ -40,7 +41,7 @@ interface Draft extends Facts {
 }
 
 /** The operators keep their ids and their links. */
-export function rewrite(graph: Graph, { casts, twins, scales }: Rewrites): Graph {
+export function rewrite(graph: Graph, { casts, twins, comparedTwins, scales }: Rewrites): Graph {
   const draft: Draft = {
     operators: graph.operators.map((it) => (casts[it.id] ? withCasts(it, casts[it.id]!) : it)),
     expressions: new Map(graph.expressions),
@@ -68,7 +69,12 @@ export function rewrite(graph: Graph, { casts, twins, scales }: Rewrites): Graph
   const hidden = [...new Set(twins.map(({ name }) => twinOf(name)))];
   // Twins are not among the names that a `distinct` expects.
   for (const it of hidden.length > 0 ? draft.operators : [])
-    if (it.kind === "distinct") draft.operators[it.id] = { ...it, names: undefined };
+    if (it.kind === "distinct")
+      draft.operators[it.id] = {
+        ...it,
+        names: undefined,
+        twins: comparedTwins?.[it.id]?.map((from) => twinPath({ from })),
+      };
   for (const it of hidden.length > 0 ? graph.operators : [])
     if (getsCopies(it, graph)) draft.operators[it.id] = hiding(draft, it as MapOperator, hidden);
   const operators = relinked(draft.operators);
@@ -121,7 +127,7 @@ function derive(
   if (compilable) draft.compilable.set(f, compilable);
 }
 
-function twinPath({ from }: TwinCopy): Path {
+function twinPath({ from }: Pick<TwinCopy, "from">): Path {
   return [...from.slice(0, -1), twinOf(from.at(-1)!)];
 }
 

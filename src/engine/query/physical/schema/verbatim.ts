@@ -27,6 +27,9 @@ export interface TwinCopy {
   readonly from: Path;
 }
 
+/** By the id of a `distinct` that may get leftover twins: the fields whose twin counts. */
+export type ComparedTwins = Readonly<Record<number, readonly Path[] | undefined>>;
+
 /** A search that visits more operators for one column is given up. */
 const VISITS_MAX = 1000;
 
@@ -35,14 +38,14 @@ export function planTwins(
   graph: Graph,
   schemas: Schemas,
   hasTwin: (source: number, type: DataType) => boolean,
-): { names: string[]; copies: TwinCopy[] } {
+): { names: string[]; copies: TwinCopy[]; compared: ComparedTwins } {
   const { of } = graph.outputs[0]!;
   const all = graph.outputs.length === 1 ? (fieldNames(schemas.of(of)) ?? []) : [];
   const [usedWith, dropped] = [usesByCompared(graph, all), droppedNames(graph, schemas)];
   const traced = all.flatMap((name) => {
     const found = isProven(memberOf(schemas.of(of), name)) && trace(of, name, schemas, dropped);
     if (!found) return [];
-    const [{ copies }, used] = [found, usedWith(found.distincts)];
+    const [{ copies }, used] = [found, usedWith(found.distincts.map(({ id }) => id))];
     const isPossible = ({ id, name: field }: TwinCopy): boolean => {
       const operator = graph.operators[id]!;
       if (typeof used[id] !== "object") return false;
@@ -58,12 +61,34 @@ export function planTwins(
       );
     };
     const isRead = copies.some(({ id }) => graph.operators[id]!.kind === "source");
-    return isRead && copies.every(isPossible) ? [{ name, copies }] : [];
+    return isRead && copies.every(isPossible) ? [{ name, ...found }] : [];
   });
   const copies = new Map(
     traced.flatMap((it) => it.copies).map((it) => [`${it.id} ${it.name}`, it]),
   );
-  return { names: traced.map(({ name }) => name), copies: [...copies.values()] };
+  const compared = comparedTwins(graph, schemas, traced);
+  return { names: traced.map(({ name }) => name), copies: [...copies.values()], compared };
+}
+
+/**
+ * A spread also copies the twin of a field that was renamed or replaced. In a plain chain it equals
+ * the twin under the new name, but a join or a `concat` brings records with another one, or none.
+ */
+function comparedTwins({ operators }: Graph, schemas: Schemas, traced: Trace[]): ComparedTwins {
+  if (operators.every(({ parents }) => parents.length <= 1)) return {};
+  const [copies, passed] = [
+    traced.flatMap((it) => it.copies),
+    traced.flatMap((it) => it.distincts),
+  ];
+  const compared: Record<number, Path[]> = {};
+  for (const [id, own] of Map.groupBy(passed, (it) => it.id)) {
+    const [paths, type] = [own.map(({ path }) => path), schemas.of(operators[id]!)];
+    const nests = ({ kind }: DataType) => kind === "struct" || kind === "tuple";
+    const isFlat = type.kind === "struct" && !type.fields.some((it) => nests(it.type));
+    const isLeft = (it: TwinCopy) => it.id < id && !paths.some(([name]) => name === it.name);
+    if (!isFlat || copies.some(isLeft)) compared[id] = paths;
+  }
+  return compared;
 }
 
 /**
@@ -100,13 +125,19 @@ export function getsCopies(filter: Operator, { uses, effects, expressions }: Gra
   return parent.kind === "source" && onlyReads && !has(expressions.get(filter.f)!, "scope");
 }
 
+interface Trace {
+  readonly copies: TwinCopy[];
+  /** Those that the column passes, and its place in their records. */
+  readonly distincts: { readonly id: number; readonly path: Path }[];
+}
+
 /** Follows a field back to the sources. False if it may be anything but their unchanged column. */
 function trace(
   last: Operator,
   field: string,
   schemas: Schemas,
   dropped: ReadonlySet<string>,
-): { copies: TwinCopy[]; distincts: number[] } | false {
+): Trace | false {
   const copies: TwinCopy[] = [];
   const resolveAt = (operator: Operator, path: Path): Found => {
     const { result, input } = schemas.lineageOf(operator);
@@ -140,7 +171,8 @@ function trace(
     } of found)
       open.push([inputsOf(at)[Number(port)]!, rest]);
   }
-  return { copies, distincts: open.flatMap(([it]) => (it.kind === "distinct" ? it.id : [])) };
+  const passed = open.filter(([{ kind }]) => kind === "distinct");
+  return { copies, distincts: passed.map(([{ id }, path]) => ({ id, path })) };
 }
 
 /** The operator that calls the functions of an aggregate, if it has any. */

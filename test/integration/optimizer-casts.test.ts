@@ -14,11 +14,15 @@ const folder = new RunFolder({
   ]),
   "users.csv": table("user,spelt", 1100, (id) => [id, `${id}.0`]),
   "shops.csv": table("shop", 50, (id) => [id]),
+  "few.csv": table("id,user,shop,price,amount", 4, (id) => [id, id, id % 2, 8 + id, 0]),
   "write.ts": `import { csv, from } from "sheaf";
     const decimals = { id: "decimal(38,0)", price: "decimal(10,2)", amount: "decimal(38,18)" };
     export default from(csv({ columns: { user: "int32", shop: "int32", ...decimals } }));`,
 });
-beforeAll(() => sheaf(folder.path, "run", "write.ts", "sales.csv", "-o", "sales.parquet"));
+beforeAll(async () => {
+  for (const name of ["sales", "few"])
+    await sheaf(folder.path, "run", "write.ts", `${name}.csv`, "-o", `${name}.parquet`);
+});
 afterAll(() => folder[Symbol.dispose]());
 
 const HEAD = `import { csv, from, parquet } from "sheaf";
@@ -72,6 +76,20 @@ test.each([
   folder.write("job.ts", `${HEAD}\nexport default ${query};`);
   expect((await sheaf(folder.path, "run", "job.ts", "-o", "-")).stdout).toBe(expected);
 });
+
+test.each([".take(2)", '.distinct("shop").sortBy("shop")'])(
+  "a rule that reveals the type of strings does not change their order before %s",
+  async (calls) => {
+    const query = `read("shops", { shop: "int" }).leftJoin(from(parquet({ columns }), { path: "few.parquet" }), "shop", "shop")
+      .map(([shop, sale]) => ({ price: "none", ...shop, ...sale })).filter((it) => it.user >= 0).sortBy("price")`;
+    const columns = 'const columns = { shop: "int", user: "int", price: "string" };';
+    folder.write("job.ts", `${HEAD}\n${columns}\nexport default ${query}${calls};`);
+    const run = (...flags: string[]) => sheaf(folder.path, "run", "job.ts", "-o", "-", ...flags);
+    const { stdout } = await run("--no-optimize");
+    expect(stdout).toContain("10.00");
+    expect((await run()).stdout).toBe(stdout);
+  },
+);
 
 test("quantiles that share their values leave a plan optimized", async () => {
   const query = `sales.join(read("shops", { shop: "int" }), "shop", "shop").filter(([it]) => it.user < 9)

@@ -51,8 +51,14 @@ export interface Picked {
 
 /** A conversion that the logical type of a picked value calls for (`schema/casts.ts`). */
 export type Cast =
-  /** With `keepsCodes`, a string such as "007", which no decimal prints as, stays a string. */
-  | { readonly to: "order"; readonly type: ScalarType; readonly keepsCodes?: boolean }
+  | {
+      readonly to: "order";
+      readonly type: ScalarType;
+      /** A string such as "007", which no decimal prints as, stays a string. */
+      readonly keepsCodes?: boolean;
+      /** The column is read as strings, which no other cast would order. */
+      readonly isOfStrings?: boolean;
+    }
   /** For values without a type: the strings that a reader gives for decimals of these scales. */
   | { readonly to: "stray"; readonly scales: readonly number[] }
   | { readonly to: "unscaled"; readonly scale: number }

@@ -118,10 +118,12 @@ function orderCast(given: DataType, stray: Cast | null = null): Cast | null {
   if (given.kind === "unknown") return given.partly ? orderCast(given.partly, stray) : stray;
   if (given.kind === "struct") return given.isTentative ? stray : null;
   const stored = given.kind === "string" && !given.isTentative ? given.storedAs : undefined;
-  if (stored?.kind === "int" || stored?.kind === "float")
-    return orderCast({ kind: "decimal", precision: 20, scale: 0 });
-  const type = stored ?? ((given.kind === "string" && given.spells) || given);
-  return isScalar(type) && scalarOf(type).order ? { to: "order", type } : null;
+  const type: DataType =
+    stored?.kind === "int" || stored?.kind === "float"
+      ? { kind: "decimal", precision: 20, scale: 0 }
+      : (stored ?? ((given.kind === "string" && given.spells) || given));
+  if (!isScalar(type) || !scalarOf(type).order) return null;
+  return { to: "order", type, ...(given.kind === "string" && { isOfStrings: true }) };
 }
 
 function joinCast(

@@ -1,6 +1,7 @@
 /**
  * Checks that an optimized plan compares and adds values as the written one does. Casts follow the
- * types at an operator's place, and a rule may rewrite a function so that its type is lost.
+ * types at an operator's place, and a rule may rewrite a function so that its type is lost or
+ * revealed.
  */
 
 import type { Site } from "../../../../api/dataset/nodes.ts";
@@ -13,16 +14,32 @@ interface CastPlan {
   readonly casts: Readonly<Record<number, Casts | undefined>>;
 }
 
-/** False if a call that both plans have makes fewer casts in the optimized one. */
+type IsCounted = (cast: Cast) => boolean;
+
+/**
+ * False if a call that both plans have makes fewer casts in the optimized one, or if the plans
+ * differ in how many columns of strings they order by another type. A rule may move such a sort.
+ */
 export function keepsCasts(written: CastPlan, optimized: CastPlan): boolean {
-  const [wanted, found] = [countsOf(written), countsOf(optimized)];
+  if (castsOfStrings(written) !== castsOfStrings(optimized)) return false;
+  // A rule may reveal the type of a value, which then needs no cast for strays.
+  const isTyped = (it: Cast) => it.to !== "stray";
+  const [wanted, found] = [countsOf(written, isTyped), countsOf(optimized, isTyped)];
   return [...wanted].every(([site, kinds]) =>
     [...kinds].every(([kind, count]) => (found.get(site)?.get(kind) ?? count) >= count),
   );
 }
 
+function castsOfStrings(plan: CastPlan): number {
+  const counts = countsOf(plan, (it) => it.to === "order" && it.isOfStrings === true);
+  return counts.values().reduce((sum, kinds) => sum + Math.max(...kinds.values()), 0);
+}
+
 /** For each call and kind of operator, the casts of the operator that has the most. */
-function countsOf({ operators, casts }: CastPlan): Map<Site, Map<string, number>> {
+function countsOf(
+  { operators, casts }: CastPlan,
+  isCounted: IsCounted,
+): Map<Site, Map<string, number>> {
   const counts = new Map<Site, Map<string, number>>();
   for (const operator of operators) {
     const { id, kind, site } = operator;
@@ -32,15 +49,15 @@ function countsOf({ operators, casts }: CastPlan): Map<Site, Map<string, number>
     const shared = values
       .slice(values.length - own.length)
       .flatMap((it, at) => own[at]!.shares?.slice(1).map(() => it) ?? []);
-    const count = countIn([...values, ...shared, ...measures.map(({ order }) => order)]);
+    const count = countIn([...values, ...shared, ...measures.map(({ order }) => order)], isCounted);
     const kinds = counts.get(site) ?? new Map<string, number>();
     counts.set(site, kinds.set(kind, Math.max(count, kinds.get(kind) ?? 0)));
   }
   return counts;
 }
 
-/** A rule may reveal the type of a value, which then needs no cast for strays. */
-function countIn(casts: readonly (Cast | null | undefined)[]): number {
-  const countOf = (it: Cast) => (it.to === "tuple" ? countIn(it.items) : Number(it.to !== "stray"));
+function countIn(casts: readonly (Cast | null | undefined)[], isCounted: IsCounted): number {
+  const countOf = (it: Cast) =>
+    it.to === "tuple" ? countIn(it.items, isCounted) : Number(isCounted(it));
   return casts.reduce((sum, it) => sum + (it ? countOf(it) : 0), 0);
 }

@@ -15,6 +15,7 @@ const folder = new RunFolder({
   "users.csv": table("user,spelt", 1100, (id) => [id, `${id}.0`]),
   "shops.csv": table("shop", 50, (id) => [id]),
   "few.csv": table("id,user,shop,price,amount", 4, (id) => [id, id, id % 2, 8 + id, 0]),
+  "times.csv": table("shop,at", 12_000, (id) => [id % 600, "10:00:00"]),
   "write.ts": `import { csv, from } from "sheaf";
     const decimals = { id: "decimal(38,0)", price: "decimal(10,2)", amount: "decimal(38,18)" };
     export default from(csv({ columns: { user: "int32", shop: "int32", ...decimals } }));`,
@@ -71,6 +72,19 @@ test.each([
     `sales.select("amount").concat(from([{ amount: 0.5 }]))
       .aggregate((of) => ({ top: of.max((it) => it.amount ?? 0) }))`,
     "top\n100002.123456789012345678\n",
+  ],
+  [
+    "a filter may compare times of two units, although a join key may not",
+    `read("times", { shop: "int", at: "time(ms)" })
+      .join(read("times", { shop: "int", at: "time(us)" }), "shop", "shop")
+      .filter(([one, other]) => one.at === other.at).count()`,
+    "count\n0\n",
+  ],
+  [
+    "a key function may read a column that its table lacks, although a name may not",
+    `read("shops", { shop: "int" }).sortBy("shop").groupBy((it) => ({ region: it.region }))
+      .aggregate((of) => ({ last: of.last("shop") }))`,
+    "region,last\n,49\n",
   ],
 ])("%s", async (_, query, expected) => {
   folder.write("job.ts", `${HEAD}\nexport default ${query};`);

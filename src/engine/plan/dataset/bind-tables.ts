@@ -8,6 +8,7 @@
 import type { Site } from "../../../api/dataset/nodes.ts";
 import type { InputFile } from "../../../api/input.ts";
 import { remembered } from "../../../base/cache/code-cache.ts";
+import { SheafError } from "../../../base/error.ts";
 import { type Settings, settingOf } from "../../../base/settings.ts";
 import { type Destination, isTyped } from "../../../formats/records/destination.ts";
 import { declaredSchema } from "../../../formats/rows/columns.ts";
@@ -77,7 +78,7 @@ export interface BoundGraph {
 
 /** What it takes to replace an optimized plan. */
 export interface Revising extends OptimizerOptions {
-  /** Undefined if that plan would write other cells. */
+  /** Undefined if that plan would write other cells, or fails a check of names or keys. */
   bind(plan: Optimized, cardinality: Cardinality): Promise<BoundGraph | undefined>;
 }
 
@@ -146,10 +147,12 @@ async function bindOptimized(
   const bindPlan: Revising["bind"] = async (candidate, cardinality) => {
     let bound = stated;
     if (candidate !== plan) {
-      const graph = { ...(await lower(candidate, remembered, bundle)), isOptimized };
-      const own = await bind(written, tables, graph, stated.outputs);
+      const graph = await lower(candidate, remembered, bundle).catch(unlessInvalid);
+      if (graph === undefined) return undefined;
+      const lowered = { ...graph, isOptimized };
+      const own = await bind(written, tables, lowered, stated.outputs).catch(unlessInvalid);
       const before = { operators: written.graph.operators, casts: stated.rewrites.casts };
-      if (!keepsCasts(before, { operators: graph.operators, casts: own.rewrites.casts }))
+      if (!own || !keepsCasts(before, { operators: graph.operators, casts: own.rewrites.casts }))
         return undefined;
       bound = {
         ...own,
@@ -169,6 +172,15 @@ async function bindOptimized(
     if (bound !== undefined) return bound;
   }
   return stated;
+}
+
+/**
+ * The written plan has passed the checks of field names and join keys. If an optimized one fails
+ * them, a rule has made that name or key, so the plan is dropped and the job runs.
+ */
+function unlessInvalid(error: unknown): undefined {
+  if (error instanceof SheafError && error.code === "JOB_INVALID") return undefined;
+  throw error;
 }
 
 /** A chain whose filters come first has nothing to move, and starts without the optimizer. */

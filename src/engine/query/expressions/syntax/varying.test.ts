@@ -1,6 +1,9 @@
 import { expect, test } from "vitest";
 import { lifted } from "../../../../../test/support/lifted.ts";
 import { print } from "../print.ts";
+import { moduleTree } from "./function-code.ts";
+import { Variables } from "./variables.ts";
+import { mayVary } from "./varying.ts";
 
 test.each([
   ["var { random } = Math, ON = random() >= 0;", "(r) => (ON ? r.n : r.s)"],
@@ -53,6 +56,15 @@ test.each([
   const module = `var KEY = process.env.NO_SUCH ?? "secret", T = [{ key: "a" }]; ${statement}`;
   const { e } = await lifted(module, "(r) => r.s === T[0].key");
   expect(print(e)).not.toContain("secret");
+});
+
+test.each([
+  'var { readFileSync } = await import("node:fs"), KEY = readFileSync("key", "utf8");',
+  'var KEY = (await import("node:os")).hostname();',
+])("a constant from a dynamic import may vary: %s", (module) => {
+  const variables = new Variables(moduleTree(module)!);
+  const variable = [...variables.named.values()].find((it) => it?.id.name === "KEY")!;
+  expect(mayVary(variable, variables, false)).toBe(true);
 });
 
 test("a table does not vary because a function puts its values beside the time", async () => {

@@ -7,10 +7,14 @@ import type {
   Node,
   OptionalCallExpression,
 } from "@babel/types";
-import { isCall, memberName, nameOf, treeOf } from "./function-code.ts";
+import { isMember } from "../../../../base/syntax.ts";
+import { isCall, isWritten, memberName, nameOf, treeOf } from "./function-code.ts";
 import type { Variables } from "./variables.ts";
 
 export type Call = CallExpression | OptionalCallExpression | NewExpression;
+
+/** These never give a function. */
+const DATA = /Literal$|^(Array|Object|Unary|Binary)Expression$/;
 
 export class CallGraph {
   readonly #variables: Variables;
@@ -57,14 +61,15 @@ export class CallGraph {
     return calls;
   }
 
-  /** Whether a class or an object of the program has a function of this name. */
+  /** Whether a class or an object of the program may have a function of this name. */
   definesMethod(name: string): boolean {
-    return [...this.#variables.parents.keys()].some(
-      (it) =>
-        "key" in it &&
-        nameOf(it.key, false) === name &&
-        "params" in (("value" in it && it.value && this.#variables.fixedValueOf(it.value)) || it),
-    );
+    const { parents } = this.#variables;
+    return parents.entries().some(([it, parent]) => {
+      if (isMember(it)) return memberName(it, it.object) === name && isWritten(it, parents);
+      if (!("key" in it) || nameOf(it.key, false) !== name) return false;
+      const value = "value" in it && it.value && this.#variables.fixedValueOf(it.value);
+      return parent.type !== "ObjectPattern" && !(value && DATA.test(value.type));
+    });
   }
 
   /** Whether it is the function of Sheaf's `withParams`, which gets new values. */

@@ -133,7 +133,8 @@ export function isReading(name: string): boolean {
 }
 
 /** Whether code may reach the properties of a literal through `this`, when it is only read. */
-export function hasThis(literal: ObjectExpression): boolean {
+export function hasThis(literal: ObjectExpression, variables: Variables): boolean {
+  if (literal.properties.some(mayBringMethods) && hasMixins(variables)) return true;
   const mayPose = literal.properties.some(
     (it) =>
       it.type === "ObjectProperty" &&
@@ -142,6 +143,26 @@ export function hasThis(literal: ObjectExpression): boolean {
   );
   return (
     mayPose || [...treeOf(literal).parents.keys()].some(({ type }) => /^(This|Super)/.test(type))
+  );
+}
+
+/** Whether this part of a literal may give it methods whose names the code does not show. */
+function mayBringMethods(part: ObjectExpression["properties"][number]): boolean {
+  return part.type === "SpreadElement" || part.computed || nameOf(part.key, false) === "__proto__";
+}
+
+const mixes = new WeakMap<Variables, boolean>();
+
+/** Whether a module uses `this` outside its classes, in a function that any object may get. */
+function hasMixins(variables: Variables): boolean {
+  const isInMixin = (node: Node): boolean => {
+    const owner = variables.ownerOf(node);
+    return owner.type === "ArrowFunctionExpression"
+      ? isInMixin(variables.parents.get(owner)!)
+      : /^(Function|ObjectMethod)/.test(owner.type);
+  };
+  return mixes.getOrInsertComputed(variables, ({ parents }) =>
+    parents.keys().some((it) => it.type === "ThisExpression" && isInMixin(it)),
   );
 }
 

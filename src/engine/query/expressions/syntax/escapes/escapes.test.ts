@@ -2,7 +2,7 @@ import { inspect } from "node:util";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { lifted } from "../../../../../../test/support/lifted.ts";
-import { effectsOfReading } from "../../front-end/captured.ts";
+import { effectsOfReading, propertyOf } from "../../front-end/captured.ts";
 import { has } from "../../walk.ts";
 import { moduleTree } from "../function-code.ts";
 import { Variables } from "../variables.ts";
@@ -11,6 +11,7 @@ import { Escapes } from "./escapes.ts";
 const LISTS = 'var T = { west: ["CA", "WA"], south: ["TX"] };';
 const ROWS = 'var R = [{ id: "CA", tags: ["a"], n: 1 }, { id: "TX", tags: ["b"], n: 2 }];';
 const LOAD = `var load = () => JSON.parse('{ "rows": [{ "id": "CA" }] }');`;
+const MIXIN = "var z = { n: 0 }, base = { has() { return this.z.n++; } };";
 const FIRST_KEY = "if (list.includes(r.s)) return key;";
 
 test.each([
@@ -72,6 +73,15 @@ test.each([
     "var z = { n: 0 }, T = { z }, k = 'has'; T[k] = function () { this.z.n++; }; var f = () => T.has();",
     "z.n",
   ],
+  ...[
+    "{ z, ...base }",
+    "{ ...base, ...{ z } }",
+    "{ __proto__: base, z }",
+    "{ z, [k]: base.has }",
+  ].map((object) => [`${MIXIN} var k = "has", T = ${object}, f = () => T.has();`, "z.n"]),
+  ...["var S = {}; S.filter = () => z;", "var of = (it) => () => it, S = { filter: of(z) };"].map(
+    (store) => [`var z = { n: 0 }, f = () => z.n++; ${store} var T = S.filter();`, "T.n"],
+  ),
   ["var z = { n: 0 }, T = [1].reduce(() => z, 0), f = () => T.n++;", "z.n"],
   ["var z = { n: 0 }, T = [1].reduce((all) => all, z), f = () => T.n++;", "z.n"],
   ["var z = { n: 0 }, T = [1].reduce((all) => all, z), f = () => z.n++;", "T.n"],
@@ -106,6 +116,19 @@ test.each([
   const variable = [...variables.named.values()].find((it) => it?.id.name === "T")!;
   const effects = effectsOfReading([{ n: 1 }], new Escapes(variables).changeable(variable));
   expect(effects === undefined).toBe(isConstant);
+});
+
+test.each([
+  [true, ""],
+  [false, "p.then((it) => { f = () => it.n++; });"],
+  [false, "var same = await p.catch(fail), f = () => same.n++;"],
+])("the field of a promised object is constant (%s) with %j", (isConstant, code) => {
+  const head = "var load = async () => ({ n: 0 }), p = load(), T = await p;";
+  const variables = new Variables(moduleTree(`${head} ${code}`)!);
+  const variable = [...variables.named.values()].find((it) => it?.id.name === "T")!;
+  const changeable = new Escapes(variables).changeable(variable);
+  const field = propertyOf({ kind: "captured", name: "T", value: { n: 0 }, changeable }, "n");
+  expect(field !== undefined).toBe(isConstant);
 });
 
 /** How items are held. "keys" is a `Map` that has them as its keys, and "pairs" a list of entries. */

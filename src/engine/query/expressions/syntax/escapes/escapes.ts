@@ -192,7 +192,7 @@ export class Escapes {
           return it ? inside(indexIn(node, it), this.#made(it)) : NONE;
         });
       case "ObjectExpression":
-        if (hasThis(node)) return ALL;
+        if (hasThis(node, this.#variables)) return ALL;
         return node.properties.flatMap((it) => {
           if (it.type === "SpreadElement") return sharedParts(this.#made(it.argument));
           const name = nameOf(it.key, it.computed) ?? ANY_KEY;

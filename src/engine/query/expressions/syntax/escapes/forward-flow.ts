@@ -98,7 +98,7 @@ export class ForwardFlow {
       case "ObjectProperty": {
         const [literal, name] = [this.#parent(parent), nameOf(parent.key, parent.computed)];
         if (literal.type !== "ObjectExpression" || name === "__proto__") return ALL;
-        return hasThis(literal) ? ALL : below(this.used(literal), name ?? ANY_KEY);
+        return hasThis(literal, this.#variables) ? ALL : below(this.used(literal), name ?? ANY_KEY);
       }
       case "ReturnStatement":
       case "ArrowFunctionExpression": {
@@ -123,7 +123,7 @@ export class ForwardFlow {
 
   #spread(into: Node): Paths {
     if (into.type === "ArrayExpression") return iterated(listItemOf(this.used(into)));
-    const isRecord = into.type === "ObjectExpression" && !hasThis(into);
+    const isRecord = into.type === "ObjectExpression" && !hasThis(into, this.#variables);
     return isRecord ? sharedParts(this.used(into)) : PARTS;
   }
 
@@ -135,6 +135,8 @@ export class ForwardFlow {
     if (isWritten(member, this.#variables.parents))
       return this.#setup.isBeingBuilt(node) && !isReading(name) ? [[name]] : ALL;
     if (!isCall(around) || around.callee !== member) return inside(name, this.used(member));
+    // A promise stands for its value, which these hand to other code.
+    if (/^(then|catch|finally)$/.test(name)) return ALL;
     // It may also be a method of the program's, which the real value shows.
     if (givesPrimitive(name)) return NONE;
     const reordersCopy = /^(sort|reverse)$/.test(name) && this.#setup.isNewList(node);

@@ -67,6 +67,15 @@ test.each([
   expect(mayVary(variable, variables, false)).toBe(true);
 });
 
+test.each([
+  "var C = class { static key = this.read(); static read() { return KEY; } };",
+  "var C = { read() { return KEY; } }; C.key = C.read();",
+  "var C = { read: () => KEY }, load = () => C.read(); C.key = load();",
+])("a field that an object's own method fills may vary: %s", async (module) => {
+  const head = 'var KEY = process.env.NO_SUCH ?? "secret";';
+  expect(print((await lifted(head + module, "(r) => r.s === C.key")).e)).not.toContain("secret");
+});
+
 test("a table does not vary because a function puts its values beside the time", async () => {
   const module = `var T = [{ key: "a" }];
     var f = () => { const all = []; all.push({ key: T[0].key, at: Date.now() }); return all; };`;

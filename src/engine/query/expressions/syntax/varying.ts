@@ -9,7 +9,14 @@ import { childrenOf, isMember } from "../../../../base/syntax.ts";
 import { MUTATES, STANDARD_GLOBALS } from "../standard.ts";
 import { CallGraph } from "./call-graph.ts";
 import { SetupCode } from "./escapes/setup-code.ts";
-import { isCall, isWritten, memberName, partsOfPattern, treeOf } from "./function-code.ts";
+import {
+  isCall,
+  isWritten,
+  memberName,
+  type Parents,
+  partsOfPattern,
+  treeOf,
+} from "./function-code.ts";
 import type { Variable, Variables } from "./variables.ts";
 
 const STABLE_GLOBALS = new Set([...STANDARD_GLOBALS, "Set", "Map", "Object", "Array", "Symbol"]);
@@ -60,6 +67,7 @@ export function mayVary(variable: Variable, variables: Variables, escapes: boole
         return true;
       for (const id of each === variable ? namesInData(source) : treeOf(source).variables) {
         const other = named.get(id);
+        if (other === variable && callsOwnMethod(id, variable, variables)) return true;
         if (other) reached.add(other);
         else if (named.has(id) && !isStable(id, parents.get(id)!)) return true;
       }
@@ -90,10 +98,34 @@ function isCode(value: Node | undefined, variables: Variables): boolean {
   return !other && only?.type === "ReturnStatement" && "params" in (only.argument ?? {});
 }
 
+/** Whether this mention may run one of the methods that `namesInData` leaves out. */
+function callsOwnMethod(mention: Node, { id }: Variable, { parents }: Variables): boolean {
+  const declarer = parents.get(id)!;
+  if (!isReceiver(mention, parents)) return false;
+  return namesInData(declarer).length < treeOf(declarer).variables.length;
+}
+
+/** Whether a method of it, or of one of its fields, is called. */
+function isReceiver(node: Node, parents: Parents): boolean {
+  const member = parents.get(node)!;
+  if (!isMember(member) || member.object !== node) return false;
+  const call = parents.get(member)!;
+  return (isCall(call) && call.callee === member) || isReceiver(member, parents);
+}
+
+/** As `static limit = this.read()` does. */
+function runsStaticMethod(member: Node): boolean {
+  if (member.type !== "StaticBlock" && !("value" in member && "static" in member && member.static))
+    return false;
+  const { parents } = treeOf(member);
+  return parents.keys().some((it) => it.type === "ThisExpression" && isReceiver(it, parents));
+}
+
 /** Without those in the methods of a literal or of a class, which have not run yet. */
 function namesInData(node: Node): readonly Identifier[] {
   if (/^(Object|Class)Method$/.test(node.type)) return [];
   if (node.type === "ObjectProperty" && "params" in node.value && !node.computed) return [];
+  if (node.type === "ClassBody" && node.body.some(runsStaticMethod)) return treeOf(node).variables;
   const isLiteral = /^(VariableDeclarator|Object(Expression|Property)|Class(Body|Expression))$/;
   return isLiteral.test(node.type) ? childrenOf(node).flatMap(namesInData) : treeOf(node).variables;
 }

@@ -134,7 +134,12 @@ export function isReading(name: string): boolean {
 
 /** Whether code may reach the properties of a literal through `this`, when it is only read. */
 export function hasThis(literal: ObjectExpression, variables: Variables): boolean {
-  if (literal.properties.some(mayBringMethods) && hasMixins(variables)) return true;
+  const names = literal.properties.map((it) =>
+    "key" in it ? nameOf(it.key, it.computed) : undefined,
+  );
+  // A prototype, a spread or a computed key may bring a method whose name the code does not show.
+  if (names.includes("__proto__") || (names.includes(undefined) && hasMixins(variables)))
+    return true;
   const mayPose = literal.properties.some(
     (it) =>
       it.type === "ObjectProperty" &&
@@ -146,20 +151,16 @@ export function hasThis(literal: ObjectExpression, variables: Variables): boolea
   );
 }
 
-/** Whether this part of a literal may give it methods whose names the code does not show. */
-function mayBringMethods(part: ObjectExpression["properties"][number]): boolean {
-  return part.type === "SpreadElement" || part.computed || nameOf(part.key, false) === "__proto__";
-}
-
 const mixes = new WeakMap<Variables, boolean>();
 
-/** Whether a module uses `this` outside its classes, in a function that any object may get. */
-function hasMixins(variables: Variables): boolean {
+/** Whether a module has a function with `this` that any object may get as a reading method. */
+export function hasMixins(variables: Variables): boolean {
   const isInMixin = (node: Node): boolean => {
     const owner = variables.ownerOf(node);
-    return owner.type === "ArrowFunctionExpression"
-      ? isInMixin(variables.parents.get(owner)!)
-      : /^(Function|ObjectMethod)/.test(owner.type);
+    if (owner.type === "ArrowFunctionExpression") return isInMixin(variables.parents.get(owner)!);
+    if (owner.type !== "ObjectMethod") return owner.type.startsWith("Function");
+    const name = nameOf(owner.key, owner.computed);
+    return name === undefined || isReading(name);
   };
   return mixes.getOrInsertComputed(variables, ({ parents }) =>
     parents.keys().some((it) => it.type === "ThisExpression" && isInMixin(it)),

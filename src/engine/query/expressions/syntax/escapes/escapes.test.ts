@@ -38,6 +38,7 @@ test.each([
     `${LOAD} var all = () => load().rows, I = {}; for (const it of all()) I[it.id] = it;`,
     "I[r.s]?.id",
   ],
+  [`${LISTS} var C = { ...T }, named = { label() { return this.id; } };`, "C.west.includes(r.s)"],
   [`${ROWS} var I = { a: R[0] };`, "I[r.s] && I[r.s].n > 1"],
   [ROWS, "{ let best = R[0]; for (const it of R) if (it.n < r.n) best = it; return best.id; }"],
   [`${LISTS} var text = JSON.stringify(T, null, 2);`, "T.west.includes(r.s)"],
@@ -82,6 +83,9 @@ test.each([
   ...["var S = {}; S.filter = () => z;", "var of = (it) => () => it, S = { filter: of(z) };"].map(
     (store) => [`var z = { n: 0 }, f = () => z.n++; ${store} var T = S.filter();`, "T.n"],
   ),
+  [`${MIXIN} var T = { z }, f = () => T.has(); for (const k in base) T[k] = base[k];`, "z.n"],
+  [`${MIXIN} var T = { z, now: base.has }, f = () => T.now();`, "z.n"],
+  ["class A { has() { this.z.n++; } } var z = { n: 0 }, T = { __proto__: A.prototype, z };", "z.n"],
   ["var z = { n: 0 }, T = [1].reduce(() => z, 0), f = () => T.n++;", "z.n"],
   ["var z = { n: 0 }, T = [1].reduce((all) => all, z), f = () => T.n++;", "z.n"],
   ["var z = { n: 0 }, T = [1].reduce((all) => all, z), f = () => z.n++;", "T.n"],

@@ -19,7 +19,7 @@ import {
 import { givesPrimitive, ITERATES, MUTATES, REARRANGES } from "../../standard.ts";
 import { type Call, type CallGraph, hasSpread } from "../call-graph.ts";
 import { isCall, isWritten, memberName, nameOf } from "../function-code.ts";
-import { hasThis, isReading } from "../own-objects.ts";
+import { hasMixins, hasThis, isReading } from "../own-objects.ts";
 import type { Variables } from "../variables.ts";
 import type { SetupCode } from "./setup-code.ts";
 import {
@@ -130,15 +130,17 @@ export class ForwardFlow {
   #member(node: Node, member: Node): Paths {
     const [name = ANY_KEY, around] = [memberName(member, node), this.#parent(member)];
     if (around.type === "TaggedTemplateExpression") return ALL;
+    const isSet = isWritten(member, this.#variables.parents);
+    // A computed name may be that of a reading method.
+    if (isSet && name === ANY_KEY && hasMixins(this.#variables)) return ALL;
     // What is added counts among the origins of the container.
     if (this.#setup.additionsTo(node)) return NONE;
-    if (isWritten(member, this.#variables.parents))
-      return this.#setup.isBeingBuilt(node) && !isReading(name) ? [[name]] : ALL;
+    if (isSet) return this.#setup.isBeingBuilt(node) && !isReading(name) ? [[name]] : ALL;
     if (!isCall(around) || around.callee !== member) return inside(name, this.used(member));
     // A promise stands for its value, which these hand to other code.
     if (/^(then|catch|finally)$/.test(name)) return ALL;
     // It may also be a method of the program's, which the real value shows.
-    if (givesPrimitive(name)) return NONE;
+    if (isReading(name) && givesPrimitive(name)) return NONE;
     const reordersCopy = /^(sort|reverse)$/.test(name) && this.#setup.isNewList(node);
     if (MUTATES.test(name) && !reordersCopy && this.#setup.isBeingBuilt(node))
       return this.#built(name, around);

@@ -162,6 +162,45 @@ test("a runtime filter stays above a concat whose branches differ in the type of
   expect((await sheaf(folder.path, "run", "job.ts", "-o", "-")).stdout).toBe("k,count\n0.50,60\n");
 });
 
+test.each([
+  {
+    name: "codes as numbers",
+    left: `const texts = from(csv({ columns: { k: "string" } }), { path: "a.csv" });
+      const all = texts.concat(texts.map(({ k }) => ({ k: k.trim() })));`,
+    right: `const few = from(parquet({ columns: { k: "string", id: "int" } }), { path: "t/wide" })
+      .map((it) => { it.k = "07"; return it; }).filter(({ id }) => id < 2).distinct();`,
+    output: "k,count\n007,60\n",
+  },
+  {
+    name: "strings as decimals",
+    left: `const all = from(parquet(), { path: "t/whole" }).concat(from(parquet(), { path: "t/fine" }));`,
+    right: `const few = from(csv({ columns: { id: "int" } }), { path: "b.csv" })
+      .filter(({ id }) => id < 2).map(({ id }) => ({ k: id > 0 ? "7" : -1 }));`,
+    output: expect.stringMatching(/^k,count\n7(\.0+)?,60\n$/),
+  },
+])("a runtime filter below a concat keeps the rows if its join reads $name", async (it) => {
+  const lines = (length: number, line: (id: number) => string) =>
+    Array.from({ length }, (_, id) => `${line(id)}\n`).join("");
+  using folder = new RunFolder({
+    "a.csv": `k\n${lines(150_000, (id) => `00${id % 5000}`)}`,
+    "b.csv": `k,id\n${lines(5000, (id) => `${id},${id}`)}`,
+    "write.ts": `import { csv, from, outputs } from "sheaf";
+      const read = (path, columns) => from(csv({ columns }), { path }).write({ format: "parquet" });
+      export default outputs({
+        whole: read("a.csv", { k: "decimal(15,0)" }),
+        fine: read("a.csv", { k: "decimal(10,5)" }),
+        wide: read("b.csv", { k: "decimal(38,0)", id: "int" }),
+      });`,
+    "job.ts": `import { csv, from, parquet } from "sheaf";
+      ${it.left}
+      ${it.right}
+      export default all.groupBy("k").count().semiJoin(few, "k", "k");`,
+  });
+  await sheaf(folder.path, "run", "write.ts", "-o", "t");
+  expect((await sheaf(folder.path, "explain", "job.ts")).stdout).toContain("runtime filters");
+  expect((await sheaf(folder.path, "run", "job.ts", "-o", "-")).stdout).toEqual(it.output);
+});
+
 test("a measure that allows for missing records is not moved to where it would fail", async () => {
   const keys = (length: number) => from(Array.from({ length }, (_, n) => ({ k: n % 10, n })));
   const counted = keys(20_000)

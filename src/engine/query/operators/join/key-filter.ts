@@ -18,6 +18,7 @@ const [BITMAP_BITS_MIN, BITMAP_BITS_MAX, BITMAP_BITS_PER_KEY] = [2 ** 26, 2 ** 2
 const BLOOM_WORDS_MAX = 2 ** 22;
 /** To copy more words of the bitmap for each key would take longer than a loop. */
 const STAGED_WORDS_PER_KEY = 16;
+const MIXED = KEY_TYPE.string | KEY_TYPE.number;
 
 export class KeyFilter {
   readonly #bitmapBits: number;
@@ -25,6 +26,11 @@ export class KeyFilter {
   #bitmap = new Int32Array(1024);
   #bloom: Int32Array | undefined;
   #types = 0;
+  /**
+   * Keys of other types pass. None is tested if there are both strings and numbers: a join above
+   * the filter may have a cast that makes them equal.
+   */
+  #testedTypes = 0;
   /** The range of the numbers in the Bloom filter, unbounded if `numberAt` lacks one of them. */
   #min = Number.POSITIVE_INFINITY;
   #max = Number.NEGATIVE_INFINITY;
@@ -38,6 +44,7 @@ export class KeyFilter {
   add(keys: JoinKeys, rows: Int32Array): void {
     const { forms, lows } = keys;
     this.#types |= keys.allTypes;
+    this.#testedTypes = (this.#types & (MIXED | KEY_TYPE.array)) === MIXED ? 0 : this.#types;
     if (keys.areIntegers && this.#addStaged(lows, rows)) return;
     hashKeys(rows);
     for (let i = 0; i < rows.length; i++) {
@@ -88,7 +95,7 @@ export class KeyFilter {
   mayHave(keys: JoinKeys, row: number): boolean {
     const form = keys.forms[row]!;
     if (form === MISSING || form === INVALID) return form === INVALID;
-    if (keys.types[row]! & ~(this.#types | KEY_TYPE.empty)) return this.#types !== 0;
+    if (keys.types[row]! & ~(this.#testedTypes | KEY_TYPE.empty)) return this.#types !== 0;
     const low = keys.lows[row]!;
     if (form === INTEGER && low >>> 0 < this.#bitmapBits)
       return low >> 5 < this.#bitmap.length && ((this.#bitmap[low >> 5]! >> low) & 1) === 1;
@@ -100,7 +107,7 @@ export class KeyFilter {
 
   /** False only if no number from `min` to `max` passes. */
   mayHaveBetween(min: number, max: number): boolean {
-    const hasOtherType = this.#types !== 0 && (this.#types & KEY_TYPE.number) === 0;
+    const hasOtherType = this.#types !== 0 && (this.#testedTypes & KEY_TYPE.number) === 0;
     if (hasOtherType || !(min <= max) || (min <= this.#max && max >= this.#min)) return true;
     const last = Math.min(this.#bitmap.length - 1, Math.floor(max / 32));
     for (let word = Math.max(0, Math.floor(min / 32)); word <= last; word++)
@@ -112,7 +119,7 @@ export class KeyFilter {
   select(keys: JoinKeys, rows: Int32Array, to: Int32Array): number {
     const { forms, types } = joinKeys;
     const bloom = keys.areIntegers ? undefined : this.#bloom;
-    const otherTypes = ~(this.#types | KEY_TYPE.empty);
+    const otherTypes = ~(this.#testedTypes | KEY_TYPE.empty);
     if (bloom) {
       hashKeys(rows);
       toLackingBits(bloom, rows);

@@ -139,7 +139,9 @@ function joinCast(
   const wide = [left, right].find(isKnownWide);
   if (wide !== undefined) {
     const hasTexts = [left, right].some((it) => it.kind === "string" && !it.storedAs);
-    return { to: "order", type: wide, keepsCodes: hasTexts && !isOrderedJoin(join.how) };
+    // A runtime filter must not be stricter than its join, which may not know the key as a string.
+    const keepsCodes = hasTexts && !isOrderedJoin(join.how) && !join.isRuntimeFilter;
+    return { to: "order", type: wide, keepsCodes };
   }
   if (isOrderedJoin(join.how) && orderCast(left) && orderCast(right)) return orderCast(left);
   const [one, other] = [left, right].map(

@@ -35,6 +35,8 @@ test.each<[string, [Bound, Bound], Verdict]>([
   ["r.v < 5", ["10", "9"], "some"],
   ['r.v?.startsWith("ab")', ["ac", "b"], "none"],
   ['r.v.startsWith("ab")', ["ac", "b"], "some"],
+  ['typeof r.v === "object"', ["a", "z"], "some"],
+  ['typeof r.v === "string" && r.v > "x"', ["a", "c"], "none"],
   ["r.v && r.v.getUTCFullYear() === 2024 && r.v.getUTCMonth() === 6", DAYS, "none"],
   ['r.v?.toISOString().slice(0, 7) === "2024-05"', DAYS, "none"],
   ['r.v >= new Date("2024-05-01")', DAYS, "none"],

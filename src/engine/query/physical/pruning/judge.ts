@@ -187,7 +187,9 @@ function applied(e: Expression, args: readonly unknown[]): unknown {
     if (args.every(isExact)) return apply(...args);
     if (name === "!" && truthOf(first) !== undefined) return !truthOf(first);
     if (!args.some((it) => it instanceof Unknown)) {
-      if (name === "typeof") return apply((first as Interval).min);
+      // Between two strings, a reader may give bytes for one that is not valid UTF-8.
+      if (name === "typeof" && typeof (first as Interval).min !== "string")
+        return apply((first as Interval).min);
       const result = INTERVAL_RULES.get(name)?.(args, apply);
       if (result !== undefined) return result;
       const isScalar = (it: unknown) => it instanceof Interval || isBound(it);

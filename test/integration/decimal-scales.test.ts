@@ -49,3 +49,15 @@ test("sums, extremes and keys are those of the model", async () => {
   await fc.assert(property, { numRuns: 10 });
   expect(taken).toEqual(new Set(paths));
 });
+
+test("a moving sum has the scale and the type of the addends in its frame", async () => {
+  const amounts = [Decimal.from("0.125"), Decimal.from("1.5"), Decimal.from("2.5"), 3n, 4n, 5n];
+  const sums = await from(amounts.map((amount, id) => ({ id, amount: amount as Decimal })))
+    .sortBy("id")
+    .window((of) => ({ sum: of.preceding({ rows: 1 }).sum("amount") }))
+    .toArray({ slots: 1 });
+  expect(sums.map(({ sum }) => (sum instanceof Decimal ? String(sum) : sum))).toEqual([
+    ...["0.125", "1.625", "4.0", "5.5"],
+    ...[7n, 9n],
+  ]);
+});

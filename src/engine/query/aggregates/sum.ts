@@ -33,11 +33,17 @@ const [PLAIN_TOTAL_MAX, PLAIN_FACTOR_MAX] = [1e15, 1e22];
 const DIGITS = -2;
 const NO_PARTS: readonly number[] = [];
 
+/** -1 for a bigint. */
+function scaleOf(value: Exact): number {
+  return typeof value === "bigint" ? -1 : value.scale;
+}
+
 class Sum extends Moments {
   /** By group: the sum of its bigints and decimals. A state that has one has a negative count. */
   readonly #exact = new Map<number, Exact>();
-  /** How many such addends there are. Without any, the sum is a number. */
-  #exactCount = 0;
+  /** Their greatest `scaleOf`, and how many have it. The sum has their type and their scale. */
+  #finest = -1;
+  #finestCount = 0;
   /** The digits that were merged and are not yet in `#exact`, and their scale. */
   #digits = 0;
   #scale: number | undefined;
@@ -56,14 +62,18 @@ class Sum extends Moments {
 
   override start(group: number): void {
     if (group === 0 && this.#exact.size > 0) this.#exact.clear();
-    this.#exactCount = 0;
+    this.#finest = -1;
+    this.#finestCount = 0;
     this.#scale = undefined;
     super.start(group);
   }
 
   override add(group: number, value: unknown): void {
     if (typeof value === "number" || !isExact(value)) return super.add(group, value);
-    this.#exactCount++;
+    const scale = scaleOf(value);
+    if (scale > this.#finest) this.#finestCount = 0;
+    if (scale >= this.#finest) this.#finestCount++;
+    this.#finest = Math.max(this.#finest, scale);
     this.#exact.set(group, plus(this.#exact.get(group), value, this.measure.scale));
   }
 
@@ -71,7 +81,7 @@ class Sum extends Moments {
     if (typeof value === "number" || !isExact(value)) return super.remove(value);
     const negated = typeof value === "bigint" ? -value : value.times(-1);
     this.#exact.set(0, plus(this.#exact.get(0), negated, this.measure.scale));
-    return --this.#exactCount > 0;
+    return scaleOf(value) < this.#finest || --this.#finestCount > 0;
   }
 
   override write(group: number, to: StateWriter): void {

@@ -5,6 +5,7 @@ import type { MeasureNode, Picker, SortOrder } from "../api/dataset/nodes.ts";
 import { compareUtf8 } from "../base/bytes/compare-utf8.ts";
 import { nanosOf } from "../base/fine-date.ts";
 import { interpolate, numberOf } from "../engine/query/aggregates/aggregate.ts";
+import { lostInProduct } from "../engine/query/aggregates/exact/sums.ts";
 import { type Exact, isExact, plus, totalOf } from "../engine/query/aggregates/exact/totals.ts";
 import { Decimal, decimalOf } from "../types/decimal.ts";
 
@@ -111,17 +112,28 @@ export function grouped(
   return groups;
 }
 
-function exactSum(numbers: readonly number[]): number {
+function summed(numbers: readonly number[]): ExactSum {
   const sum = new ExactSum();
   for (const number of numbers) sum.add(number);
-  return sum.total;
+  return sum;
+}
+
+const exactSum = (numbers: readonly number[]): number => summed(numbers).total;
+
+/** `n * Σx² - (Σx)²` is rounded only once. A rounded mean would distort large values. */
+function deviationOf(numbers: readonly number[]): number {
+  const product = (a: number, b: number) => [a * b, lostInProduct(a * b, a, b)];
+  const [n, parts] = [numbers.length, [] as number[]];
+  summed(numbers).eachPart((part) => parts.push(part));
+  const squares = numbers.flatMap((it) => product(it, it)).flatMap((it) => product(n, it));
+  const squared = parts.flatMap((a) => parts.flatMap((b) => product(-a, b)));
+  return Math.sqrt(Math.max(0, exactSum([...squares, ...squared])) / n / (n - 1));
 }
 
 export function measured(measure: MeasureNode, records: readonly unknown[]): unknown {
   const all = records.map(picker(measure.by ?? (() => true)));
   const present = all.filter((value) => !isMissing(value));
   const numbers = (values = present) => values.map((value) => numberOf(value, measure)!);
-  const mean = () => (present.length > 0 ? exactSum(numbers()) / present.length : undefined);
   switch (measure.kind) {
     case "count":
       return all.filter(Boolean).length;
@@ -136,12 +148,9 @@ export function measured(measure: MeasureNode, records: readonly unknown[]): unk
       return exact === undefined ? exactSum(others) : totalOf(others, exact, {}, () => {});
     }
     case "average":
-      return mean();
-    case "standardDeviation": {
-      const middle = mean()!;
-      const squares = exactSum(numbers().map((number) => (number - middle) ** 2));
-      return present.length < 2 ? undefined : Math.sqrt(squares / (present.length - 1));
-    }
+      return present.length > 0 ? exactSum(numbers()) / present.length : undefined;
+    case "standardDeviation":
+      return present.length < 2 ? undefined : deviationOf(numbers());
     case "quantile": {
       // 0 and -0 are one value.
       const values = numbers()

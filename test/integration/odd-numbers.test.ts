@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import * as fc from "fast-check";
 import { type Dataset, from, ndjson, parquet, run } from "sheaf";
+import { testDataset } from "sheaf/testing";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { counted, IN_THIS_THREAD } from "../support/fast-paths.ts";
 import { RunFolder } from "./support/run-folder.ts";
@@ -118,4 +119,12 @@ test.each(Object.keys(QUERIES))("%s", async (name) => {
     expect(taken.rows).toBeGreaterThan(400);
     expect(found).toEqual(await withoutKernels(() => query(source()).toArray(IN_THIS_THREAD)));
   }
+});
+
+test("testDataset gives the standard deviation of a run, also of values near 2 ** 53", async () => {
+  const query = from([0, 2, 2].map((it) => ({ n: 2 ** 53 + it }))).aggregate((of) => ({
+    spread: of.standardDeviation("n"),
+  }));
+  expect(await query.toArray(IN_THIS_THREAD)).toEqual([{ spread: Math.sqrt(4 / 3) }]);
+  expect((await testDataset(query)).output).toEqual([{ spread: Math.sqrt(4 / 3) }]);
 });

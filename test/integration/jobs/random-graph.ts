@@ -158,12 +158,7 @@ function called({ kind, n }: Call, a: Rows, b: Rows): Rows {
             spread: of.standardDeviation("v"),
             least: of.min("j"),
           }))
-          .map(({ k, j, v, spread, ...extra }) => ({
-            k,
-            j,
-            v,
-            extra: [extra, spread?.toFixed(6)],
-          })),
+          .map(({ k, j, v, spread, ...extra }) => ({ k, j, v, extra: [extra, spread] })),
       );
     case "total":
       return inOrder(

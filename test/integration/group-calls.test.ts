@@ -190,11 +190,11 @@ test("each record that a function reads counts as progress", async () => {
       .groupBy(({ id }) => ({ n: id % 10 }));
     const sleep = ${sleep};
     export default groups.flatMap(({ n }, all) => {
-      for (const { id } of all) if (n === 5 && id >= 0) sleep(150);
+      for (const { id } of all) if (n === 5 && id >= 0) sleep(250);
       return [{ n }];
     });`,
   );
-  const options = { output: folder.at("slow.ndjson"), taskTimeoutMs: 1000, maxAttempts: 1 };
+  const options = { output: folder.at("slow.ndjson"), taskTimeoutMs: 2000, maxAttempts: 1 };
   await run(folder.at("slow.js"), { ...options, partitions: 1, slots: 1 });
   expect(folder.read("slow.ndjson").split("\n")).toHaveLength(11);
 });

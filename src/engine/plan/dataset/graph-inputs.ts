@@ -15,8 +15,8 @@ export interface GraphInput extends ReadSource {
   readonly files: readonly InputFile[];
   /** How many files a filter has ruled out. */
   readonly ruledOut: number;
-  /** The `borderingFiles` among them. */
-  readonly bordering: readonly InputFile[];
+  /** The `borderingFiles` among them. A local run never asks. */
+  readonly bordering: () => readonly InputFile[];
   /** What a filter lets its readers skip of the other files, as far as that is known. */
   readonly skipped: SkippedRanges;
   /** About how many bytes its records have. The planner's choices follow from it. */
@@ -47,7 +47,7 @@ export async function graphInputs(
       ...source,
       files,
       ruledOut: all.length - files.length,
-      bordering: wanted.length < all.length ? borderingFiles(all, wanted) : [],
+      bordering: () => (wanted.length < all.length ? borderingFiles(all, wanted) : []),
       skipped: await skippedOf(graph, source, files),
       weightBytes,
     });

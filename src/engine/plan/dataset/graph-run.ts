@@ -186,7 +186,7 @@ export class GraphRun {
       ARRAYS_BYTES_MAX[executor.isLocal ? "local" : "remote"],
     );
     const files = this.#inputs.map((it) =>
-      !executor.isLocal && roots.includes(it.operator) ? it.bordering.map(withoutInode) : [],
+      !executor.isLocal && roots.includes(it.operator) ? it.bordering().map(withoutInode) : [],
     );
     const work: Work = {
       ...(arrays.length > 0 && { arrays }),

@@ -98,7 +98,6 @@ function mayBeReplaced({ operators }: WholeGraph, stored: ReadonlyMap<Operator, 
   );
 }
 
-/** Set for an operator that makes the rows of `Picked`. It has no node of its own. */
 function hasRecords(operator: Operator): boolean {
   return operator.kind === "map" && operator.getters!.length > operator.pickers!.length;
 }

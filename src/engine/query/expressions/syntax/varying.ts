@@ -59,12 +59,8 @@ export function mayVary(variable: Variable, variables: Variables, escapes: boole
         if (!source.source.value.startsWith("sheaf-runtime:")) return true;
         continue;
       }
-      if (
-        treeOf(source)
-          .parents.keys()
-          .some(({ type }) => type === "Import")
-      )
-        return true;
+      const nodes = treeOf(source).parents.keys();
+      if (nodes.some(({ type }) => type === "Import")) return true;
       for (const id of each === variable ? namesInData(source) : treeOf(source).variables) {
         const other = named.get(id);
         if (other === variable && callsOwnMethod(id, variable, variables)) return true;

@@ -43,7 +43,7 @@ export class ResultDictionary {
   readonly #bytes = new ByteWriter();
   readonly #places: Int32Array;
   #column: TextColumn | undefined;
-  #hasEntries = false;
+  #followsDictionary = false;
 
   /** `entriesMax` is a power of two. */
   constructor(entriesMax = 16_384) {
@@ -86,7 +86,7 @@ export class ResultDictionary {
    * plus 1, which the caller notes. `outcome` stands for how the text is made.
    */
   codesByEntry(places: Int32Array, outcome: object): Int32Array {
-    this.#hasEntries = true;
+    this.#followsDictionary = true;
     if (!this.#byEntry.has(places)) this.#byEntry.set(places, new Map());
     const tables = this.#byEntry.get(places)!;
     if (!tables.has(outcome)) tables.set(outcome, new Int32Array(places.length / 2));
@@ -180,7 +180,9 @@ export class ResultDictionary {
     const [counts, { codes }] = [new Int32Array(this.#texts.length), this];
     for (let row = 0; row < codes.length; row++) if (codes[row]! > 0) counts[codes[row]!]!++;
     const seen = (times: number) => counts.filter((it) => it === times).length;
-    return !this.#hasEntries && seen(1) ** 2 / (2 * seen(2) + 2) > 2 * this.#lastCodes.length;
+    return (
+      !this.#followsDictionary && seen(1) ** 2 / (2 * seen(2) + 2) > 2 * this.#lastCodes.length
+    );
   }
 
   /** It has `undefined` for null. */

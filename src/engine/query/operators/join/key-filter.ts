@@ -18,7 +18,7 @@ const [BITMAP_BITS_MIN, BITMAP_BITS_MAX, BITMAP_BITS_PER_KEY] = [2 ** 26, 2 ** 2
 const BLOOM_WORDS_MAX = 2 ** 22;
 /** To copy more words of the bitmap for each key would take longer than a loop. */
 const STAGED_WORDS_PER_KEY = 16;
-const MIXED = KEY_TYPE.string | KEY_TYPE.number;
+const STRINGS_AND_NUMBERS = KEY_TYPE.string | KEY_TYPE.number;
 
 export class KeyFilter {
   readonly #bitmapBits: number;
@@ -44,7 +44,10 @@ export class KeyFilter {
   add(keys: JoinKeys, rows: Int32Array): void {
     const { forms, lows } = keys;
     this.#types |= keys.allTypes;
-    this.#testedTypes = (this.#types & (MIXED | KEY_TYPE.array)) === MIXED ? 0 : this.#types;
+    this.#testedTypes =
+      (this.#types & (STRINGS_AND_NUMBERS | KEY_TYPE.array)) === STRINGS_AND_NUMBERS
+        ? 0
+        : this.#types;
     if (keys.areIntegers && this.#addStaged(lows, rows)) return;
     hashKeys(rows);
     for (let i = 0; i < rows.length; i++) {
